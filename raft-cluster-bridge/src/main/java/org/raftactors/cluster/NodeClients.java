@@ -1,13 +1,16 @@
 package org.raftactors.cluster;
 
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.RaftStreams;
 import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.Routes;
+import org.raftactors.cluster.post.NodePost;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.NodeRoutes;
+import org.raftactors.cluster.state.NodeState;
 
 /** Makes the clients and streams of a node, for its main application and for named ones. */
 record NodeClients(
@@ -25,6 +28,16 @@ record NodeClients(
     ApplicationRoutes own = new ApplicationRoutes(routes.forClients(), named.name());
     return new RaftClient<>(
         new ApplicationHost(host, own), engine(own), named.application().codecs());
+  }
+
+  /** Makes the ways of the node's relays, which have clients of their own. */
+  NodePost post(NodeState state) {
+    return new NodePost(
+        system,
+        state,
+        routes.forClients(),
+        this::engine,
+        name -> Objects.requireNonNull(lifecycle.applications()).get(name).codecs().command());
   }
 
   private NodeHost hostOf(RaftApplication<?, ?, ?> main) {

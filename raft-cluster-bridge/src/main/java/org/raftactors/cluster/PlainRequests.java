@@ -15,6 +15,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.core.post.Packet;
 
 /**
  * Sends reads, and the proposals that need no session or id, and decodes their results. Arguments
@@ -91,7 +92,7 @@ final class PlainRequests<C, Q, R> {
       return read(named, query, level, within);
     }
     KeySpace space = host.keys();
-    byte[] bytes = codecs.query().encode(query);
+    byte[] bytes = encoded(query);
     return engine
         .read(space, space.position(key), bytes, level, RaftClient.checked(within))
         .thenApply(results::decoded);
@@ -107,8 +108,18 @@ final class PlainRequests<C, Q, R> {
   private CompletionStage<ReadResult<R>> read(
       MappedPartition partition, Q query, ReadLevel level, Duration within) {
     return engine
-        .read(partition, codecs.query().encode(query), level, RaftClient.checked(within))
+        .read(partition, encoded(query), level, RaftClient.checked(within))
         .thenApply(results::decoded);
+  }
+
+  /** A service that passes on its callers' bytes must not let them read the messages of keys. */
+  private byte[] encoded(Q query) {
+    byte[] bytes = codecs.query().encode(query);
+    if (Packet.isQuery(bytes, 0, bytes.length)) {
+      throw new IllegalArgumentException(
+          "the query begins with 16 bytes that the library reserves");
+    }
+    return bytes;
   }
 
   private MappedPartition find(PartitionId partition) {

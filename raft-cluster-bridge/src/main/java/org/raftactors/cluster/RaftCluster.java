@@ -14,11 +14,14 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
+import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.partitions.PartitionViews;
+import org.raftactors.cluster.post.NodePost;
 import org.raftactors.cluster.state.MapChanges;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.status.ClusterReports;
@@ -48,6 +51,7 @@ public final class RaftCluster {
   private final Supplier<CompletionStage<Boolean>> ready;
   private final ClusterPartitions partitions;
   private final ProcessEnvironment process;
+  private final NodePost post;
 
   RaftCluster(
       ProcessEnvironment process,
@@ -56,7 +60,9 @@ public final class RaftCluster {
       ClusterReports reports,
       Supplier<Optional<MapChanges>> changes,
       Supplier<CompletionStage<Boolean>> ready,
-      ClusterPartitions partitions) {
+      ClusterPartitions partitions,
+      NodePost post) {
+    this.post = post;
     this.process = process;
     this.state = state;
     this.placement = placement;
@@ -69,6 +75,78 @@ public final class RaftCluster {
   /** {@return the id of the cluster; empty until this node knows it} Asks no other node. */
   public Optional<String> id() {
     return Optional.of(state.clusterId()).filter(id -> !id.isEmpty());
+  }
+
+  /**
+   * Lists the pairs of keys whose messages wait for an operator, in all applications. These are the
+   * pairs whose target has refused a message, and the pairs that an {@linkplain #auditPairs audit}
+   * on this node has found.
+   *
+   * @return about 10,000 pairs of each kind at most; fails if a partition does not answer
+   */
+  public CompletionStage<List<StalledPair>> stalledPairs() {
+    return post.audit().stalledPairs();
+  }
+
+  /**
+   * Compares the numbers of all pairs of keys that have ever exchanged a message, by {@code
+   * Rows.send} or by an {@code Outbox} whose relay runs on this node. Requests go on meanwhile. In
+   * a cluster that a restore or a recovery has made, each node does this by itself after its start.
+   *
+   * @return as {@link #stalledPairs} afterwards; also fails if partitions are split or merged
+   *     meanwhile
+   */
+  public CompletionStage<List<StalledPair>> auditPairs() {
+    return post.audit().run().thenCompose(done -> stalledPairs());
+  }
+
+  /**
+   * Lets a stalled pair go on with its next message. A refused message is delivered again.
+   *
+   * <p>If the numbers do not fit, the target takes over the sender's numbers. Waiting messages that
+   * the target had applied before the restore or recovery are deleted, without a call of an
+   * outbox's settler. They are told from newer messages by their log times. <b>This brings back
+   * neither lost messages nor lost commands</b>, so correct the state of both keys from your own
+   * records.
+   *
+   * @param pair only its partition and its keys count
+   * @return fails if a partition does not answer; a retry is safe
+   */
+  public CompletionStage<Done> redeliver(StalledPair pair) {
+    return post.resume(pair, 0).thenApply(done -> Done.getInstance());
+  }
+
+  /**
+   * Deletes the next message of a pair without delivering it, and lets the pair go on as {@link
+   * #redeliver} does. The sender is not told, so refund a dropped transfer with a command of your
+   * own.
+   *
+   * @param pair only its partition, its keys and {@link StalledPair#next} count
+   * @return true if this call has dropped the message, which is then never applied. False if that
+   *     message is not the next waiting message. The stage fails if a partition does not answer,
+   *     and the message may have been dropped then
+   */
+  public CompletionStage<Boolean> dropMessage(StalledPair pair) {
+    return pair.next() < 1
+        ? CompletableFuture.completedStage(false)
+        : post.resume(pair, pair.next());
+  }
+
+  /**
+   * Lets audits and repairs reach an outbox. Its relay calls this.
+   *
+   * @param application empty for the main application
+   * @param query encodes a packet as a query
+   * @param command encodes a packet as a command
+   * @param answer finds the packet in an encoded result
+   */
+  @InternalApi
+  public void auditOutbox(
+      Optional<String> application,
+      UnaryOperator<byte[]> query,
+      UnaryOperator<byte[]> command,
+      UnaryOperator<byte[]> answer) {
+    post.hasOutbox(application, new NodePost.Wrapping(query, command, answer));
   }
 
   /** {@return the partitions of the cluster, and requests to split, merge and move them} */

@@ -191,7 +191,8 @@ public final class RaftNode implements Extension {
             new ClusterReports(system, state, addresses),
             lifecycle::changes,
             this::ready,
-            new ClusterPartitions(system, settings, state, routes, polls, lifecycle::changes));
+            new ClusterPartitions(system, settings, state, routes, polls, lifecycle::changes),
+            clients.post(state));
     Monitor.get(system)
         .nameNodes(
             id().value(), (partition, replica) -> nodeOf(partition, replica).map(NodeId::value));

@@ -132,7 +132,8 @@ final class HostedCalls implements Listener<HostedCall> {
   /** Tells whether a leader has refused a new request for longer than a call should wait. */
   static boolean isOverBudget(ProposalResult<byte[]> result) {
     return result instanceof Rejected<byte[]> rejected
-        && rejected.cause().equals(RejectCause.TABLE_BUDGET_FULL);
+        && (rejected.cause().equals(RejectCause.TABLE_BUDGET_FULL)
+            || rejected.cause().equals(RejectCause.MESSAGE_BACKLOG_FULL));
   }
 
   /** Ends the calls whose deadline has come. */

@@ -25,12 +25,14 @@ final class Retries {
   }
 
   /**
-   * Tells whether the client retries by itself. A full disk takes too long for that. A query that
-   * one replica cannot decode is tried at the others, which may run a newer application.
+   * Tells whether the client retries by itself. A full disk takes too long for that, and so does a
+   * full backlog of messages. A query that one replica cannot decode is tried at the others, which
+   * may run a newer application.
    */
   static boolean isWorthwhile(Rejection rejection) {
     return switch (rejection.reason()) {
-      case NOT_LEADER, OVERLOADED, RESTORING -> true;
+      case NOT_LEADER, RESTORING -> true;
+      case OVERLOADED -> !rejection.cause().equals(RejectCause.MESSAGE_BACKLOG_FULL);
       case UNAVAILABLE ->
           rejection.retryCanHelp() || rejection.cause().equals(RejectCause.QUERY_UNREADABLE);
       case TOO_LARGE, NO_SPACE -> false;

@@ -84,6 +84,23 @@ enum Code {
    */
   TABLES_FULL,
   /**
+   * A `DiskMachine` keeps an `Outbox` in a field. No snapshot includes that outbox, so a restart
+   * loses its messages.
+   */
+  OUTBOX_ON_DISK,
+  /**
+   * The numbers of some pairs of keys do not fit. A restore or a recovery has lost messages, or the
+   * commands that sent them.
+   */
+  MESSAGES_DIFFER,
+  /** The target of a message between keys has refused it, so its pair waits for an operator. */
+  MESSAGES_STALLED,
+  /**
+   * Messages between keys wait to be delivered. The finding gives their number and the age of the
+   * oldest, and is a warning from an age of 10 s on.
+   */
+  MESSAGES_WAITING,
+  /**
    * The cluster has a named application that the node was started without, so the node runs none of
    * its replicas.
    */

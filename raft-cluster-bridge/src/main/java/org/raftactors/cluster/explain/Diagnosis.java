@@ -60,6 +60,7 @@ public final class Diagnosis {
         new HostRules(survey, node, findings).apply();
         new MembershipRules(survey, node, system, only.isEmpty(), findings).apply();
         new TableRules(node.id(), findings).apply(survey.facts(node.id()));
+        survey.facts(node.id()).messages().ifPresent(new MessageRules(node.id(), findings)::apply);
       }
     }
     new SteeringRules(survey, counted, findings).apply();

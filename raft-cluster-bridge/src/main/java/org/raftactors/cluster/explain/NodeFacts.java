@@ -25,6 +25,7 @@ import org.raftactors.cluster.disk.NodeCondition;
  * @param steering empty from release 0.2.0, and if the node does not balance leaders
  * @param stateStore empty unless the node has a state store that is in trouble
  * @param settings empty from releases before 0.4.0
+ * @param messages empty from releases before 0.4.0
  */
 public record NodeFacts(
     NodeId node,
@@ -40,7 +41,22 @@ public record NodeFacts(
     Optional<Formation> formation,
     Optional<SteeringFacts> steering,
     Optional<StateStore> stateStore,
-    Optional<SettingFacts> settings) {
+    Optional<SettingFacts> settings,
+    Optional<Messages> messages) {
+
+  /**
+   * The messages between keys in the partitions that the node leads.
+   *
+   * @param oldestMillis the time for which the oldest message has waited
+   * @param misfitPairs pairs of any partition whose numbers do not fit, by the node's audit
+   * @param outboxFields the fields of state machines on disk that hold an outbox
+   */
+  public record Messages(
+      long waiting,
+      long oldestMillis,
+      long stalledPairs,
+      long misfitPairs,
+      List<String> outboxFields) {}
 
   /**
    * The trouble of the database that holds the rows of the node's state machines.
@@ -278,6 +294,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -296,6 +313,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         belonging,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -99,6 +99,9 @@ final class Launch {
     }
     setup.addresses().belongsTo(cluster, settings.self());
     setup.state().releases().gate().restored(start.positions());
+    if (cluster.wasRecovered() || !cluster.origin().isEmpty()) {
+      setup.state().markUneven();
+    }
     setup.state().belongsTo(cluster.clusterId());
     setup.state().follow(initial);
     MappedReplica first = initial.partitions().at(0).replicaOn(settings.self());

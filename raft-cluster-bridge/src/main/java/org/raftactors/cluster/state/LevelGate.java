@@ -72,7 +72,7 @@ public final class LevelGate implements HostedGate {
   }
 
   /** Notes that a replica holds data of a level. */
-  void dataNeeds(int level) {
+  public void dataNeeds(int level) {
     neededByData.accumulateAndGet(level, Math::max);
   }
 

@@ -89,6 +89,7 @@ public final class NodeState {
   private volatile Optional<Whereabouts> whereabouts = Optional.empty();
   private final Standstill standstill;
   private volatile String clusterId = "";
+  private volatile boolean uneven;
   private volatile boolean passing;
   private volatile boolean removed;
   private volatile boolean stopping;
@@ -200,6 +201,15 @@ public final class NodeState {
   /** The node belongs to a cluster. */
   public void belongsTo(String cluster) {
     clusterId = cluster;
+  }
+
+  /** Tells whether a restore or a recovery has begun the partitions at different moments. */
+  public boolean mayBeUneven() {
+    return uneven;
+  }
+
+  public void markUneven() {
+    uneven = true;
   }
 
   /**

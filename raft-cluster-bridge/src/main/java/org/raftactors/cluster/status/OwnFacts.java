@@ -44,6 +44,8 @@ import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
+import org.raftactors.post.Post;
+import org.raftactors.post.Posts;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.security.Security;
 import org.raftactors.security.SecurityStatus;
@@ -106,7 +108,19 @@ record OwnFacts(
                             each ->
                                 new NodeFacts.StateStore(
                                     each.directory(), each.condition().name(), each.problem())),
-                    Optional.of(SettingFacts.of(system.settings().config()))));
+                    Optional.of(SettingFacts.of(system.settings().config())),
+                    Optional.of(messages())));
+  }
+
+  private NodeFacts.Messages messages() {
+    Posts posts = Posts.get(system);
+    Post.Backlog backlog = posts.backlog();
+    return new NodeFacts.Messages(
+        backlog.messages(),
+        backlog.ageMillis(ProcessEnvironment.of(system).currentTimeMillis()),
+        backlog.stalledPairs(),
+        posts.misfitPairs().get(),
+        List.copyOf(posts.outboxFields()));
   }
 
   /**

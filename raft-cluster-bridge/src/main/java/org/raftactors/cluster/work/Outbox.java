@@ -9,13 +9,16 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
 import org.raftactors.FrozenMap;
 import org.raftactors.KeyRange;
 import org.raftactors.SnapshotView;
 import org.raftactors.cluster.work.OutboxFormat.Applied;
+import org.raftactors.cluster.work.OutboxFormat.Audit;
 import org.raftactors.cluster.work.OutboxFormat.Bytes;
 import org.raftactors.cluster.work.OutboxFormat.Deliver;
 import org.raftactors.cluster.work.OutboxFormat.Ignored;
@@ -26,6 +29,7 @@ import org.raftactors.cluster.work.OutboxFormat.Receipt;
 import org.raftactors.cluster.work.OutboxFormat.Scan;
 import org.raftactors.cluster.work.OutboxFormat.Settle;
 import org.raftactors.cluster.work.OutboxFormat.Step;
+import org.raftactors.core.post.Packet;
 
 /**
  * A part of a state machine that sends messages from one key to another, even across partitions.
@@ -39,8 +43,12 @@ import org.raftactors.cluster.work.OutboxFormat.Step;
  * in a partition that was created by name, because keys do not lead to such a partition.
  *
  * <p>The messages of a pair are numbered, and the numbers are stored for good. If a restore from a
- * backup leaves the two sides with numbers that do not fit, the pair stalls until it is repaired
- * with {@link #resetSent} and {@link #resetReceived}.
+ * backup leaves the two sides with numbers that do not fit, the pair stalls. {@link
+ * org.raftactors.cluster.RaftCluster#auditPairs} lists such pairs, and {@link
+ * org.raftactors.cluster.RaftCluster#redeliver} repairs them. So do {@link #resetSent} and {@link
+ * #resetReceived}, in commands of your own.
+ *
+ * <p>A {@code DiskMachine} cannot keep an outbox. It sends commands with {@code Rows.send}.
  *
  * @param <M> messages
  * @param <A> results that the receiver returns to the sender
@@ -202,9 +210,15 @@ public final class Outbox<M, A> {
     Step step = packet.step();
     if (step instanceof Deliver deliver) {
       return OutboxPacket.of(deliver(context, deliver.letter()));
+    } else if (step instanceof Audit audit) {
+      return answer(new OutboxAudit(this).apply(context, audit.packet()));
     }
     return OutboxPacket.of(
         step instanceof Settle settle ? settle(context, settle.receipt()) : new Ignored());
+  }
+
+  private static OutboxPacket answer(List<org.raftactors.core.post.Letter> letters) {
+    return OutboxPacket.of(new Audit(new Packet(Packet.Kind.ANSWER, letters)));
   }
 
   /** One receipt is enough, because the sender offers a letter only after settling the previous. */
@@ -247,7 +261,11 @@ public final class Outbox<M, A> {
    * @throws IllegalArgumentException if the packet is not a query
    */
   public OutboxPacket query(OutboxPacket packet) {
-    if (!(packet.step() instanceof Scan scan)) {
+    Step step = packet.step();
+    if (step instanceof Audit audit) {
+      return answer(new OutboxAudit(this).query(audit.packet()));
+    }
+    if (!(step instanceof Scan scan)) {
       throw new IllegalArgumentException(packet + " is not a query");
     }
     List<Letter> page = new ArrayList<>();
@@ -312,11 +330,35 @@ public final class Outbox<M, A> {
    * @param number counts as received; it must be greater than all numbers of both sides
    */
   public void resetReceived(String to, String from, long number) {
+    resetReceived(to, from, number, Long.MIN_VALUE);
+  }
+
+  void resetReceived(String to, String from, long number, long sentAt) {
     Pair pair = new Pair(from, to);
     if (isStorable(pair)) {
-      Letter unmatched = new Letter(pair, number, Long.MIN_VALUE, Bytes.NONE);
+      Letter unmatched = new Letter(pair, number, sentAt, Bytes.NONE);
       lastReceived.put(pair.reversed(), new Receipt(unmatched, Bytes.NONE));
     }
+  }
+
+  /** Drops the waiting letters up to a number, without a call of the settler. */
+  void dropThrough(Pair pair, long number) {
+    List<Letter> kept = lettersOf(pair).stream().filter(each -> each.number() > number).toList();
+    weight += weightOf(kept) - weightOf(lettersOf(pair));
+    if (kept.isEmpty()) {
+      waiting.remove(pair);
+    } else {
+      waiting.put(pair, kept);
+    }
+  }
+
+  /** Lists the pairs in which a key of this partition is the sender, or else the target. */
+  Set<Pair> pairsFrom(Pair first, boolean received, int limit) {
+    return (received ? lastReceived : lastSent).page(first, AFTER_ALL, limit).keySet();
+  }
+
+  @Nullable Receipt receiptOf(Pair pair) {
+    return lastReceived.get(pair);
   }
 
   /** Keys that are too long for any message have nothing to repair, and would break snapshots. */
@@ -392,7 +434,7 @@ public final class Outbox<M, A> {
         letter.body().decode(messages));
   }
 
-  private List<Letter> lettersOf(Pair pair) {
+  List<Letter> lettersOf(Pair pair) {
     return requireNonNullElse(waiting.get(pair), List.of());
   }
 

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.raftactors.Codec;
+import org.raftactors.core.post.Packet;
 
 /**
  * What an outbox stores and exchanges with its relay. Numbers are big-endian. A text is written by
@@ -93,6 +94,9 @@ final class OutboxFormat {
   /** Kind 6 answers a packet that was out of turn. It says nothing about the message's fate. */
   record Ignored() implements Step {}
 
+  /** Kind 7 holds a query, a command or an answer of the audit, in the bytes of that packet. */
+  record Audit(Packet packet) implements Step {}
+
   static final Codec<Pair> PAIR = codec(OutboxFormat::writePair, OutboxFormat::readPair);
   static final Codec<Long> NUMBER = codec(DataOutputStream::writeLong, DataInputStream::readLong);
   static final Codec<List<Letter>> LETTERS =
@@ -130,6 +134,9 @@ final class OutboxFormat {
     } else if (step instanceof Applied applied) {
       out.writeByte(5);
       writeBytes(out, applied.result());
+    } else if (step instanceof Audit audit) {
+      out.writeByte(7);
+      writeBytes(out, new Bytes(audit.packet().encode()));
     } else {
       out.writeByte(6);
     }
@@ -145,8 +152,13 @@ final class OutboxFormat {
       case 4 -> new Settle(readReceipt(in));
       case 5 -> new Applied(readBytes(in));
       case 6 -> new Ignored();
+      case 7 -> audit(readBytes(in).array);
       default -> throw new IOException("the kind of packet " + kind + " is unknown");
     };
+  }
+
+  static Audit audit(byte[] packet) {
+    return new Audit(Packet.decode(packet, 0, packet.length));
   }
 
   private static void writePair(DataOutputStream out, Pair pair) throws IOException {

@@ -12,6 +12,7 @@ import org.raftactors.cluster.work.OutboxFormat.Receipt;
 import org.raftactors.cluster.work.OutboxFormat.Scan;
 import org.raftactors.cluster.work.OutboxFormat.Settle;
 import org.raftactors.cluster.work.OutboxFormat.Step;
+import org.raftactors.core.post.Packet;
 
 /**
  * A command, query or result that an {@link OutboxRelay} exchanges with an {@link Outbox}. An
@@ -58,6 +59,9 @@ public record OutboxPacket(byte[] bytes) {
     Step step = step();
     if (step instanceof Deliver deliver) {
       return deliver.letter().pair().other();
+    } else if (step instanceof OutboxFormat.Audit audit && audit.packet().kind().isCommand()) {
+      var mark = audit.packet().letters().get(0);
+      return audit.packet().kind() == Packet.Kind.RESET ? mark.to() : mark.from();
     }
     return step instanceof Settle settle ? settle.receipt().letter().pair().key() : "";
   }

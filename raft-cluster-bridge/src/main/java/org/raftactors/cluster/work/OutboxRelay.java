@@ -4,9 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
+import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.NamedApplication;
@@ -71,6 +73,7 @@ public final class OutboxRelay<C, Q, R> {
   public RaftLeaders.Registration run(
       RaftNode node, String name, RaftApplication<C, Q, R> application) {
     RaftClient<C, Q, R> client = node.client(application);
+    offerAudit(node, Optional.empty(), application.codecs());
     return node.leaders().run(name, leader -> rounds(name, client, leader.partition()));
   }
 
@@ -85,8 +88,22 @@ public final class OutboxRelay<C, Q, R> {
   public RaftLeaders.Registration run(
       RaftNode node, String name, NamedApplication<C, Q, R> application) {
     RaftClient<C, Q, R> client = node.client(application);
+    offerAudit(node, Optional.of(application.name()), application.application().codecs());
     return node.leaders()
         .run(name, application, leader -> rounds(name, client, leader.partition()));
+  }
+
+  private void offerAudit(RaftNode node, Optional<String> application, Codecs<C, Q, R> codecs) {
+    Function<byte[], OutboxPacket> packet = bytes -> OutboxPacket.of(OutboxFormat.audit(bytes));
+    node.cluster()
+        .auditOutbox(
+            application,
+            bytes -> codecs.query().encode(query.apply(packet.apply(bytes))),
+            bytes -> codecs.command().encode(command.apply(packet.apply(bytes))),
+            bytes -> {
+              OutboxPacket answer = reply.apply(codecs.result().decode(bytes, 0, bytes.length));
+              return ((OutboxFormat.Audit) answer.step()).packet().encode();
+            });
   }
 
   private Behavior<Rounds.Message> rounds(

@@ -86,8 +86,8 @@ final class Sweeps {
     if (sweeps == STALLED_AFTER) {
       LOG.warn(
           "a pair of an outbox has stalled, because the target expects another number than {}. One"
-              + " side has lost commands, as after a restore. Compare Outbox.numbers of both keys,"
-              + " and repair the pair with Outbox.resetReceived and Outbox.resetSent",
+              + " side has lost commands, as after a restore. List such pairs with"
+              + " RaftCluster.auditPairs or the command 'stalled-pairs --audit', and repair them",
           delivery);
     }
     return completedStage(false);

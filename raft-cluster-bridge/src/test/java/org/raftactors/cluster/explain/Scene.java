@@ -133,6 +133,7 @@ final class Scene {
             node.formation,
             Optional.empty(),
             node.stateStore,
+            Optional.empty(),
             Optional.empty()),
         node.clockAheadMillis);
   }

@@ -1,0 +1,35 @@
+package org.raftactors.cluster;
+
+import java.util.Optional;
+import org.raftactors.PartitionId;
+
+/**
+ * A sender and a target between which no message is delivered until an operator acts. Obtained from
+ * {@link RaftCluster#stalledPairs}. The messages of a pair are numbered from 1.
+ *
+ * @param partition the partition of the sender
+ * @param from the sender's key
+ * @param to the target's key
+ * @param refused true if the target has refused message {@code next}. False if the numbers of the
+ *     two keys do not fit, because a restore or a recovery has taken one key further back than the
+ *     other
+ * @param sent the last message that the sender has sent
+ * @param settled the last message that the sender knows to have arrived. If it is above {@code
+ *     received}, the target has lost the effects of messages
+ * @param received the last message that the target has applied. If it is above {@code sent}, the
+ *     sender has lost the commands that sent messages. A restored sender uses those numbers again,
+ *     so it may have lost commands even if the numbers look right
+ * @param next the message that is delivered next; above {@code sent} if no such message waits
+ * @param command that message's command as text; empty if there is none, or the pair belongs to an
+ *     {@code Outbox}
+ */
+public record StalledPair(
+    PartitionId partition,
+    String from,
+    String to,
+    boolean refused,
+    long sent,
+    long settled,
+    long received,
+    long next,
+    Optional<String> command) {}

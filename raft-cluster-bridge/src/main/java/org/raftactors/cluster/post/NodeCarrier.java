@@ -1,0 +1,149 @@
+package org.raftactors.cluster.post;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.ReadLevel;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
+import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.client.HostedEnd;
+import org.raftactors.cluster.client.HostedScope;
+import org.raftactors.cluster.client.HostedSender;
+import org.raftactors.cluster.client.Routes;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.PositionRange;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Id;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+import org.raftactors.post.Carrier;
+import org.raftactors.post.Declined;
+import org.raftactors.post.Post;
+
+/**
+ * Takes packets to the partitions of one application. Thread-safe.
+ *
+ * @param hasLevel takes a step towards the format level of packets, and tells whether it is reached
+ * @param named the partition that has all keys, because it was created by name; else null
+ * @param outbox wraps the packets for an application with an outbox; else null
+ */
+record NodeCarrier(
+    ClientEngine engine,
+    HostedSender sender,
+    Routes routes,
+    BooleanSupplier hasLevel,
+    @Nullable PartitionId named,
+    NodePost.@Nullable Wrapping outbox)
+    implements Carrier {
+
+  private static final Duration DEADLINE = Duration.ofSeconds(5);
+  private static final Duration LOOK = Duration.ofMillis(50);
+
+  NodeCarrier with(@Nullable PartitionId only, NodePost.@Nullable Wrapping wrapping) {
+    return new NodeCarrier(engine, sender, routes, hasLevel, only, wrapping);
+  }
+
+  private KeySpace keys() {
+    return new KeySpace(routes.map().initialPartitions());
+  }
+
+  /** Returns null if the partition that was created by name has been removed. */
+  @Nullable MappedPartition ownerOf(String key) {
+    return named != null
+        ? routes.map().partition(named)
+        : routes.map().partitions().at(keys().position(key));
+  }
+
+  @Override
+  public KeyRange rangeOf(String key) {
+    MappedPartition owner = ownerOf(key);
+    PositionRange all = new PositionRange(0, -1);
+    PositionRange range = owner == null ? all : owner.range().orElse(all);
+    return new KeyRange(keys(), range.first(), range.last());
+  }
+
+  @Override
+  public CompletionStage<List<Letter>> read(String key, Packet query) {
+    return read(ownerOf(key), query);
+  }
+
+  CompletionStage<List<Letter>> read(@Nullable MappedPartition partition, Packet query) {
+    if (partition == null) {
+      return declined(RejectCause.PARTITION_REMOVED);
+    } else if (outbox == null && !hasLevel.getAsBoolean()) {
+      return declined(RejectCause.LEVEL_NOT_RAISED);
+    }
+    byte[] bytes = outbox == null ? query.encode() : outbox.query().apply(query.encode());
+    return engine
+        .read(partition, bytes, ReadLevel.LINEARIZABLE, DEADLINE)
+        .thenApply(answer -> lettersOf(answer.resultOrThrow()));
+  }
+
+  private List<Letter> lettersOf(byte[] answer) {
+    byte[] bytes = outbox == null ? answer : outbox.answer().apply(answer);
+    return Packet.decode(bytes, 0, bytes.length).letters();
+  }
+
+  @Override
+  public CompletionStage<Integer> propose(String key, Body body) {
+    return propose(key, body, DEADLINE);
+  }
+
+  private CompletionStage<Integer> propose(String key, Body body, Duration forLevel) {
+    Packet packet = Objects.requireNonNull(body.packet());
+    if (!hasLevel.getAsBoolean()) {
+      return forLevel.isNegative()
+          ? declined(RejectCause.LEVEL_NOT_RAISED)
+          : CompletableFuture.supplyAsync(
+                  () -> forLevel.minus(LOOK), engine.process().delayed(LOOK))
+              .thenCompose(left -> propose(key, body, left));
+    } else if (outbox != null) {
+      return engine
+          .propose(keys(), keys().position(key), outbox.command().apply(packet.encode()), DEADLINE)
+          .thenApply(
+              answer -> lettersOf(answer.resultOrThrow()).isEmpty() ? Post.MISFIT : Post.DONE);
+    }
+    HostedScope scope = named == null ? HostedScope.BY_KEY : new HostedScope(named, List.of());
+    Id id = packet.kind() == Packet.Kind.RESET ? randomId() : null;
+    return engine
+        .submit(
+            sender,
+            scope,
+            keys ->
+                id == null
+                    ? new HostedEntry.Plain(keys.position(key), body)
+                    : new HostedEntry.Once(
+                        keys.position(key), id, 0, 12 * DEADLINE.toMillis(), body),
+            packet.size() + body.commands().stream().mapToInt(each -> each.length()).sum(),
+            DEADLINE)
+        .thenApply(NodeCarrier::verdictOf);
+  }
+
+  private Id randomId() {
+    return new Id(
+        engine.process().secureRandom().nextLong(), engine.process().secureRandom().nextLong());
+  }
+
+  private static int verdictOf(HostedEnd end) {
+    if (end instanceof HostedEnd.Answered answer && answer.outcome().result() != null) {
+      return ByteBuffer.wrap(answer.outcome().result()).getInt();
+    } else if (end instanceof HostedEnd.Unanswered none && none.result() instanceof Rejection no) {
+      throw new Declined(no.cause());
+    }
+    throw new IllegalStateException("the outcome is not known: " + end);
+  }
+
+  private static <T> CompletionStage<T> declined(RejectCause cause) {
+    return CompletableFuture.failedStage(new Declined(cause));
+  }
+}

@@ -1,0 +1,190 @@
+package org.raftactors.cluster.post;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedStage;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.raftactors.KeyRange;
+import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+import org.raftactors.core.post.Packet.Kind;
+import org.raftactors.post.Post;
+
+/** Examines and repairs the pairs of one application, while its relays go on. Keeps nothing. */
+record Pairs(NodeCarrier carrier) {
+
+  /** A search ends when it has found this many pairs. */
+  private static final int MOST_FOUND = 10_000;
+
+  /** Runs a step for each item, one after the other. */
+  static <T> CompletionStage<?> inTurn(Iterable<T> items, Function<T, CompletionStage<?>> step) {
+    CompletionStage<?> last = completedStage(items);
+    for (T item : items) {
+      last = last.thenCompose(done -> step.apply(item));
+    }
+    return last;
+  }
+
+  /** Gives the stalled letters, or the misfits among the pairs of other lists. */
+  CompletionStage<List<Letter>> find(List<MappedPartition> partitions, Kind... lists) {
+    Map<List<String>, Letter> found = new LinkedHashMap<>();
+    return inTurn(
+            partitions, each -> inTurn(List.of(lists), list -> find(each, list, List.of(), found)))
+        .thenApply(done -> List.copyOf(found.values()));
+  }
+
+  private CompletionStage<Boolean> find(
+      MappedPartition partition, Kind list, List<Letter> after, Map<List<String>, Letter> found) {
+    return carrier
+        .read(carrier.routes().map().partition(partition.id()), new Packet(list, after))
+        .thenCompose(
+            page ->
+                (page.isEmpty() || found.size() >= MOST_FOUND)
+                    ? completedStage(true)
+                    : (list == Kind.LIST_STALLED ? completedStage(page) : misfits(page))
+                        .thenCompose(
+                            pairs -> {
+                              found.putAll(byPair(pairs));
+                              return find(
+                                  partition, list, List.of(page.get(page.size() - 1)), found);
+                            }));
+  }
+
+  private static Map<List<String>, Letter> byPair(Collection<Letter> letters) {
+    Map<List<String>, Letter> byPair = new LinkedHashMap<>();
+    letters.forEach(letter -> byPair.put(letter.pair(), letter));
+    return byPair;
+  }
+
+  /**
+   * Gives the marks of the targets that no letter of their senders follows. The marks are read
+   * again afterwards, because a pair that has moved on meanwhile fits.
+   */
+  CompletionStage<List<Letter>> misfits(List<Letter> pairs) {
+    return ask(Kind.MARKS, pairs)
+        .thenCompose(marks -> keep(marks, Kind.NEXT, (mark, next) -> !next.follows(mark)))
+        .thenCompose(marks -> keep(marks, Kind.MARKS, Letter::matches));
+  }
+
+  private CompletionStage<List<Letter>> keep(
+      List<Letter> marks, Kind query, BiPredicate<Letter, Letter> test) {
+    return ask(query, marks)
+        .thenApply(Pairs::byPair)
+        .thenApply(
+            answers ->
+                marks.stream()
+                    .filter(mark -> test.test(mark, requireNonNull(answers.get(mark.pair()))))
+                    .toList());
+  }
+
+  /** Asks all partitions at once, but for one page of letters at a time. */
+  private CompletionStage<List<Letter>> ask(Kind query, List<Letter> letters) {
+    Function<Letter, String> key = query == Kind.MARKS ? Letter::to : Letter::from;
+    Map<KeyRange, List<Letter>> groups = new LinkedHashMap<>();
+    int count = 0;
+    for (long room = Letter.MAX_WEIGHT; count < letters.size() && room > 0; count++) {
+      Letter each = letters.get(count);
+      groups.computeIfAbsent(carrier.rangeOf(key.apply(each)), any -> new ArrayList<>()).add(each);
+      room -= each.weight();
+    }
+    CompletionStage<List<Letter>> all = completedStage(List.of());
+    for (List<Letter> group : groups.values()) {
+      all =
+          all.thenCombine(
+              carrier.read(key.apply(group.get(0)), new Packet(query, group)), Pairs::both);
+    }
+    List<Letter> rest = letters.subList(count, letters.size());
+    return rest.isEmpty()
+        ? all
+        : all.thenCompose(first -> ask(query, rest).thenApply(others -> both(first, others)));
+  }
+
+  private static List<Letter> both(List<Letter> first, List<Letter> second) {
+    return Stream.concat(first.stream(), second.stream()).toList();
+  }
+
+  /** Reads the numbers of the stalled pairs, and of the suspects that still do not fit. */
+  CompletionStage<List<StalledPair>> describe(
+      List<Letter> stalled, List<Letter> suspects, Function<byte[], String> commands) {
+    List<StalledPair> all = new ArrayList<>();
+    return misfits(List.copyOf(byPair(both(stalled, suspects)).values()))
+        .thenApply(Pairs::byPair)
+        .thenCompose(
+            misfits ->
+                inTurn(
+                    byPair(both(stalled, List.copyOf(misfits.values()))).values(),
+                    each ->
+                        describe(each, !misfits.containsKey(each.pair()), commands)
+                            .thenAccept(all::add)))
+        .thenApply(done -> all);
+  }
+
+  private CompletionStage<StalledPair> describe(
+      Letter found, boolean refused, Function<byte[], String> commands) {
+    Letter last = new Letter(found.from(), found.to(), Long.MAX_VALUE - 1, Long.MAX_VALUE, 0, 0);
+    Packet numbers =
+        new Packet(Kind.NEXT, List.of(refused ? found.before() : found, found.none(), last));
+    return ask(Kind.MARKS, List.of(found))
+        .thenCombine(
+            carrier.read(found.from(), numbers),
+            (marks, next) ->
+                new StalledPair(
+                    requireNonNull(carrier.ownerOf(found.from())).id(),
+                    found.from(),
+                    found.to(),
+                    refused,
+                    next.get(2).number() - 1,
+                    next.get(1).number() - 1,
+                    marks.get(0).number(),
+                    next.get(0).number(),
+                    Optional.of(next.get(0))
+                        .filter(each -> each.hash() != 0 && carrier.outbox() == null)
+                        .map(each -> commands.apply(each.body()))));
+  }
+
+  /**
+   * Moves the target's mark to the letter before the next letter, or to a dropped letter, and then
+   * ends the stall. The mark moves only if it is still as it was read, so a letter is either
+   * dropped or delivered. Both steps may be retried.
+   *
+   * @param dropped the number of the letter to drop, or 0
+   * @return false if the letter to drop is not the next letter
+   */
+  CompletionStage<Boolean> resume(Letter pair, long dropped) {
+    return ask(Kind.MARKS, List.of(pair))
+        .thenCompose(
+            marks ->
+                ask(Kind.NEXT, marks)
+                    .thenCompose(next -> resume(marks.get(0), next.get(0), dropped)));
+  }
+
+  private CompletionStage<Boolean> resume(Letter mark, Letter next, long dropped) {
+    if (dropped != 0 && (next.number() != dropped || next.hash() == 0)) {
+      return completedStage(false);
+    }
+    Letter wanted = dropped != 0 ? next : next.before();
+    CompletionStage<Integer> reset =
+        wanted.matches(mark)
+            ? completedStage(Post.DONE)
+            : carrier.propose(mark.to(), Body.carrying(Kind.RESET, List.of(mark, wanted)));
+    return reset.thenCompose(
+        verdict ->
+            verdict != Post.DONE
+                ? resume(mark, dropped)
+                : carrier
+                    .propose(mark.from(), Body.carrying(Kind.RESUME, List.of(wanted)))
+                    .thenApply(done -> true));
+  }
+}

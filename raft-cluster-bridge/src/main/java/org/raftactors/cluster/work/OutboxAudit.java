@@ -1,0 +1,102 @@
+package org.raftactors.cluster.work;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.raftactors.ApplyContext;
+import org.raftactors.cluster.work.OutboxFormat.Pair;
+import org.raftactors.cluster.work.OutboxFormat.Receipt;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+
+/**
+ * Shows an outbox to the audit that also serves messages on disk. An outbox has no hash over all
+ * letters of a pair, so this class judges whether a letter follows a mark, and makes up hashes that
+ * say so.
+ */
+record OutboxAudit(Outbox<?, ?> outbox) {
+
+  private static final int MOST_PER_PAGE = 256;
+
+  /** The hash of a waiting letter in an answer. The hashes of received letters are even. */
+  private static final long WAITS = 1;
+
+  List<Letter> query(Packet query) {
+    List<Letter> asked = query.letters();
+    return switch (query.kind()) {
+      case LIST_SENT -> list(asked, false);
+      case LIST_RECEIVED -> list(asked, true);
+      case MARKS -> asked.stream().map(this::markOf).toList();
+      case NEXT -> asked.stream().map(this::next).toList();
+      default -> List.of();
+    };
+  }
+
+  private List<Letter> list(List<Letter> after, boolean received) {
+    Pair first = new Pair("", "");
+    if (!after.isEmpty()) {
+      Pair last = received ? pairOf(after.get(0)).reversed() : pairOf(after.get(0));
+      first = new Pair(last.key(), last.other() + '\0');
+    }
+    List<Letter> page = new ArrayList<>();
+    for (Pair each : outbox.pairsFrom(first, received, MOST_PER_PAGE)) {
+      Pair pair = received ? each.reversed() : each;
+      page.add(Letter.none(pair.key(), pair.other()));
+    }
+    return page;
+  }
+
+  private static Pair pairOf(Letter letter) {
+    return new Pair(letter.from(), letter.to());
+  }
+
+  private static long hashOf(OutboxFormat.Letter letter) {
+    return 2 * (31 * letter.sentAt() + letter.body().hashCode());
+  }
+
+  private Letter markOf(Letter pair) {
+    Receipt last = outbox.receiptOf(pairOf(pair).reversed());
+    OutboxFormat.Letter letter = last == null ? null : last.letter();
+    return letter == null
+        ? pair.none()
+        : new Letter(pair.from(), pair.to(), letter.number(), letter.sentAt(), 0, hashOf(letter));
+  }
+
+  private boolean fits(Letter mark) {
+    List<OutboxFormat.Letter> waiting = outbox.lettersOf(pairOf(mark));
+    long settled = outbox.numbers(mark.from(), mark.to()).settled();
+    return mark.number() == settled
+        || (mark.number() == settled + 1
+            && !waiting.isEmpty()
+            && hashOf(waiting.get(0)) == mark.hash());
+  }
+
+  private Letter next(Letter mark) {
+    boolean fits = fits(mark);
+    long previous = fits ? mark.hash() : ~mark.hash();
+    for (OutboxFormat.Letter each : outbox.lettersOf(pairOf(mark))) {
+      if (each.number() > mark.number() || (!fits && each.sentAt() > mark.sentAt())) {
+        return new Letter(mark.from(), mark.to(), each.number(), each.sentAt(), previous, WAITS);
+      }
+    }
+    long sent = outbox.numbers(mark.from(), mark.to()).sent();
+    return new Letter(mark.from(), mark.to(), sent + 1, mark.sentAt(), previous, 0);
+  }
+
+  /** Applies a step of a repair. Returns its letters, or none if it does not fit. */
+  List<Letter> apply(ApplyContext context, Packet command) {
+    List<Letter> letters = command.letters();
+    if (command.kind() == Packet.Kind.RESET) {
+      Letter wanted = letters.get(1);
+      if (context.owns(wanted.to()) && markOf(wanted).matches(letters.get(0))) {
+        outbox.resetReceived(wanted.to(), wanted.from(), wanted.number(), wanted.sentAt());
+        return letters;
+      }
+    } else if (command.kind() == Packet.Kind.RESUME) {
+      letters.stream()
+          .filter(mark -> !fits(mark))
+          .forEach(mark -> outbox.dropThrough(pairOf(mark), mark.number()));
+      return letters;
+    }
+    return List.of();
+  }
+}
