@@ -175,6 +175,24 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'raft_messages_oldest_seconds', values: 1x20 100x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftMessagesWait"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_messages_differing_pairs', values: 0x20 3x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftMessagesDiffer"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'raft_table_fullest_partition_ratio', values: 0.7x20 0.9x40}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 19m, exp_samples: []}

@@ -146,6 +146,23 @@ groups:
             A state machine on {{ $labels.node }} stays more than 10,000 entries behind its log, so make it faster
             or lower the load.
 
+      - alert: RaftMessagesWait
+        expr: raft_messages_oldest_seconds > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Messages between keys have waited for more than a minute on {{ $labels.node }}, so run explain to find the
+            partition that cannot write, or the pair that has stalled.
+
+      - alert: RaftMessagesDiffer
+        expr: raft_messages_differing_pairs > 0
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            A restore or a recovery has lost messages between keys, or the commands that sent them, so list the pairs
+            with the command stalled-pairs at {{ $labels.node }} and repair them.
+
       - alert: RaftTableBudgetFillsUp
         expr: raft_table_used_bytes / raft_table_budget_bytes > 0.8
         for: 1m

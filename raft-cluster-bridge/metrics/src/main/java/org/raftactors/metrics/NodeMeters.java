@@ -42,6 +42,7 @@ final class NodeMeters {
     ClientMeters.register(meters, ClientCounters.get(system));
     JournalMeters.register(meters, Monitor.get(system)::journal);
     TableMeters.register(meters, system);
+    MessageMeters.register(meters, system);
     registerSecurity(Security.get(system));
     meters.gauge(
         "raft.moving.partitions",

@@ -39,6 +39,7 @@ public final class AdminTool {
           FactorCommand.class,
           GetCommand.class,
           InspectCommand.class,
+          MessageCommands.class,
           PartitionsCommand.class,
           PlanCommand.class,
           ReadinessWait.class,

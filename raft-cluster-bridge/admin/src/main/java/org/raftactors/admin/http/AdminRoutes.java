@@ -74,6 +74,7 @@ public final class AdminRoutes {
     return concat(
         of(new RunningNode(system)),
         new ReadinessRoutes(system).create(),
+        new MessageRoutes(RaftNode.get(system).cluster()).create(),
         new PartitionRoutes(RaftNode.get(system)).create());
   }
 

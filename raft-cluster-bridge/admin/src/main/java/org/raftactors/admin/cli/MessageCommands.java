@@ -1,0 +1,69 @@
+package org.raftactors.admin.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.raftactors.PartitionId;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Lists and resumes the pairs of keys whose messages need an operator. */
+final class MessageCommands {
+
+  private static final List<String> COLUMNS =
+      List.of("partition", "from", "to", "cause", "sent", "settled", "received", "next", "command");
+
+  private MessageCommands() {}
+
+  @Command(name = "stalled-pairs")
+  static boolean list(@Option(names = "--audit") boolean audit, @Mixin Target.Json target)
+      throws InterruptedException {
+    Conversation cluster = new Conversation(target);
+    return cluster.show(cluster.get("/raft/stalled-pairs?audit=" + audit), MessageCommands::table);
+  }
+
+  private static List<String> table(JsonNode answer) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(COLUMNS.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
+    for (JsonNode pair : answer.path("pairs")) {
+      rows.add(COLUMNS.stream().map(name -> pair.path(name).asText("-")).toList());
+    }
+    return rows.size() == 1 ? List.of("No pair is stalled.") : Columns.aligned(rows, 4, 7);
+  }
+
+  @Command(name = "redeliver")
+  static boolean redeliver(
+      @Parameters(paramLabel = "PARTITION") PartitionId partition,
+      @Option(names = "--from", paramLabel = "KEY", required = true) String from,
+      @Option(names = "--to", paramLabel = "KEY", required = true) String to,
+      @Mixin Target.Json target)
+      throws InterruptedException {
+    return post(target, "/raft/redeliver" + pair(partition, from, to), "The pair goes on.");
+  }
+
+  @Command(name = "drop-message")
+  static boolean drop(
+      @Parameters(paramLabel = "PARTITION") PartitionId partition,
+      @Option(names = "--from", paramLabel = "KEY", required = true) String from,
+      @Option(names = "--to", paramLabel = "KEY", required = true) String to,
+      @Option(names = "--number", paramLabel = "N", required = true) long number,
+      @Mixin Target.Json target)
+      throws InterruptedException {
+    String path = "/raft/drop-message" + pair(partition, from, to) + "&number=" + number;
+    return post(target, path, "Message " + number + " is dropped, and the pair goes on.");
+  }
+
+  private static String pair(PartitionId partition, String from, String to) {
+    return "?partition=%d&from=%s&to=%s"
+        .formatted(partition.value(), Conversation.encode(from), Conversation.encode(to));
+  }
+
+  private static boolean post(Target.Json target, String path, String done)
+      throws InterruptedException {
+    Conversation cluster = new Conversation(target);
+    return cluster.show(cluster.post(path), body -> List.of(done));
+  }
+}

@@ -1,0 +1,111 @@
+package org.raftactors.admin.http;
+
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.get;
+import static org.apache.pekko.http.javadsl.server.Directives.path;
+import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
+import static org.apache.pekko.http.javadsl.server.Directives.post;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.StalledPair;
+import org.raftactors.process.Stages;
+
+/** Routes about the messages between keys. They show keys and commands, so all need admin. */
+record MessageRoutes(RaftCluster cluster) {
+
+  Route create() {
+    List<String> pair = List.of("partition", "from", "to");
+    List<String> message = List.of("partition", "from", "to", "number");
+    return pathPrefix(
+        "raft",
+        () ->
+            concat(
+                path(
+                    "stalled-pairs",
+                    () -> get(() -> Parameters.answer(List.of("audit"), this::list))),
+                path("redeliver", () -> post(() -> Parameters.answer(pair, this::redeliver))),
+                path("drop-message", () -> post(() -> Parameters.answer(message, this::drop)))));
+  }
+
+  private CompletionStage<HttpResponse> list(Parameters given) {
+    return (given.flag("audit", false) ? cluster.auditPairs() : cluster.stalledPairs())
+        .thenApply(MessageRoutes::report)
+        .exceptionally(
+            failure ->
+                AdminRoutes.error(StatusCodes.SERVICE_UNAVAILABLE, "unavailable", text(failure)));
+  }
+
+  private static HttpResponse report(List<StalledPair> pairs) {
+    ObjectNode report = Reports.object();
+    ArrayNode all = report.putArray("pairs");
+    for (StalledPair each : pairs) {
+      all.addObject()
+          .put("partition", each.partition().value())
+          .put("from", each.from())
+          .put("to", each.to())
+          .put("cause", each.refused() ? "refused" : "numbers-differ")
+          .put("sent", each.sent())
+          .put("settled", each.settled())
+          .put("received", each.received())
+          .put("next", each.next())
+          .put("command", each.command().orElse(null));
+    }
+    return AdminRoutes.json(StatusCodes.OK, report);
+  }
+
+  private CompletionStage<HttpResponse> redeliver(Parameters given) {
+    return answer(cluster.redeliver(pair(given, 0)).thenApply(done -> true));
+  }
+
+  private CompletionStage<HttpResponse> drop(Parameters given) {
+    return answer(cluster.dropMessage(pair(given, given.number("number"))));
+  }
+
+  private static StalledPair pair(Parameters given, long next) {
+    return new StalledPair(
+        given.partition("partition"),
+        given.text("from"),
+        given.text("to"),
+        true,
+        0,
+        0,
+        0,
+        next,
+        Optional.empty());
+  }
+
+  private static CompletionStage<HttpResponse> answer(CompletionStage<Boolean> change) {
+    return change.handle(
+        (done, failure) -> {
+          if (Stages.cause(failure) instanceof IllegalArgumentException wrong) {
+            return AdminRoutes.error(StatusCodes.BAD_REQUEST, "bad-request", text(wrong));
+          } else if (failure != null) {
+            return AdminRoutes.error(
+                StatusCodes.GATEWAY_TIMEOUT,
+                "unknown",
+                "the change may have been made: list the stalled pairs again ("
+                    + text(failure)
+                    + ")");
+          }
+          return done
+              ? AdminRoutes.json(StatusCodes.OK, Reports.object().put("accepted", true))
+              : AdminRoutes.error(
+                  StatusCodes.CONFLICT,
+                  "refused",
+                  "that message is not the next waiting message of its pair, so nothing was"
+                      + " dropped");
+        });
+  }
+
+  private static String text(Throwable failure) {
+    return String.valueOf(Optional.ofNullable(Stages.cause(failure)).orElse(failure).getMessage());
+  }
+}
