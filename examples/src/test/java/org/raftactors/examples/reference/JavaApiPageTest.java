@@ -58,7 +58,10 @@ class JavaApiPageTest {
               KeySpace KeyRange FrozenMap ReplicaContext ResultStore
               StorageFailure KeyNotOwnedException
               """),
-          new Task("Keep a state on disk", "See [state on disk](state-on-disk.md).", "state.*"),
+          new Task(
+              "Keep a state on disk",
+              "See [state on disk](state-on-disk.md) and [transfers between keys](transfers.md).",
+              "state.* cluster.StalledPair"),
           new Task(
               "Encode commands and results",
               "A codec turns commands, queries and results into bytes and back.",

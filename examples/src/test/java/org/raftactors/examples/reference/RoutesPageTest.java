@@ -110,6 +110,16 @@ class RoutesPageTest {
       HEADER
       POST /cluster/transfer | `partition`, `to` | Moves the leadership of the partition to a node. The answer has `outcome` (`done` or `already-leader`), `partition`, `leader` and `term`. After `done`, balancing leaves the leadership alone for `heldMillis`, which is absent if balancing is off. | 200; 409 with `reason` and `message`; 503; 504
 
+      ## Messages between keys
+
+      These routes show and resume the [pairs of keys whose messages wait for an operator](transfers.md#when-a-pair-stalls). Take
+      `partition`, `from` and `to` from the list. A retry after a 504 is safe.
+
+      HEADER
+      GET /raft/stalled-pairs | [`audit`] | Lists the `pairs`, each with `partition`, `from`, `to`, `cause` (`refused` or `numbers-differ`), the numbers `sent`, `settled`, `received` and `next`, and the next `command`. With `audit=true`, it first compares the numbers of all pairs. | 200; 503 if a partition does not answer
+      POST /raft/redeliver | `partition`, `from`, `to` | Lets the pair go on with its next message. | 200, 504
+      POST /raft/drop-message | `partition`, `from`, `to`, `number` | Deletes the next message without delivering it, and lets the pair go on. | 200; 409 if `number` is not the next waiting message; 504
+
       ## Changing partitions
 
       The cluster carries out such a change as a *plan*, which [Splitting, merging and moving partitions](elastic.md) explains.

@@ -1,0 +1,427 @@
+package org.raftactors.examples.recipes;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.raftactors.examples.recipes.Notes.keysOf;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.Committed;
+import org.raftactors.PartitionId;
+import org.raftactors.ProposalResult;
+import org.raftactors.ReadLevel;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
+import org.raftactors.admin.cli.AdminTool;
+import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.NamedApplication;
+import org.raftactors.cluster.NodeData;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.Restore;
+import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.Ticket;
+import org.raftactors.cluster.TicketOutcome;
+import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.cluster.testkit.TestClusterBuilder;
+import org.raftactors.examples.embedding.TicketOperators;
+import org.raftactors.state.StateStore;
+
+/** Messages between the keys of a state machine on disk, on real nodes. */
+@SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
+class KeyMessagesTest {
+
+  private static final PartitionId P1 = new PartitionId(1);
+  private static final PartitionId P2 = new PartitionId(2);
+  private static final String A = keysOf(1, 2).get(0);
+  private static final String A2 = keysOf(1, 2).get(1);
+  private static final String B = keysOf(2, 2).get(0);
+  private static final String B2 = keysOf(2, 2).get(1);
+  private static final String PADDING = " " + "p".repeat(60_000);
+
+  private TestCluster cluster;
+  private RaftClient<String, String, String> client;
+  private NodeId node;
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private void start(int nodes) {
+    start(TestCluster.builderPerSystem(Notes::application).nodes(nodes));
+  }
+
+  private void start(TestClusterBuilder builder) {
+    cluster = builder.settings("raft-actors.node.partitions = 2").start();
+    use(cluster.nodes().get(0));
+  }
+
+  private void use(NodeId running) {
+    node = running;
+    client = cluster.client(node, Notes.application(cluster.system(node)));
+  }
+
+  private RaftCluster operator() {
+    return cluster.node(node).cluster();
+  }
+
+  private String run(String command) {
+    RequestId id = RequestId.of("" + System.nanoTime());
+    return cluster.await(client.proposeOnce(command, id)).resultOrThrow();
+  }
+
+  private String notes(String key) {
+    return cluster.await(client.read(key, ReadLevel.LINEARIZABLE)).resultOrThrow();
+  }
+
+  private static void eventually(ThrowingRunnable check) {
+    await().atMost(Duration.ofSeconds(90)).ignoreExceptions().untilAsserted(check);
+  }
+
+  private void awaitNotes(String key, String expected) {
+    eventually(() -> assertThat(notes(key)).isEqualTo(expected));
+  }
+
+  private List<String> findings() {
+    return cluster.await(operator().explain()).findings().stream()
+        .map(Finding::code)
+        .filter(code -> code.startsWith("messages-"))
+        .toList();
+  }
+
+  private RejectCause causeOf(CompletionStage<? extends ProposalResult<?>> request) {
+    ProposalResult<?> outcome = cluster.await(request);
+    assertThat(outcome).isInstanceOf(Rejection.class);
+    return ((Rejection) outcome).cause();
+  }
+
+  private String admin(int status, String... arguments) throws InterruptedException {
+    var server = cluster.await(TicketOperators.serve(cluster.system(node), 0));
+    var bytes = new ByteArrayOutputStream();
+    var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+    String address = "http://127.0.0.1:" + server.localAddress().getPort();
+    int exit = new AdminTool("admin", "NODES", address).run(List.of(arguments), out, out);
+    String text = bytes.toString(StandardCharsets.UTF_8);
+    assertThat(exit).as(text).isEqualTo(status);
+    return text;
+  }
+
+  @Test
+  void refusedMessage_holdsItsPairBack_untilAnOperatorActs(@TempDir Path scratch) throws Exception {
+    start(1);
+    String touch = "touch " + A;
+    List<String> commands = List.of("note 1", touch, "note 3", touch, "note 5");
+    cluster
+        .await(
+            client.proposeAll(
+                A,
+                commands.stream().map(each -> A + " send " + B + " " + each).toList(),
+                RequestId.of("all")))
+        .resultOrThrow();
+    run(A2 + " send " + B2 + " note other");
+
+    awaitNotes(B2, A2 + ":other ");
+    StalledPair second = new StalledPair(P1, A, B, true, 5, 1, 1, 2, Optional.of(B + " " + touch));
+    eventually(() -> assertThat(cluster.await(operator().stalledPairs())).containsExactly(second));
+    cluster.restart(node);
+    use(node);
+    eventually(() -> assertThat(findings()).contains("messages-stalled", "messages-waiting"));
+    assertThat(admin(0, "stalled-pairs", "--audit"))
+        .containsPattern("1 +%s +%s +refused +5 +1 +1 +2 +%s touch".formatted(A, B, B));
+
+    assertThat(admin(1, "drop-message", "p1", "--from", A, "--to", B, "--number", "3"))
+        .contains("nothing was dropped");
+    admin(0, "drop-message", "p1", "--from", A, "--to", B, "--number", "2");
+    awaitNotes(B, A + ":1 " + A + ":3 ");
+    assertThat(cluster.await(operator().dropMessage(second))).as("a retry").isFalse();
+    eventually(
+        () ->
+            assertThat(cluster.await(operator().stalledPairs()))
+                .map(StalledPair::next)
+                .containsExactly(4L));
+    run(B + " put tame yes");
+    admin(0, "redeliver", "1", "--from", A, "--to", B);
+
+    String all = "%s:1 %s:3 %s:%s %s:5 ".formatted(A, A, A, A, A);
+    awaitNotes(B, all);
+    eventually(() -> assertThat(findings()).isEmpty());
+    assertThat(admin(0, "stalled-pairs", "--audit")).contains("No pair is stalled");
+    assertThat(streamUpTo(B + " note 5"))
+        .containsSubsequence(B + " note 1", B + " note 3", B + " " + touch, B + " note 5")
+        .hasSize(6);
+    cluster.stop(node);
+    assertThat(inspected(B, scratch)).isEqualTo(all);
+  }
+
+  private List<String> streamUpTo(String last) {
+    var system = cluster.system(node);
+    return cluster.await(
+        cluster
+            .node(node)
+            .streams(Notes.application(system))
+            .fromStart(P2)
+            .mapConcat(Committed::commands)
+            .takeWhile(command -> !command.equals(last), true)
+            .runWith(Sink.seq(), system));
+  }
+
+  private String inspected(String key, Path scratch) throws IOException {
+    try (NodeData data = NodeData.open(cluster.directory(node));
+        StateStore store = StateStore.temporary(scratch)) {
+      var replica = data.replica(data.partitionOf(key));
+      var factory = store.factory(new Notes());
+      try (var state =
+          replica.asOfUncommitted(replica.last().index(), Notes.CODECS.command(), factory)) {
+        return state.query(key);
+      }
+    }
+  }
+
+  @Test
+  void messages_stayInTheirApplicationOrNamedPartition() {
+    start(
+        TestCluster.builderPerSystem(Notes::application)
+            .namedPerSystem(
+                system -> List.of(NamedApplication.of("more", 3, Notes.application(system))))
+            .nodes(1));
+    var more =
+        cluster.client(
+            node, NamedApplication.of("more", 3, Notes.application(cluster.system(node))));
+    var partitions = operator().partitions();
+    cluster.await(partitions.whenDone(cluster.await(partitions.create("named"))));
+    var named = client.forPartition(partitions.named("named").orElseThrow().id());
+    String far = keysOf(3, 3).get(0);
+    String near = keysOf(1, 3).get(0);
+
+    cluster
+        .await(more.proposeOnce(near + " send " + far + " note more", RequestId.of("1")))
+        .resultOrThrow();
+    cluster
+        .await(named.proposeOnce(A + " send " + B + " note named", RequestId.of("2")))
+        .resultOrThrow();
+
+    eventually(
+        () -> {
+          assertThat(cluster.await(more.read(far, ReadLevel.LINEARIZABLE)).resultOrThrow())
+              .isEqualTo(near + ":more ");
+          assertThat(cluster.await(named.read(B, ReadLevel.LINEARIZABLE)).resultOrThrow())
+              .isEqualTo(A + ":named ");
+        });
+    assertThat(notes(far) + notes(B)).isEmpty();
+    assertThat(cluster.await(operator().auditPairs())).isEmpty();
+    assertThat(operator().level()).isEqualTo(5);
+  }
+
+  @Test
+  @Tag("long")
+  void fullBacklog_rejectsOnlyCallersThatSendToTheMissingTarget(@TempDir Path scratch)
+      throws IOException {
+    start(3);
+    NodeId away = keepOnOneOtherNode(P2);
+    run(A + " send " + B + " note first");
+    awaitNotes(B, A + ":first ");
+    cluster.stop(away);
+    for (int i = 0; i < 18; i++) {
+      run(A + " send " + B + " note " + i + PADDING);
+    }
+    String more = A + " send " + B + " note more";
+    Ticket ticket = cluster.await(client.prepare(A, more, Duration.ofHours(1))).resultOrThrow();
+    var session = client.renewingSession();
+
+    assertThat(causeOf(client.propose(more))).isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
+    assertThat(causeOf(client.proposeOnce(more, RequestId.of("id"))))
+        .isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
+    assertThat(causeOf(session.propose(more))).isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
+    assertThat(causeOf(client.commit(ticket))).isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
+    assertThat(causeOf(client.propose(more + PADDING + PADDING)))
+        .isEqualTo(RejectCause.MESSAGE_TOO_LARGE);
+    assertThat(cluster.await(session.propose(A + " note near")).resultOrThrow())
+        .isEqualTo("sent 19");
+    run(A + " send " + A2 + " note near");
+    awaitNotes(A2, A + ":near ");
+    run(A + " send " + A2 + " send " + B + " note forwarded");
+    cluster
+        .await(client.setTimer(A2, "t", Instant.EPOCH, A2 + " send " + B + " note timed"))
+        .resultOrThrow();
+    eventually(() -> assertThat(run(A2 + " put x y")).isEqualTo("sent 2"));
+    eventually(() -> assertThat(findings()).contains("messages-waiting"));
+
+    cluster.start(away);
+    cluster.nodes().forEach(cluster::restart);
+    use(node);
+
+    eventually(() -> assertThat(notes(B)).contains(":17 ", ":forwarded ", ":timed "));
+    eventually(() -> assertThat(findings()).isEmpty());
+    assertThat(cluster.await(client.proposeOnce(more, RequestId.of("id"))).resultOrThrow())
+        .isEqualTo("sent 22");
+    assertThat(cluster.await(client.commit(ticket)).resultOrThrow())
+        .isEqualTo(new TicketOutcome.Applied<>("sent 23"));
+    String padded = IntStream.range(0, 18).mapToObj(i -> A + ":" + i + " ").collect(joining());
+    eventually(
+        () ->
+            assertThat(notes(B).replaceAll(A2 + ":\\w+ ", ""))
+                .isEqualTo(A + ":first " + padded + A + ":more " + A + ":more "));
+    cluster
+        .await(client.proposeOnce(A + " send " + A + " note self", RequestId.of("last")))
+        .resultOrThrow();
+    awaitNotes(A, "caller:near " + A + ":self ");
+    cluster.stop(node);
+    assertThat(inspected(A, scratch)).isEqualTo("caller:near " + A + ":self ");
+  }
+
+  @Test
+  @Tag("long")
+  void messages_keepTheirOrder_throughSplitsMergesAndKills() {
+    start(3);
+    client = cluster.remote().client(Notes.CODECS);
+    List<String> keys = IntStream.range(0, 12).mapToObj(i -> "k" + i).toList();
+    var session = client.renewingSession();
+    var partitions = operator().partitions();
+    List<Runnable> changes =
+        List.of(
+            () -> finish(partitions.split(P1)),
+            () -> finish(partitions.split(P2)),
+            () -> cluster.kill(cluster.otherThan(node)),
+            () ->
+                cluster.nodes().stream()
+                    .filter(each -> !cluster.running().contains(each))
+                    .forEach(cluster::start),
+            () -> finish(partitions.merge(new PartitionId(3), P2)),
+            () -> finish(partitions.merge(P1, P2)));
+    int rounds = 0;
+    for (Runnable change : changes) {
+      List<CompletionStage<ProposalResult<String>>> sent = new ArrayList<>();
+      for (int i = 0; i < 5; i++, rounds++) {
+        for (String from : keys) {
+          for (String to : keys) {
+            // The key in between sends while the partitions change.
+            String command = "%s send %s send %s note %d".formatted(from, from, to, rounds);
+            sent.add(session.propose(from, command, Duration.ofSeconds(60)));
+          }
+        }
+      }
+      change.run();
+      sent.forEach(each -> cluster.await(each).resultOrThrow());
+    }
+
+    int all = rounds;
+    for (String to : keys) {
+      eventually(() -> assertThat(notes(to).split(" ", -1)).hasSize(all * keys.size() + 1));
+      List<String> notes = List.of(notes(to).split(" ", -1));
+      for (String from : keys) {
+        assertThat(notes.stream().filter(note -> note.startsWith(from + ":")))
+            .isEqualTo(IntStream.range(0, all).mapToObj(i -> from + ":" + i).toList());
+      }
+    }
+    eventually(() -> assertThat(findings()).isEmpty());
+    assertThat(cluster.await(operator().auditPairs())).isEmpty();
+  }
+
+  /** Leaves a partition only on one node, which is not the node of the client. */
+  private NodeId keepOnOneOtherNode(PartitionId partition) {
+    var partitions = operator().partitions();
+    cluster.await(partitions.replicate(partition, 1));
+    eventually(() -> assertThat(holders(partition)).hasSize(1));
+    NodeId holder = holders(partition).get(0);
+    use(cluster.otherThan(holder));
+    return holder;
+  }
+
+  private List<NodeId> holders(PartitionId partition) {
+    return cluster.nodes().stream()
+        .filter(each -> cluster.node(each).partition(partition).isPresent())
+        .toList();
+  }
+
+  private void finish(CompletionStage<PartitionChange> change) {
+    var done = operator().partitions().whenDone(cluster.await(change));
+    assertThat(cluster.await(done)).isInstanceOf(PartitionChange.Done.class);
+  }
+
+  @Test
+  @Tag("long")
+  void pairs_areReportedAndRepaired_afterAnUnevenBackup(@TempDir Path scratch) throws IOException {
+    start(1);
+    for (int i = 0; i < 100; i++) {
+      run(A + " put padding" + i + PADDING);
+    }
+    run(A + " send " + B + " note 1");
+    run(B + " send " + A + " note 1");
+    run(A2 + " send " + B2 + " note 1");
+    awaitNotes(A, B + ":1 ");
+    awaitNotes(B2, A2 + ":1 ");
+    Path backup =
+        unevenBackup(
+            cluster,
+            scratch,
+            () -> {
+              run(A + " send " + B + " note 2");
+              run(B + " send " + A + " note 2");
+              awaitNotes(B, A + ":1 " + A + ":2 ");
+              awaitNotes(A, B + ":1 " + B + ":2 ");
+              eventually(() -> assertThat(findings()).isEmpty());
+            });
+    cluster.wipe(node);
+    Restore.restore(backup, cluster.directory(node));
+    cluster.start(node);
+    use(node);
+
+    eventually(() -> assertThat(findings()).contains("messages-differ"));
+    assertThat(cluster.await(operator().stalledPairs()))
+        .containsExactly(
+            new StalledPair(P1, A, B, false, 1, 1, 2, 2, Optional.empty()),
+            new StalledPair(P2, B, A, false, 2, 2, 1, 3, Optional.empty()));
+    run(A + " send " + B + " note new"); // It has the number 2 again.
+    run(B + " send " + A + " note new");
+    run(A2 + " send " + B2 + " note new");
+    awaitNotes(B2, A2 + ":1 " + A2 + ":new ");
+    eventually(() -> assertThat(findings()).contains("messages-stalled"));
+    List<StalledPair> pairs = cluster.await(operator().stalledPairs());
+    assertThat(pairs)
+        .map(StalledPair::command)
+        .containsExactly(Optional.of(B + " note new"), Optional.of(A + " note new"));
+
+    pairs.forEach(pair -> cluster.await(operator().redeliver(pair)));
+
+    awaitNotes(B, A + ":1 " + A + ":2 " + A + ":new ");
+    awaitNotes(A, B + ":1 " + B + ":new ");
+    eventually(() -> assertThat(findings()).isEmpty());
+  }
+
+  /** Makes a backup in which only the first partition, which must be large, lacks some commands. */
+  static Path unevenBackup(TestCluster cluster, Path scratch, Runnable commands)
+      throws IOException {
+    Path file = scratch.resolve("backup");
+    try (InputStream in = cluster.node(cluster.nodes().get(0)).backup(Duration.ofMinutes(2));
+        OutputStream out = Files.newOutputStream(file)) {
+      out.write(in.readNBytes(100_000));
+      commands.run();
+      in.transferTo(out);
+    }
+    return file;
+  }
+}

@@ -1,0 +1,183 @@
+package org.raftactors.examples.recipes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ApplyContext;
+import org.raftactors.PartitionId;
+import org.raftactors.PlainCodecs;
+import org.raftactors.ReadLevel;
+import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.Restore;
+import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.cluster.work.Outbox;
+import org.raftactors.examples.recipes.Transfers.Balance;
+import org.raftactors.examples.recipes.Transfers.Command;
+import org.raftactors.examples.recipes.Transfers.Open;
+import org.raftactors.examples.recipes.Transfers.Query;
+import org.raftactors.examples.recipes.Transfers.Result;
+import org.raftactors.examples.recipes.Transfers.Send;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.StateStore;
+
+/** What a node reports about an {@link Outbox} that has lost messages, or is going to. */
+@SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
+class OutboxAuditTest {
+
+  private static final String A = Notes.keysOf(1, 2).get(0);
+  private static final String A2 = Notes.keysOf(1, 2).get(1);
+  private static final String B = Notes.keysOf(2, 2).get(0);
+  private static final String B2 = Notes.keysOf(2, 2).get(1);
+
+  private TestCluster cluster;
+  private RaftClient<Command, Query, Result> client;
+  private int requests;
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private NodeId node() {
+    return cluster.nodes().get(0);
+  }
+
+  private RaftCluster operator() {
+    return cluster.node(node()).cluster();
+  }
+
+  private void run(Command command) {
+    cluster.await(client.proposeOnce(command, RequestId.of("" + ++requests))).resultOrThrow();
+  }
+
+  private void awaitBalance(String account, long available, long inFlight) {
+    eventually(
+        () ->
+            assertThat(
+                    cluster
+                        .await(
+                            client.read(new Transfers.BalanceOf(account), ReadLevel.LINEARIZABLE))
+                        .resultOrThrow())
+                .isEqualTo(new Balance(available, inFlight)));
+  }
+
+  private static void eventually(ThrowingRunnable check) {
+    await().atMost(Duration.ofSeconds(90)).ignoreExceptions().untilAsserted(check);
+  }
+
+  private List<String> findings() {
+    return cluster.await(operator().explain()).findings().stream().map(Finding::code).toList();
+  }
+
+  private void startRelay() {
+    Transfers.RELAY.run(cluster.node(node()), "relay", Transfers.APPLICATION);
+  }
+
+  @Test
+  @Tag("long")
+  void pairs_areReportedAndRepaired_afterAnUnevenBackup(@TempDir Path scratch) throws IOException {
+    cluster =
+        TestCluster.builder(Transfers.APPLICATION)
+            .nodes(1)
+            .settings("raft-actors.node.partitions = 2")
+            .start();
+    client = cluster.client(node(), Transfers.APPLICATION);
+    for (int i = 0; i < 400; i++) {
+      run(new Open(i + "p".repeat(20_000), 1));
+    }
+    List.of(A, A2, B, B2).forEach(account -> run(new Open(account, 100)));
+    run(new Send(A2, B2, 1)); // It waits in the backup, although it has arrived there.
+    Path backup =
+        KeyMessagesTest.unevenBackup(
+            cluster,
+            scratch,
+            () -> {
+              startRelay();
+              run(new Send(A, B, 10));
+              run(new Send(B, A, 20));
+              run(new Send(A2, B2, 2));
+              awaitBalance(A, 110, 0);
+              awaitBalance(B, 90, 0);
+              awaitBalance(A2, 97, 0);
+            });
+    cluster.wipe(node());
+    Restore.restore(backup, cluster.directory(node()));
+    cluster.start(node());
+    client = cluster.client(node(), Transfers.APPLICATION);
+    startRelay();
+
+    eventually(() -> assertThat(findings()).contains("messages-differ"));
+    run(new Send(A, B, 5)); // It has the number 1 again.
+    PartitionId first = new PartitionId(1);
+    List<StalledPair> pairs = cluster.await(operator().stalledPairs());
+    assertThat(pairs)
+        .containsExactlyInAnyOrder(
+            new StalledPair(first, A, B, false, 1, 0, 1, 1, Optional.empty()),
+            new StalledPair(first, A2, B2, false, 1, 0, 2, 2, Optional.empty()),
+            new StalledPair(new PartitionId(2), B, A, false, 1, 1, 0, 2, Optional.empty()));
+
+    pairs.forEach(pair -> cluster.await(operator().redeliver(pair)));
+    run(new Send(B, A, 7));
+    run(new Send(A2, B2, 3));
+
+    awaitBalance(A, 102, 0);
+    awaitBalance(B, 88, 0);
+    awaitBalance(B2, 106, 0);
+    awaitBalance(A2, 96, 1);
+    eventually(() -> assertThat(findings()).doesNotContain("messages-differ"));
+    assertThat(cluster.await(operator().auditPairs())).isEmpty();
+  }
+
+  private static final class OutboxOnDisk implements DiskMachine<String, String, String> {
+    private final Outbox<String, String> letters =
+        Outbox.of(PlainCodecs.TEXT, PlainCodecs.TEXT, (at, each) -> "", (at, each, result) -> {});
+
+    @Override
+    public String apply(ApplyContext context, String key, DiskState state) {
+      return letters.send(context, key, "other", "lost").name();
+    }
+
+    @Override
+    public String query(String key, DiskState state) {
+      return key;
+    }
+  }
+
+  @Test
+  void outboxInADiskMachine_isACriticalFinding() {
+    cluster =
+        TestCluster.builderPerSystem(
+                system ->
+                    RaftApplication.of(
+                        Notes.CODECS, StateStore.get(system).factory(new OutboxOnDisk())))
+            .nodes(1)
+            .start();
+
+    assertThat(cluster.await(operator().explain()).findings())
+        .filteredOn(finding -> finding.code().equals("outbox-on-disk"))
+        .singleElement()
+        .satisfies(
+            finding -> {
+              assertThat(finding.severity()).isEqualTo(Finding.Severity.CRITICAL);
+              assertThat(finding.text()).contains("OutboxOnDisk.letters");
+              assertThat(finding.remedy()).contains("Rows.send");
+            });
+  }
+}
