@@ -5,7 +5,9 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * Shortcut to the first election of a new partition. Its replicas appear one by one, so the
  * candidate asks for pre-votes at short intervals, for one election timeout. It retries its vote
- * requests in the same way, because a node that is busy starting may drop them. Nothing is durable.
+ * requests in the same way, because a node that is busy starting may drop them. The candidate does
+ * not fall asleep meanwhile, because it would wake as a follower that waits for a whole timeout.
+ * Nothing is durable.
  */
 @InternalApi
 public final class FirstCampaign {
@@ -58,6 +60,7 @@ public final class FirstCampaign {
     ReplicaState state = core.state;
     if (until == ReplicaState.NEVER && state.term() == firstTerm && state.isReadyToLead()) {
       until = now + state.settings.electionTimeoutMin();
+      core.replica.sleep.keepCampaigningUntil(until);
       state.campaignAt(now);
       core.tick(now);
     }

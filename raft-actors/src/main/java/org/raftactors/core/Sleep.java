@@ -43,6 +43,7 @@ final class Sleep {
   private @Nullable Asleep asleep;
   private long wokeAt = LONG_AGO;
   private long requestedAt = LONG_AGO;
+  private long campaignsUntil = LONG_AGO;
 
   /** The round with which this leader woke, until a majority has acknowledged it; else 0. */
   private long wakingRound;
@@ -233,8 +234,16 @@ final class Sleep {
     }
   }
 
+  /** Keeps this replica from giving up before that time, even if its node hears no majority. */
+  void keepCampaigningUntil(long time) {
+    campaignsUntil = time;
+  }
+
   /** Endless pre-votes would keep all partitions awake for as long as a cut lasts. */
   private void giveUpIfCutOff(SleepWatch node) {
+    if (state.now() < campaignsUntil) {
+      return;
+    }
     if (refused || !state.isVoter()) {
       vainAttempts++;
     }

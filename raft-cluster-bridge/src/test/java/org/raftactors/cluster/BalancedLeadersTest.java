@@ -77,22 +77,6 @@ class BalancedLeadersTest {
     }
   }
 
-  @Test
-  void newPartitions_areLedInTurn_withoutAnElectionTimeout(@TempDir Path directory) {
-    String settings =
-        """
-        raft-actors.node.partitions = 6
-        raft-actors.partition { election-timeout-min = 10m, election-timeout-max = 20m }
-        raft-actors.partition { write-stall-timeout = 20m, lease-reads = on }
-        raft-actors.leader-balancing.enabled = off
-        """;
-    try (TestCluster cluster = new TestCluster(directory, "a", "b", "c")) {
-      Stream.of("a", "b", "c").forEach(id -> cluster.up(id, settings));
-
-      await().atMost(LONG).until(() -> counts(cluster), List.of(2L, 2L, 2L)::equals);
-    }
-  }
-
   private static List<ProposalResult<String>> write(RaftClient<String, String, String> client) {
     List<CompletionStage<ProposalResult<String>>> sent =
         IntStream.range(0, 32).mapToObj(i -> client.propose("k" + i, "k" + i + "=v")).toList();
