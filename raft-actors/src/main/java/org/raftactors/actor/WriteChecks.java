@@ -110,7 +110,8 @@ final class WriteChecks implements WriteComparison.Shell {
       withheld = false;
       start = null;
     }
-    core.withholdMachine(withheld);
+    // Replicas that start at different indexes can compare only when a leader has caught them up.
+    core.withholdMachine(withheld, !comparison(now).isDisputed());
     return withheld != before;
   }
 

@@ -61,9 +61,11 @@ public abstract class CoreOptions extends CoreQueries {
    * no client.
    *
    * @param withhold false to end that
+   * @param briefly true if it will probably serve as soon as the partition has a leader. The replica
+   *     then campaigns as usual
    */
-  public void withholdMachine(boolean withhold) {
-    state.machine.withhold(withhold);
+  public void withholdMachine(boolean withhold, boolean briefly) {
+    state.machine.withhold(withhold, briefly);
   }
 
   /**

@@ -15,6 +15,7 @@ final class OwnMachine {
   private boolean installing;
   private boolean blocked;
   private boolean withheld;
+  private boolean withheldBriefly;
 
   /** Index of an absorption that it lacks the source for, 0 if there is none. */
   private long lackedIndex;
@@ -68,8 +69,14 @@ final class OwnMachine {
     blocked = true;
   }
 
-  void withhold(boolean withholds) {
+  void withhold(boolean withholds, boolean briefly) {
     withheld = withholds;
+    withheldBriefly = withholds && briefly;
+  }
+
+  /** True if it works, and will probably serve as soon as the partition has a leader. */
+  boolean awaitsOnlyALeader(long now) {
+    return withheldBriefly && !isStarting() && condition(now) == MachineCondition.STARTING;
   }
 
   void lacks(long index) {

@@ -208,7 +208,7 @@ final class Replica {
     if (state.role() != Role.FOLLOWER || !from.equals(state.leader())) {
       return;
     }
-    if (state.mayCampaign() && state.isReadyToLead()) {
+    if (state.mayCampaign() && state.isReadyToLead() && state.canServe()) {
       reads.abandonUnconfirmed(Refusal.NOT_LEADER);
       elections.campaign(true);
     } else {

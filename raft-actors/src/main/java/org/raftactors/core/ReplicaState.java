@@ -244,7 +244,7 @@ final class ReplicaState {
   boolean isReadyToLead() {
     boolean replays =
         !isOnlyVoter() && replay.lasts(commitIndex, now, settings.electionTimeoutMin());
-    return canServe() && !replays && !timeLost;
+    return (canServe() || machine.awaitsOnlyALeader(now)) && !replays && !timeLost;
   }
 
   boolean isOnlyVoter() {
