@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.planted.Results;
 import org.raftactors.cluster.nodesim.planted.Switches;
@@ -24,6 +25,7 @@ import org.raftactors.cluster.nodesim.planted.Switches.Played;
 import org.raftactors.cluster.nodesim.planted.Traits;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Storm;
+import org.raftactors.cluster.nodesim.state.OnDisk;
 
 /**
  * Searches for the planted bugs with random schedules. It runs in a class loader in which all bugs
@@ -91,7 +93,7 @@ public final class BugSearch implements Callable<List<String>> {
   private @Nullable Schedule nextFor(NodeBug sought) {
     List<NodeBug> open = bugs.stream().filter(this::isOpen).toList();
     for (int left = DRAWS_IN_A_TURN; left > 0 && waitingFor(sought).isEmpty(); left--) {
-      Schedule schedule = Run.draw(nextSeed++);
+      Schedule schedule = draw(nextSeed++);
       Traits traits = new Traits(schedule);
       for (NodeBug bug : schedule.shape().nodes() <= mostNodes ? open : List.<NodeBug>of()) {
         if (waitingFor(bug).size() < MOST_WAITING
@@ -102,8 +104,15 @@ public final class BugSearch implements Callable<List<String>> {
       }
     }
     Long seed = waitingFor(sought).poll();
-    Schedule next = seed == null ? null : Run.draw(seed);
+    Schedule next = seed == null ? null : draw(seed);
     return next == null || sought.fits(new Traits(next)) ? next : nextFor(sought);
+  }
+
+  /** The state is on disk only in the schedules with transfers, which some bugs need. */
+  private static Schedule draw(long seed) {
+    Schedule plain = Run.draw(seed);
+    Schedule onDisk = OnDisk.addTo(plain);
+    return onDisk.shape().settings().containsKey(Bank.SETTING) ? onDisk : plain;
   }
 
   private Queue<Long> waitingFor(NodeBug bug) {

@@ -11,6 +11,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.cluster.nodesim.state.OnDisk;
 
 /** A seed must give the same run in any JVM, whatever that JVM has run before. */
 @Tag("long")
@@ -67,9 +69,15 @@ class RepeatabilityTest {
     }
   }
 
+  /** Every third seed is also run with transfers between accounts. */
   private static String digest(long seed) {
-    Run.Outcome outcome = Run.of(Run.draw(seed));
+    Schedule schedule = Run.draw(seed);
+    return digest(schedule) + (seed % 3 == 0 ? ", " + digest(OnDisk.withTransfers(schedule)) : "");
+  }
+
+  private static String digest(Schedule schedule) {
+    Run.Outcome outcome = Run.of(schedule);
     return "seed %d: digest %x after %d tasks"
-        .formatted(seed, outcome.trace().digest(), outcome.counters().get("tasks"));
+        .formatted(schedule.seed(), outcome.trace().digest(), outcome.counters().get("tasks"));
   }
 }

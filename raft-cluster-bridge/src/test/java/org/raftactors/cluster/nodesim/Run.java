@@ -138,6 +138,9 @@ final class Run {
       progress.demandTimers(clusters.clients()::keysWithTimers);
       progress.demandAlsoAfterARestart(round);
       new Plans(site).demandTheirEnd();
+      if (storm.hasHealed() && losses.hasLostNothing() && !site.hasLostData()) {
+        clusters.clients().demandArrivals();
+      }
       new Promptness(site, clusters.clients()).demand(round);
       new Explanations(site, progress, round).demandTheTruth();
       if (losses.rebuildIfStruck()) {

@@ -15,7 +15,7 @@ public enum BackupAction implements Action {
     var through =
         on.site().serving().contains(on.target()) ? on.target() : on.oneOf(on.site().serving());
     on.say("a backup through " + through);
-    var unused = on.site().part(Clients.class).backups().take(through.process());
+    on.site().part(Clients.class).takeBackup(through.process());
     return true;
   }
 }

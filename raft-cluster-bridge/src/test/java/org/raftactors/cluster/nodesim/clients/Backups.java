@@ -1,5 +1,7 @@
 package org.raftactors.cluster.nodesim.clients;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -16,6 +18,7 @@ import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.money.Books;
 
 /**
  * Takes backups, and judges them. A node may give a backup up. A finished backup must be undamaged,
@@ -33,13 +36,15 @@ final class Backups {
     this.calls = calls;
   }
 
-  /** Takes a backup through a node, and tells whether it was finished. */
-  CompletableFuture<Boolean> take(NodeProcess at) {
+  /** Takes a backup through a node, pausing after each read, and tells whether it was finished. */
+  CompletableFuture<Boolean> take(NodeProcess at, Duration pause) {
     used = true;
     List<String> acknowledged = calls.chronicle.acknowledgedEntries();
     CompletableFuture<Boolean> finished = new CompletableFuture<>();
     calls.judge(
-        at.process().callBlocking(() -> download(at)).thenApplyAsync(bytes -> bytes, at.process()),
+        at.process()
+            .callBlocking(() -> download(at, pause))
+            .thenApplyAsync(bytes -> bytes, at.process()),
         bytes ->
             finished.complete(check("the backup through " + at.process(), bytes, acknowledged)));
     return finished;
@@ -51,25 +56,42 @@ final class Backups {
 
   /** Demands a finished backup, if the run has taken backups. The cluster must have healed. */
   void finish() {
+    if (used) {
+      demandOne();
+    }
+  }
+
+  /** Takes backups until one is finished. The cluster must have healed. */
+  Backup demandOne() {
     long end = calls.world.now() + Progress.PATIENCE.toNanos();
-    boolean owed = used;
+    boolean owed = true;
     while (owed && calls.world.now() < end) {
       calls.world.runFor(Duration.ofSeconds(1));
       NodeProcess at = calls.anyNode();
       if (at != null) {
-        CompletableFuture<Boolean> backup = take(at);
+        CompletableFuture<Boolean> backup = take(at, Duration.ZERO);
         calls.world.runUntil(() -> backup.isDone() || !at.process().isAlive(), Progress.PATIENCE);
         owed = !backup.getNow(false);
       }
     }
     if (owed) {
       calls.world.fail("progress", "no backup is finished, although everything has healed");
+      calls.world.runFor(Duration.ZERO);
     }
+    return finishedBackups.get(finishedBackups.size() - 1);
   }
 
-  private static byte[] download(NodeProcess at) {
+  private static byte[] download(NodeProcess at, Duration pause) {
     try (InputStream stream = at.node().backup(WITHIN)) {
-      return stream.readAllBytes();
+      ByteArrayOutputStream all = new ByteArrayOutputStream();
+      byte[] part = new byte[1 << 16];
+      for (int count = stream.read(part); count >= 0; count = stream.read(part)) {
+        all.write(part, 0, count);
+        if (!pause.isZero()) {
+          at.process().join(at.process().timer(pause.toNanos()));
+        }
+      }
+      return all.toByteArray();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -77,10 +99,16 @@ final class Backups {
 
   private boolean check(String backup, byte[] bytes, List<String> acknowledged) {
     Map<String, String> values = new TreeMap<>();
+    Books books = new Books();
     try {
       Path file = new SimulatedDisk("archive", () -> 0).path("/backup");
       BackupFile.read(
-          Files.write(file, bytes), (header, state) -> add(backup, Ledger.read(state), values));
+          Files.write(file, bytes),
+          (header, state) -> {
+            byte[] all = state.readAllBytes();
+            add(backup, Ledger.read(new ByteArrayInputStream(all)), values);
+            books.add(all);
+          });
     } catch (IOException e) {
       if (!String.valueOf(e.getMessage()).contains("it was given up")) {
         calls.world.fail("durability", backup + " is damaged: " + e);
@@ -90,7 +118,7 @@ final class Backups {
       return false;
     }
     calls.world.count("backup finished");
-    finishedBackups.add(new Backup(bytes, values));
+    finishedBackups.add(new Backup(bytes, values, books));
     for (String entry : acknowledged) {
       String result = calls.chronicle.resultOf(entry);
       if (values.values().stream().noneMatch(value -> value.startsWith(result))) {

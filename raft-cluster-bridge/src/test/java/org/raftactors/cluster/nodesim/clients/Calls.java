@@ -56,6 +56,11 @@ final class Calls {
     return chronicle.cluster() + ++entries;
   }
 
+  /** Returns the machines whose nodes serve. */
+  List<Machine> nodes() {
+    return nodes.get();
+  }
+
   /** Draws one of the nodes that serve, or returns null if no node serves. */
   @Nullable NodeProcess anyNode() {
     List<Machine> serving = nodes.get();

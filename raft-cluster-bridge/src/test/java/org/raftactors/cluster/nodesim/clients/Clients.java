@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,8 +29,10 @@ import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.state.OnDisk;
@@ -59,6 +62,7 @@ public final class Clients {
   private final ByMessage messages;
   private final PartitionReads partitions;
   private final Backups backups;
+  private final Optional<Payments> payments;
   private final List<Projection> projections = new ArrayList<>();
   private boolean loading;
 
@@ -82,6 +86,10 @@ public final class Clients {
     this.messages = new ByMessage(world);
     this.partitions = new PartitionReads(calls);
     this.backups = new Backups(calls);
+    this.payments =
+        site.shape().settings().containsKey(Bank.SETTING)
+            ? Optional.of(new Payments(site, calls, backups))
+            : Optional.empty();
     for (int left = random.nextInt(3); left > 0; left--) {
       projections.add(new Projection(calls, partitions, anyKey()));
     }
@@ -102,6 +110,7 @@ public final class Clients {
 
   /** Demands what the clients are still owed. The cluster must have healed. */
   public void finish() {
+    payments.ifPresent(Payments::finish);
     calls.remotes.finish(this::writeAndRead);
     timers.finish();
     projections.forEach(Projection::finish);
@@ -109,8 +118,15 @@ public final class Clients {
     copy.finish();
   }
 
-  Backups backups() {
-    return backups;
+  /** Demands that the messages between accounts arrive. No fault may last. */
+  public void demandArrivals() {
+    payments.ifPresent(Payments::demandArrivals);
+  }
+
+  /** Amid payments, a backup is read slowly, so that it often has only one side of a message. */
+  void takeBackup(NodeProcess through) {
+    payments.ifPresent(each -> each.burst(Duration.ofMillis(500), 20));
+    var unused = backups.take(through, Duration.ofMillis(payments.isPresent() ? 50 : 0));
   }
 
   /** Returns the backups of this cluster in the order in which they were finished. */
@@ -121,6 +137,7 @@ public final class Clients {
   /** Starts or stops the random requests. */
   public void load(boolean on) {
     loading = on;
+    payments.ifPresent(each -> each.load(on));
     calls.remotes.storm(on);
   }
 

@@ -14,6 +14,7 @@ import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.money.Bank;
 
 /**
  * Keeps a copy of all keys up to date with the library's runner. The runner moves from node to
@@ -90,6 +91,10 @@ final class ProjectedCopy
     for (Committed<String> entry : entries) {
       for (String command : entry.commands()) {
         calls.world.count("projected command");
+        if (Bank.has(command)) {
+          calls.chronicle.money().streamed(entry.token().index(), command);
+          continue;
+        }
         String[] words = command.split(" ", 2);
         String value = Ledger.append(copy.getOrDefault(words[0], ""), words[1]);
         copy.put(words[0], value);

@@ -16,6 +16,7 @@ import org.raftactors.Token;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Ledger;
+import org.raftactors.cluster.nodesim.money.Bank;
 
 /**
  * Keeps a copy of the partition of one key up to date from a stream, as streams.md describes. It
@@ -147,6 +148,10 @@ final class Projection {
 
   private void apply(Committed<String> element, String command) {
     calls.world.count("streamed command");
+    if (Bank.has(command)) {
+      calls.chronicle.money().streamed(element.token().index(), command);
+      return;
+    }
     String[] words = command.split(" ", 2);
     String value = values.computeIfPresent(words[0], (k, old) -> Ledger.append(old, words[1]));
     String result = calls.chronicle.resultOf(words[1]);

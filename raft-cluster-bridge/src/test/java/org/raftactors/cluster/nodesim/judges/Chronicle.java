@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.machine.Ledger;
+import org.raftactors.cluster.nodesim.money.Money;
 import org.raftactors.cluster.nodesim.process.World;
 
 /**
@@ -28,8 +29,10 @@ public final class Chronicle {
   private final Set<String> acknowledged = new LinkedHashSet<>();
   private final Map<String, String> forbidden = new HashMap<>();
   private final Map<String, Instant> times = new HashMap<>();
+  private final Money money;
 
   public Chronicle(World world, String cluster) {
+    this.money = new Money(world, cluster);
     this.world = world;
     this.cluster = cluster;
   }
@@ -37,6 +40,11 @@ public final class Chronicle {
   /** Returns the name of the cluster, with which each of its entries begins. */
   public String cluster() {
     return cluster;
+  }
+
+  /** Returns the history of the accounts, which are not among the keys of this class. */
+  public Money money() {
+    return money;
   }
 
   /** Gives a key the value that a recovery or a backup begins with. */

@@ -12,6 +12,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.money.Books;
 import org.raftactors.cluster.nodesim.process.World;
 
 /**
@@ -75,7 +76,8 @@ public final class ClusterHistory {
   }
 
   /** Sets the first state, which counts as written and acknowledged. */
-  public void beginWith(Map<String, String> values) {
+  public void beginWith(Map<String, String> values, Books books) {
+    chronicle.money().beginWith(books, parent.chronicle.money());
     values.forEach(
         (key, value) -> {
           chronicle.inherit(key, value);

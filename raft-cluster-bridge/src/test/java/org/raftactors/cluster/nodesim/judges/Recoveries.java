@@ -14,6 +14,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
+import org.raftactors.ReplicaContext;
+import org.raftactors.StateMachine;
+import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.inspect.NodeFiles;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -21,13 +24,17 @@ import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.machine.Tool;
+import org.raftactors.cluster.nodesim.money.Bank;
+import org.raftactors.cluster.nodesim.money.Books;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.state.DiskLedger;
 import org.raftactors.cluster.recovery.PlannedPartition;
 import org.raftactors.cluster.recovery.PlannedPartition.Loss;
 import org.raftactors.cluster.recovery.RecoveryPlan;
 import org.raftactors.core.reshape.Span;
 import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
+import org.raftactors.state.simulation.SimulatedStore;
 
 /**
  * Judges one recovery. Each key must keep the newest committed write that any survivor holds, and
@@ -41,6 +48,7 @@ public final class Recoveries {
   private final Map<Machine, List<HeldLog>> disks = new LinkedHashMap<>();
   private final List<HeldLog> held = new ArrayList<>();
   private final Map<String, String> recovered = new TreeMap<>();
+  private final Books books = new Books();
   private final Set<PartitionId> written = new HashSet<>();
   private final Map<PartitionId, KeyRange> ranges = new TreeMap<>();
   private final Map<PartitionId, Optional<String>> names = new TreeMap<>();
@@ -85,7 +93,7 @@ public final class Recoveries {
     }
     site.world().runFor(Duration.ZERO);
     after.recoveredRanges().putAll(ranges);
-    after.beginWith(recovered);
+    after.beginWith(recovered, books);
   }
 
   private boolean admitsLossesOfTheMap(RecoveryPlan plan) {
@@ -122,9 +130,36 @@ public final class Recoveries {
             replica.asOf(last, Ledger.CODECS.command(), any -> new Ledger(id, observer))) {
           state.query(Ledger.ALL).lines().forEach(line -> take(id, line.split("=", 2)));
         }
+        if (site.shape().settings().containsKey(Bank.SETTING)) {
+          readAccounts(replica, after);
+        }
       }
     }
     return null;
+  }
+
+  /** Replays a log with its state on disk, since only that state has messages. */
+  private void readAccounts(ReplicaData replica, ClusterHistory after) throws IOException {
+    DiskLedger others = new DiskLedger(replica.partition(), null, true); // It observes nothing.
+    var store =
+        new SimulatedStore<>(new Bank(others, after.chronicle().money()::copied), 0).start(() -> 0);
+    List<StateMachine<String, String, String>> made = new ArrayList<>();
+    var factory =
+        new StateMachineFactory<String, String, String>() {
+          @Override
+          public StateMachine<String, String, String> create(PartitionId partition) {
+            return store.create(partition);
+          }
+
+          @Override
+          public StateMachine<String, String, String> create(ReplicaContext context) {
+            made.add(store.createTemporary(context, replica.partition()).orElseThrow());
+            return made.get(0);
+          }
+        };
+    var state = replica.asOf(replica.last().index(), Ledger.CODECS.command(), factory);
+    books.add(made.get(0).snapshot());
+    state.close();
   }
 
   private boolean holds(PartitionId partition, String key) {

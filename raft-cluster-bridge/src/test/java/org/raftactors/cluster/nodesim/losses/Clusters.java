@@ -11,6 +11,7 @@ import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.judges.ClusterHistory;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.money.Booking;
 import org.raftactors.cluster.nodesim.schedule.Site;
 
 /**
@@ -48,6 +49,11 @@ public final class Clusters {
       @Override
       public void restored(PartitionId partition, String key, String value) {
         of(machine).restored(machine, partition, key, value);
+      }
+
+      @Override
+      public void booked(PartitionId partition, ApplyContext context, Booking booking) {
+        of(machine).chronicle().money().booked(machine, context, booking);
       }
     };
   }

@@ -107,7 +107,8 @@ final class Rebuilding {
     site.allowVoters(nodes);
     ClusterHistory after = clusters.add(before);
     if (!backups.isEmpty()) {
-      after.beginWith(backups.get(backups.size() - 1).values());
+      Backup newest = backups.get(backups.size() - 1);
+      after.beginWith(newest.values(), newest.books());
       restore(backups.stream().map(Backup::bytes).toList());
     }
     clusters.goOnWith(after);

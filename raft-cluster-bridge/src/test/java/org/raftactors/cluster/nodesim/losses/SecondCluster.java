@@ -40,7 +40,7 @@ final class SecondCluster {
     on.say("the second cluster " + history + " starts " + origin + " with " + roster);
     site.world().count("second cluster " + origin);
     if (backup != null) {
-      history.beginWith(backup.values());
+      history.beginWith(backup.values(), backup.books());
     }
     for (Machine machine : machines) {
       clusters.exclude(machine, history);

@@ -19,6 +19,8 @@ import org.raftactors.PartitionId;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.cluster.nodesim.money.Bank;
+import org.raftactors.cluster.nodesim.money.Booking;
 import org.raftactors.cluster.nodesim.state.DiskLedger;
 
 /**
@@ -39,6 +41,9 @@ public final class Ledger implements StateMachine<String, String, String> {
 
     /** A state machine has taken the value of a key from a snapshot. */
     void restored(PartitionId partition, String key, String value);
+
+    /** An entry has been applied, and one of its commands has made this booking. */
+    default void booked(PartitionId partition, ApplyContext context, Booking booking) {}
   }
 
   public static final String ALL = "*";
@@ -79,7 +84,9 @@ public final class Ledger implements StateMachine<String, String, String> {
 
   @Override
   public String apply(ApplyContext context, String command) {
-    if (command.endsWith(STRAYS) && !context.owns(STRAY_KEY)) {
+    if (Bank.has(command)) {
+      return ""; // A judge replays the log of a state on disk, and reads the accounts separately.
+    } else if (command.endsWith(STRAYS) && !context.owns(STRAY_KEY)) {
       throw new KeyNotOwnedException(STRAY_KEY);
     }
     String key = command.substring(0, command.indexOf(' '));

@@ -8,6 +8,7 @@ import org.raftactors.ApplyContext;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.nodesim.money.Booking;
 import org.raftactors.cluster.nodesim.process.World;
 
 /**
@@ -67,6 +68,12 @@ public final class SecondLedger {
       public void restored(PartitionId partition, String key, String value) {
         check(partition, key);
         observer.restored(partition, key, value);
+      }
+
+      @Override
+      public void booked(PartitionId partition, ApplyContext context, Booking booking) {
+        check(partition, booking.account());
+        observer.booked(partition, context, booking);
       }
 
       private void check(PartitionId partition, String key) {

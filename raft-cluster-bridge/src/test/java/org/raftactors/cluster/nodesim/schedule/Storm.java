@@ -55,6 +55,11 @@ public final class Storm {
     endUpTo(round);
   }
 
+  /** Tells whether all faults that can end have ended. */
+  public boolean hasHealed() {
+    return endings.isEmpty();
+  }
+
   /** Ends all faults that can end. */
   public void heal() {
     world.trace().add("schedule", "everything heals");

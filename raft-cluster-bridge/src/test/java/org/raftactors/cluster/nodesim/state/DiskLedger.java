@@ -16,6 +16,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotReader;
 import org.raftactors.StateMachine;
 import org.raftactors.cluster.nodesim.machine.Ledger;
+import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
@@ -62,6 +63,7 @@ public record DiskLedger(PartitionId partition, Ledger.Observer observer, boolea
   public String query(String key, DiskState state) {
     if (key.equals(Ledger.ALL)) {
       return state.keys(Integer.MAX_VALUE).stream()
+          .filter(each -> !Bank.has(each))
           .sorted()
           .map(each -> each + "=" + query(each, state))
           .collect(Collectors.joining("\n"));

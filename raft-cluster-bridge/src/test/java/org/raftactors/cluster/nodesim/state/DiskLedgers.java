@@ -14,6 +14,9 @@ import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.money.Bank;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
 /** Makes the state machines of a process with its real {@link StateStore}, and watches them. */
@@ -28,8 +31,26 @@ public record DiskLedgers(
   private StateMachineFactory<String, String, String> real(
       PartitionId partition, OpenBatches batches) {
     boolean changed = system.get().settings().config().hasPath(DiskLedger.CHANGED);
-    return StateStore.get(system.get())
-        .factory(batches.around(new DiskLedger(partition, observer, changed)));
+    var ledger = batches.around(new DiskLedger(partition, observer, changed));
+    if (machine.settings().containsKey(Bank.SETTING)) {
+      ledger = new Bank(ledger, (at, booking) -> observer.booked(partition, at, booking));
+    }
+    return StateStore.get(system.get()).factory(new Opaque(Optional.of(ledger)));
+  }
+
+  /** The store would otherwise follow the observer, and warn of each field of the simulation. */
+  private record Opaque(Optional<DiskMachine<String, String, String>> real)
+      implements DiskMachine<String, String, String> {
+
+    @Override
+    public String apply(ApplyContext context, String command, DiskState state) {
+      return real.orElseThrow().apply(context, command, state);
+    }
+
+    @Override
+    public String query(String query, DiskState state) {
+      return real.orElseThrow().query(query, state);
+    }
   }
 
   @Override

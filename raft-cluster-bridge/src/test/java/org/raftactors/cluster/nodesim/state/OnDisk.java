@@ -6,6 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.raftactors.cluster.nodesim.clients.BackupAction;
+import org.raftactors.cluster.nodesim.faults.NetworkFault;
+import org.raftactors.cluster.nodesim.losses.LossFault;
+import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.operator.PartitionCall;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
@@ -22,14 +26,21 @@ public final class OnDisk {
 
   private OnDisk() {}
 
-  /** Changes a quarter of the schedules, unless {@code nodes.state} is set. */
+  /**
+   * Changes a quarter of the schedules, and adds transfers to two thirds of these, unless {@code
+   * nodes.state} is set.
+   */
   public static Schedule addTo(Schedule schedule) {
-    boolean drawn = new Randoms(schedule.seed()).of("state on disk").nextInt(4) == 0;
-    return switch (System.getProperty("nodes.state", drawn ? "disk" : "heap")) {
+    RandomGenerator random = new Randoms(schedule.seed()).of("state on disk");
+    String drawn = random.nextInt(4) > 0 ? "heap" : random.nextInt(3) < 2 ? "transfers" : "disk";
+    return switch (System.getProperty("nodes.state", drawn)) {
+      case "transfers" -> withTransfers(schedule);
       case "disk" -> of(schedule);
       case "refusals" -> withRefusals(of(schedule));
       case "heap" -> schedule;
-      default -> throw new IllegalArgumentException("nodes.state must be disk, refusals or heap");
+      default ->
+          throw new IllegalArgumentException(
+              "nodes.state must be disk, refusals, transfers or heap");
     };
   }
 
@@ -37,6 +48,8 @@ public final class OnDisk {
   public static String option(Schedule schedule) {
     if (schedule.shape().settings().containsKey(REFUSALS)) {
       return " -Dnodes.state=refusals";
+    } else if (schedule.shape().settings().containsKey(Bank.SETTING)) {
+      return " -Dnodes.state=transfers";
     }
     boolean onDisk = schedule.shape().settings().containsKey(StateDisk.SETTING);
     return " -Dnodes.state=" + (onDisk ? "disk" : "heap");
@@ -66,6 +79,32 @@ public final class OnDisk {
   /** Returns the same shape with the state on disk. */
   public static Shape of(Shape shape) {
     return with(shape, StateDisk.SETTING);
+  }
+
+  /**
+   * Returns the schedule with the state on disk, and with transfers between accounts. It gets more
+   * splits and merges, and a quarter of the schedules get a restore or a recovery.
+   */
+  public static Schedule withTransfers(Schedule schedule) {
+    Schedule onDisk = of(schedule);
+    RandomGenerator random = new Randoms(schedule.seed()).of("transfers");
+    List<Step> steps = new ArrayList<>(onDisk.steps());
+    long storm = Schedule.STORM.toMillis();
+    for (int round = 0; round < schedule.rounds(); round++) {
+      Action call = round == 0 || random.nextBoolean() ? PartitionCall.SPLIT : PartitionCall.MERGE;
+      steps.add(step(steps, round, random.nextLong(storm), call));
+    }
+    if (random.nextInt(4) == 0) {
+      int round = random.nextInt(schedule.rounds());
+      long at = random.nextLong(storm / 4, storm * 3 / 4);
+      Action loss = random.nextBoolean() ? LossFault.LOSE_ALL : LossFault.LOSE_MAJORITY;
+      steps.add(step(steps, round, at, BackupAction.BACKUP));
+      // A survivor of this cut lags in some partitions, and not in others.
+      steps.add(step(steps, round, at + storm / 10, NetworkFault.PARTIAL_CUT));
+      steps.add(step(steps, round, at + storm / 5, loss));
+    }
+    return new Schedule(
+        schedule.seed(), with(onDisk.shape(), Bank.SETTING), schedule.rounds(), steps);
   }
 
   private static Schedule withRefusals(Schedule schedule) {

@@ -1,0 +1,87 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.nodesim.clients.BackupAction;
+import org.raftactors.cluster.nodesim.clients.Payments;
+import org.raftactors.cluster.nodesim.faults.NetworkFault;
+import org.raftactors.cluster.nodesim.faults.ProcessFault;
+import org.raftactors.cluster.nodesim.losses.LossFault;
+import org.raftactors.cluster.nodesim.money.Bank;
+import org.raftactors.cluster.nodesim.money.Money;
+import org.raftactors.cluster.nodesim.operator.PartitionCall;
+import org.raftactors.cluster.nodesim.schedule.Action;
+import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
+import org.raftactors.cluster.nodesim.schedule.Shape;
+import org.raftactors.cluster.nodesim.schedule.Trigger;
+import org.raftactors.cluster.nodesim.state.OnDisk;
+
+/** Shows that the runs with transfers between accounts reach the situations that are judged. */
+class PaymentScenariosTest {
+
+  /** A few seeds are usually enough. */
+  private static final int MOST_SEEDS = 30;
+
+  private final List<Step> steps = new ArrayList<>();
+
+  @Test
+  void money_keepsItsSum_afterRefusalsCrashesSplitsAndMerges() {
+    add(3_000, PartitionCall.SPLIT);
+    add(8_000, ProcessFault.KILL);
+    add(14_000, PartitionCall.MERGE);
+
+    reach(3, true, "money: REFUND", "money: redeliver says true");
+  }
+
+  @Test
+  @Tag("long")
+  void operator_dropsOrPermitsRefusedMessages() {
+    add(8_000, ProcessFault.KILL);
+
+    reach(3, true, "money: dropMessage says true", "money: cause of a refusal removed");
+  }
+
+  @Test
+  @Tag("long")
+  void pairsThatDoNotFit_areReportedAndRepaired_afterARestore() {
+    add(12_000, BackupAction.BACKUP);
+    add(17_000, LossFault.LOSE_ALL);
+
+    reach(3, false, "money: node reports pairs that do not fit", Money.REPAIRED);
+  }
+
+  @Test
+  @Tag("long")
+  void pairsThatDoNotFit_areReportedAndRepaired_afterARecovery() {
+    add(13_000, NetworkFault.PARTIAL_CUT);
+    add(15_000, LossFault.LOSE_MAJORITY);
+
+    reach(3, false, "money: node reports pairs that do not fit", Money.REPAIRED);
+  }
+
+  private void reach(int nodes, boolean refusals, String... counters) {
+    Map<String, Object> settings =
+        Map.of("raft-actors.node.partitions", 3, Bank.SETTING, true, Payments.REFUSALS, refusals);
+    Shape shape = OnDisk.of(new Shape(nodes, 0, 1_000_000, settings));
+    List<String> missing = new ArrayList<>(List.of(counters));
+    for (int seed = 1; seed <= MOST_SEEDS && !missing.isEmpty(); seed++) {
+      Run.Outcome outcome = Run.of(new Schedule(seed, shape, 1, steps));
+      assertThat(outcome.violation()).as("seed %d", seed).isNull();
+      assertThat(outcome.counters()).containsKey(Money.EXACT);
+      missing.removeIf(outcome.counters()::containsKey);
+    }
+    assertThat(missing).isEmpty();
+  }
+
+  private void add(long atMillis, Action action) {
+    Duration at = Duration.ofMillis(atMillis);
+    steps.add(new Step(steps.size(), 0, at, action, Trigger.NONE, Duration.ofSeconds(3), 0));
+  }
+}

@@ -1,0 +1,170 @@
+package org.raftactors.cluster.nodesim.clients;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
+import org.raftactors.ProposalResult;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.nodesim.judges.Progress;
+import org.raftactors.cluster.nodesim.machine.Caller;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.money.Bank;
+import org.raftactors.cluster.nodesim.money.Money;
+import org.raftactors.cluster.nodesim.money.Order;
+import org.raftactors.cluster.nodesim.money.Order.Kind;
+import org.raftactors.cluster.nodesim.money.Pair;
+import org.raftactors.cluster.nodesim.schedule.Site;
+
+/** The clients that deposit money and pay it to other accounts, in one cluster. */
+public final class Payments {
+
+  /** Decides whether targets refuse messages, which is otherwise drawn for each cluster. */
+  public static final String REFUSALS = "simulation.refused-messages";
+
+  private final Calls calls;
+  private final Backups backups;
+  private final Money money;
+  private final RandomGenerator random;
+  private final PairOperator operator;
+  private final boolean hasSecond;
+  private final boolean refusals;
+  private boolean loading;
+  private int orders;
+
+  Payments(Site site, Calls calls, Backups backups) {
+    this.calls = calls;
+    this.backups = backups;
+    this.money = calls.chronicle.money();
+    this.random = calls.world.random("payments of " + calls.chronicle.cluster());
+    this.hasSecond = SecondLedger.isIn(site.shape().settings());
+    this.refusals = (boolean) site.shape().settings().getOrDefault(REFUSALS, random.nextBoolean());
+    this.operator = new PairOperator(calls, this);
+    next();
+  }
+
+  void load(boolean on) {
+    loading = on;
+  }
+
+  /** A long pause lets partitions sleep, and leaves a forgotten message without a successor. */
+  private void next() {
+    long millis = random.nextInt(60) == 0 ? random.nextInt(2_000, 8_000) : random.nextInt(250);
+    calls.world.after(Duration.ofMillis(millis), this::next);
+    if (loading && random.nextInt(40) == 0) {
+      burst(Duration.ofMillis(5), 12);
+    } else if (loading && random.nextInt(6) == 0) {
+      operator.look();
+    }
+    request();
+  }
+
+  /** Makes many requests in a short time, so that an entry delivers several messages. */
+  void burst(Duration within, int requests) {
+    for (int left = requests; left > 0; left--) {
+      calls.world.after(random.nextLong(within.toNanos()), this::request);
+    }
+  }
+
+  private void request() {
+    Caller at = loading ? calls.anyCaller() : null;
+    if (at == null) {
+      return;
+    }
+    Order order = anyOrder();
+    if (random.nextInt(4) > 0) {
+      calls.watch(send(at, order));
+    } else {
+      sendWithId(at, order);
+      calls.later(Duration.ofSeconds(3), again -> sendWithId(again, order));
+    }
+  }
+
+  private Order anyOrder() {
+    List<String> accounts =
+        hasSecond && random.nextInt(4) == 0 ? Bank.SECOND_ACCOUNTS : Bank.ACCOUNTS;
+    String account = accounts.get(random.nextInt(1, accounts.size()));
+    if (random.nextInt(orders < 20 ? 2 : 6) == 0) {
+      return new Order(account, Kind.DEPOSIT, newId(), random.nextInt(1, 1_000), "-");
+    }
+    String id = newId() + (refusals && random.nextInt(25) == 0 ? Order.REFUSED : "");
+    String to = accounts.get(random.nextInt(accounts.size()));
+    return new Order(account, Kind.PAY, id, random.nextInt(1, 100), to);
+  }
+
+  private String newId() {
+    return calls.chronicle.cluster() + ++orders;
+  }
+
+  /** Removes the cause for which an account refuses a credit, and tells if that has succeeded. */
+  CompletableFuture<Boolean> permit(Caller at, String account, String id) {
+    return send(at, new Order(account, Kind.PERMIT, newId(), 0, id));
+  }
+
+  private CompletableFuture<Boolean> send(Caller at, Order order) {
+    String key = order.account();
+    return calls
+        .call(at, order.toString(), () -> at.client(key).propose(key, order.toString()))
+        .thenApply(
+            result -> {
+              boolean isCommitted = result instanceof ProposalResult.Committed<String>;
+              if (isCommitted || result instanceof ProposalResult.Rejected<String>) {
+                money.answered(order, isCommitted);
+              }
+              return isCommitted;
+            });
+  }
+
+  private void sendWithId(Caller at, Order order) {
+    String key = order.account();
+    RequestId id = RequestId.of("order " + order.id());
+    calls.judge(
+        calls.call(at, order.toString(), () -> at.client(key).propose(key, order.toString(), id)),
+        result -> {
+          if (result instanceof ProposalResult.Committed<String>) {
+            money.answered(order, true);
+          }
+        });
+  }
+
+  /**
+   * Demands that the messages arrive which need no operator. No fault may last. A message is
+   * excused if a node cannot write one of its accounts, which other judges are concerned with.
+   */
+  void demandArrivals() {
+    List<Pair> free = money.pairs().stream().filter(pair -> !pair.mayStall()).toList();
+    calls.world.count("money: arrivals demanded in a calm");
+    calls.await(
+        () -> free.stream().allMatch(pair -> pair.mayStall() || pair.missing().isEmpty()),
+        Progress.PATIENCE);
+    for (Pair pair : free) {
+      Order missing = pair.mayStall() ? null : pair.missing().orElse(null);
+      if (missing != null && isWritable(pair.from()) && isWritable(pair.to())) {
+        calls.world.fail(Money.JUDGE, pair + " does not deliver " + missing + " in a calm");
+      }
+    }
+  }
+
+  private boolean isWritable(String account) {
+    for (Machine machine : calls.nodes()) {
+      var write = machine.isUp() ? permit(machine.process(), account, "-") : null;
+      if (write == null || !calls.await(write::isDone, Calls.DEADLINE) || !write.join()) {
+        return false;
+      }
+    }
+    return !calls.nodes().isEmpty();
+  }
+
+  /** Demands that all messages arrive, and that the sum is exact. The cluster must have healed. */
+  void finish() {
+    int booked;
+    Backup atRest;
+    do { // A request from the last storm may still be applied.
+      booked = money.booked();
+      operator.finish();
+      atRest = backups.demandOne();
+    } while (money.booked() != booked);
+    money.demandExact(atRest.books());
+  }
+}

@@ -1,0 +1,124 @@
+package org.raftactors.cluster.nodesim.money;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.raftactors.ApplyContext;
+import org.raftactors.PlainCodecs;
+import org.raftactors.cluster.nodesim.money.Order.Kind;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.Rows;
+
+/**
+ * Adds accounts to the state machine of one replica. The accounts have keys of their own, which the
+ * other judges do not see. Each {@link Booking} is a row of its account.
+ */
+public final class Bank implements DiskMachine<String, String, String> {
+
+  /** The clients pay each other if the settings have this path. */
+  public static final String SETTING = "simulation.transfers";
+
+  /** The accounts of the main application. Nobody opens the first account. */
+  public static final List<String> ACCOUNTS = accounts("k", 7);
+
+  /** The accounts of the named application. Nobody opens the first account. */
+  public static final List<String> SECOND_ACCOUNTS = accounts("m", 4);
+
+  static final String BOOKING = "booking ";
+
+  private static final String LAST = "last";
+  private static final String OPEN = "open";
+
+  private final DiskMachine<String, String, String> others;
+  private final BiConsumer<ApplyContext, Booking> observer;
+
+  /** A refusal undoes its whole entry, so the observer hears only of complete entries. */
+  private final List<Booking> ofEntry = new ArrayList<>();
+
+  public Bank(
+      DiskMachine<String, String, String> others, BiConsumer<ApplyContext, Booking> observer) {
+    this.others = others;
+    this.observer = observer;
+  }
+
+  private static List<String> accounts(String application, int count) {
+    return IntStream.range(0, count).mapToObj(i -> application + "$" + i).toList();
+  }
+
+  /** Tells whether a key, or the key of a command, is an account. */
+  public static boolean has(String keyOrCommand) {
+    return keyOrCommand.startsWith("$", 1);
+  }
+
+  /** Returns the accounts that an account can pay. */
+  public static List<String> accountsBeside(String account) {
+    return ACCOUNTS.contains(account) ? ACCOUNTS : SECOND_ACCOUNTS;
+  }
+
+  @Override
+  public String apply(ApplyContext context, String command, DiskState state) {
+    if (!has(command)) {
+      return others.apply(context, command, state);
+    } else if (context.placeInEntry() == 0) {
+      ofEntry.clear();
+    }
+    Order order = Order.parse(command);
+    Rows rows = state.of(order.account());
+    Booking booking = book(context, order, rows);
+    rows.put(BOOKING + (100_000 + booking.number()), PlainCodecs.TEXT, booking.toString());
+    rows.put(LAST, PlainCodecs.TEXT, booking.toString());
+    if (order.kind() == Kind.CREDIT && order.id().endsWith(Order.REFUSED)) {
+      refuseUnlessPermitted(order, state); // The refusal must undo the booking.
+    }
+    ofEntry.add(booking);
+    if (context.placeInEntry() == context.commandsInEntry() - 1) {
+      ofEntry.forEach(each -> observer.accept(context, each));
+    }
+    return booking.toString();
+  }
+
+  private static Booking book(ApplyContext context, Order order, Rows rows) {
+    Optional<Booking> last = rows.get(LAST, PlainCodecs.TEXT).map(Booking::parse);
+    long balance = last.map(Booking::balance).orElse(0L);
+    long millis = context.timestamp().toEpochMilli();
+    String sender = context.sender().orElse("");
+    Order message = null;
+    if (order.kind() == Kind.PERMIT) {
+      rows.put(order.other(), PlainCodecs.TEXT, "");
+    } else if (order.kind() == Kind.PAY) {
+      if (balance >= order.cents()) {
+        balance -= order.cents();
+        message = new Order(order.other(), Kind.CREDIT, order.id(), order.cents(), "-");
+      }
+    } else if (order.kind() == Kind.CREDIT && rows.get(OPEN, PlainCodecs.TEXT).isEmpty()) {
+      // A restored account can get a credit again, and its second refund is another message.
+      message = new Order(sender, Kind.REFUND, order.id() + "@" + millis, order.cents(), "-");
+    } else {
+      balance += order.cents();
+      rows.put(OPEN, PlainCodecs.TEXT, "");
+    }
+    if (message != null) {
+      rows.send(message.account(), message.toString());
+    }
+    int number = last.map(each -> each.number() + 1).orElse(0);
+    String sent = message == null ? "" : message.toString();
+    return new Booking(number, order.toString(), sender, sent, millis, balance);
+  }
+
+  /** Touches a key of another partition if there is one, and sends too large a message. */
+  private static void refuseUnlessPermitted(Order order, DiskState state) {
+    Rows rows = state.of(order.account());
+    if (rows.get(order.id(), PlainCodecs.TEXT).isEmpty()) {
+      accountsBeside(order.account()).forEach(state::of);
+      rows.send(order.account(), "-".repeat(64 << 10));
+    }
+  }
+
+  @Override
+  public String query(String query, DiskState state) {
+    return others.query(query, state);
+  }
+}

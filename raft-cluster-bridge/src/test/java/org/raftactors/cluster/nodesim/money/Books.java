@@ -1,0 +1,120 @@
+package org.raftactors.cluster.nodesim.money;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.raftactors.SnapshotView;
+import org.raftactors.cluster.nodesim.state.DiskLedger;
+
+/**
+ * The accounts and the stored messages in the snapshots of all partitions. They are read by the
+ * layout of formats.md, without the product's code for rows or messages.
+ */
+public final class Books {
+
+  private static final int SEED_FLAG = 21;
+
+  /** A stored message, or without a command its mark. */
+  record Mark(long number, long millis, long previous, long hash, String command) {
+    static final Mark NONE = new Mark(0, Long.MIN_VALUE, 0, 0, "");
+  }
+
+  /** What the two keys of a pair have stored about its messages. */
+  static final class Numbers {
+    final List<Mark> waiting = new ArrayList<>();
+    Mark sent = Mark.NONE;
+    Mark received = Mark.NONE;
+    boolean isStalled;
+
+    long settled() {
+      return sent.number - waiting.size();
+    }
+
+    /** The target's last message must be the sender's last, or come just before a waiting one. */
+    boolean fit() {
+      return (received.number == sent.number && received.hash == sent.hash)
+          || waiting.stream()
+              .anyMatch(
+                  each -> each.number == received.number + 1 && each.previous == received.hash);
+    }
+  }
+
+  final Map<String, List<Booking>> bookings = new TreeMap<>();
+
+  /** The numbers by {@link Money#nameOf the name} of their pair. */
+  final Map<String, Numbers> pairs = new TreeMap<>();
+
+  /** Adds the state of one partition, and closes the view. */
+  public void add(SnapshotView view) throws IOException {
+    try (view) {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      view.writeTo(bytes);
+      add(bytes.toByteArray());
+    }
+  }
+
+  /** Adds the state of one partition. A state on the heap has no accounts. */
+  public void add(byte[] state) {
+    ByteBuffer in = ByteBuffer.wrap(state);
+    if (in.getInt(0) != DiskLedger.SNAPSHOT_BEGINNING) {
+      return;
+    }
+    in.position(SEED_FLAG + 1 + (in.get(SEED_FLAG) == 0 ? 0 : 16) + Integer.BYTES);
+    int section = 0;
+    String key = "";
+    for (int tag = in.get(); tag != 0; tag = in.get()) {
+      switch (tag) {
+        case 1 -> key = text(item(in));
+        case 2 -> addRow(section, key, item(in), item(in));
+        default -> section = in.get();
+      }
+    }
+  }
+
+  private void addRow(int section, String key, ByteBuffer name, ByteBuffer value) {
+    if (section == 0) {
+      if (Bank.has(key) && text(name).startsWith(Bank.BOOKING)) {
+        bookings.computeIfAbsent(key, any -> new ArrayList<>()).add(Booking.parse(text(value)));
+      }
+      return;
+    }
+    String other = text(name.slice(Integer.BYTES, name.getInt(0)));
+    Mark mark =
+        new Mark(value.getLong(), value.getLong(), value.getLong(), value.getLong(), text(value));
+    String pair = section == 3 ? Money.nameOf(other, key) : Money.nameOf(key, other);
+    Numbers numbers = pairs.computeIfAbsent(pair, any -> new Numbers());
+    switch (section) {
+      case 1 -> numbers.waiting.add(mark);
+      case 2 -> numbers.sent = mark;
+      case 3 -> numbers.received = mark;
+      default -> numbers.isStalled = true;
+    }
+  }
+
+  private static ByteBuffer item(ByteBuffer in) {
+    int length = 0;
+    int part = 0x80;
+    for (int shift = 0; part >= 0x80; shift += 7) {
+      part = in.get() & 0xff;
+      length |= (part & 0x7f) << shift;
+    }
+    ByteBuffer item = in.slice(in.position(), length);
+    in.position(in.position() + length);
+    return item;
+  }
+
+  private static String text(ByteBuffer bytes) {
+    return UTF_8.decode(bytes).toString();
+  }
+
+  /** Returns the sum of all balances. */
+  long cents() {
+    return bookings.values().stream().mapToLong(all -> all.get(all.size() - 1).balance()).sum();
+  }
+}

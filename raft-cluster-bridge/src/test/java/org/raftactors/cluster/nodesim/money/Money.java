@@ -1,0 +1,180 @@
+package org.raftactors.cluster.nodesim.money;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.raftactors.ApplyContext;
+import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.nodesim.process.World;
+
+/**
+ * The one true history of the accounts of one cluster, as the state machines have booked it. It
+ * judges each booking, the lists of stalled pairs, and the sum of all money.
+ */
+public final class Money {
+
+  public static final String JUDGE = "money";
+
+  /** Counts the pairs whose numbers did not fit after a restore or a recovery, and now do. */
+  public static final String REPAIRED = "money: pair repaired";
+
+  /** Counts the runs that have ended with the exact sum. */
+  public static final String EXACT = "money: sum is exact";
+
+  private final World world;
+  private final String cluster;
+  private final Map<String, List<Booking>> bookings = new TreeMap<>();
+  private final Map<String, Pair> pairs = new TreeMap<>();
+  private final Set<String> applied = new HashSet<>();
+  private final Set<String> rejected = new HashSet<>();
+  private final Set<String> places = new HashSet<>();
+  private final Set<String> copied = new HashSet<>();
+
+  /** The money of the first state with its due messages, and of all deposits since. */
+  private long cents;
+
+  public Money(World world, String cluster) {
+    this.world = world;
+    this.cluster = cluster;
+  }
+
+  static String nameOf(String from, String to) {
+    return from + ">" + to;
+  }
+
+  /** Sets the first state, which a restore or a recovery has taken from another cluster. */
+  public void beginWith(Books books, Money parent) {
+    books.bookings.forEach((account, all) -> bookings.put(account, new ArrayList<>(all)));
+    bookings.values().forEach(all -> all.forEach(each -> applied.add(each.command())));
+    books.pairs.forEach(
+        (name, numbers) -> {
+          pairs.put(name, new Pair(world, name, numbers, applied));
+          world.count("money: inherited pair " + (numbers.fit() ? "fits" : "does not fit"));
+        });
+    cents = books.cents() + pairs.values().stream().mapToLong(Pair::centsAway).sum();
+    parent.demandDueMessagesIn(books);
+  }
+
+  /** A sender must never lose a message without the command that sent it. */
+  private void demandDueMessagesIn(Books books) {
+    for (List<Booking> all : books.bookings.values()) {
+      for (Booking each : all.stream().filter(one -> !one.sent().isEmpty()).toList()) {
+        String name = nameOf(each.account(), Order.parse(each.sent()).account());
+        if (pairs.containsKey(name)
+            && pairs.get(name).owes(each.sent())
+            && books.pairs.getOrDefault(name, new Books.Numbers()).waiting.stream()
+                .noneMatch(message -> message.command().equals(each.sent()))) {
+          world.fail(JUDGE, "a copy of the state has " + each + " without its due message");
+        }
+      }
+    }
+  }
+
+  /** Notes a booking in a log that a recovery has copied. The first state covers it. */
+  public void copied(ApplyContext context, Booking booking) {
+    copied.add(context.term() + " " + context.index() + " " + booking);
+  }
+
+  /** Judges what a state machine has booked. */
+  public void booked(String machine, ApplyContext context, Booking booking) {
+    places.add(context.index() + " " + booking.command());
+    if (copied.contains(context.term() + " " + context.index() + " " + booking)) {
+      return;
+    }
+    List<Booking> known = bookings.computeIfAbsent(booking.account(), any -> new ArrayList<>());
+    if (booking.number() == known.size()) {
+      known.add(booking);
+      judgeNew(machine, booking);
+    } else if (booking.number() > known.size() || !known.get(booking.number()).equals(booking)) {
+      world.fail(JUDGE, machine + " has booked " + booking + ", which does not continue " + known);
+    }
+  }
+
+  private void judgeNew(String machine, Booking booking) {
+    Order order = Order.parse(booking.command());
+    world.count("money: " + order.kind());
+    world.trace().mix(booking.toString().hashCode());
+    if (world.trace().isDetailed()) {
+      world.trace().remark(machine, "books " + booking);
+    }
+    if (!applied.add(booking.command())) {
+      world.fail(JUDGE, machine + " has applied " + order + " twice");
+    } else if (order.kind() == Order.Kind.CREDIT || order.kind() == Order.Kind.REFUND) {
+      pair(booking.sender(), order.account()).arrived(order);
+    } else if (rejected.contains(booking.command())
+        || !order.id().startsWith(cluster)
+        || !booking.sender().isEmpty()) {
+      world.fail(JUDGE, machine + " has booked " + booking + ", which no caller has wanted");
+    } else if (order.kind() == Order.Kind.DEPOSIT) {
+      cents += order.cents();
+    }
+    if (!booking.sent().isEmpty()) {
+      pair(order.account(), Order.parse(booking.sent()).account()).sent(booking);
+    }
+  }
+
+  /** Judges a definite answer to a caller. */
+  public void answered(Order order, boolean isCommitted) {
+    if (applied.contains(order.toString()) != isCommitted) {
+      world.fail(JUDGE, order + " was wrongly " + (isCommitted ? "acknowledged" : "rejected"));
+    } else if (!isCommitted) {
+      rejected.add(order.toString());
+    }
+  }
+
+  /** Judges a command in a stream, which must leave out the deliveries that had no effect. */
+  public void streamed(long index, String command) {
+    if (!places.contains(index + " " + command)) {
+      world.fail(JUDGE, "a stream has " + command + " at " + index + ", where it was not applied");
+    }
+  }
+
+  /** Returns the number of all bookings. */
+  public int booked() {
+    return applied.size();
+  }
+
+  public Pair pair(String from, String to) {
+    return pairs.computeIfAbsent(
+        nameOf(from, to), name -> new Pair(world, name, new Books.Numbers(), Set.of()));
+  }
+
+  public List<Pair> pairs() {
+    return List.copyOf(pairs.values());
+  }
+
+  /** Judges a list of stalled pairs. An audit must list each pair whose numbers do not fit. */
+  public void listed(List<StalledPair> list, long askedAt, boolean isOfAnAudit) {
+    List<Pair> unlisted = new ArrayList<>(pairs().stream().filter(Pair::awaitsRepair).toList());
+    for (StalledPair item : list) {
+      pair(item.from(), item.to()).listed(item, askedAt);
+      unlisted.remove(pair(item.from(), item.to()));
+    }
+    if (isOfAnAudit && !unlisted.isEmpty()) {
+      world.fail(JUDGE, "an audit has not listed " + unlisted + " among " + list);
+    }
+  }
+
+  /**
+   * Judges the state of a cluster in which all messages have arrived. Only the money of dropped
+   * messages may be missing.
+   */
+  public void demandExact(Books books) {
+    books.pairs.forEach(
+        (name, numbers) -> {
+          if (!numbers.waiting.isEmpty() || numbers.isStalled || !numbers.fit()) {
+            world.fail(JUDGE, pairs.get(name) + " is not at rest, and keeps " + numbers.waiting);
+          }
+        });
+    long expected = cents - pairs.values().stream().mapToLong(Pair::centsAway).sum();
+    if (books.cents() != expected) {
+      world.fail(JUDGE, "the accounts have " + books.cents() + " cents instead of " + expected);
+    } else if (!books.bookings.equals(bookings)) {
+      world.fail(JUDGE, "the accounts have " + books.bookings + " instead of " + bookings);
+    }
+    world.count(EXACT);
+  }
+}

@@ -1,0 +1,38 @@
+package org.raftactors.cluster.nodesim.money;
+
+/**
+ * A command for an account. Its text begins with its key, like that of any other command.
+ *
+ * @param id is used by only one caller's command, and by the message that this command sends
+ * @param other the account to pay, or the id to permit; else a dash
+ */
+public record Order(String account, Kind kind, String id, long cents, String other) {
+
+  /** Ends the id of a payment whose credit the target refuses until that id is permitted. */
+  public static final String REFUSED = "?";
+
+  /** What an order does. */
+  public enum Kind {
+    /** Adds money, and opens the account. */
+    DEPOSIT,
+    /** Takes money if there is enough, and sends a credit. */
+    PAY,
+    /** Lets the account accept a credit that it would refuse. */
+    PERMIT,
+    /** A message that adds money, or sends a refund if the account is not open. */
+    CREDIT,
+    /** A message that adds money. */
+    REFUND
+  }
+
+  public static Order parse(String command) {
+    String[] words = command.split(" ", -1);
+    return new Order(
+        words[0], Kind.valueOf(words[1]), words[2], Long.parseLong(words[3]), words[4]);
+  }
+
+  @Override
+  public String toString() {
+    return account + " " + kind + " " + id + " " + cents + " " + other;
+  }
+}

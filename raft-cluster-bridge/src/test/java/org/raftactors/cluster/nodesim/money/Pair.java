@@ -1,0 +1,178 @@
+package org.raftactors.cluster.nodesim.money;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.nodesim.process.World;
+
+/**
+ * Judges the messages from one account to another in one cluster. Each message must arrive once and
+ * in its order, unless the operator drops it.
+ */
+public final class Pair {
+
+  private record Message(long number, long millis, Order order) {}
+
+  private final World world;
+  private final String name;
+  private final Books.Numbers first;
+  private final ArrayDeque<Message> due = new ArrayDeque<>();
+  private final List<Message> skipped = new ArrayList<>();
+  private final Set<Long> arrived = new HashSet<>();
+  private final Set<Long> dropped = new HashSet<>();
+
+  /** For each number, the calls to drop it that have not answered "no". */
+  private final Map<Long, Integer> drops = new HashMap<>();
+
+  private long sent;
+  private boolean mayStall;
+  private boolean isTouched;
+  private long repairedAt = Long.MAX_VALUE;
+
+  /** Begins with stored numbers, and with the commands that the target has already applied. */
+  Pair(World world, String name, Books.Numbers first, Set<String> applied) {
+    this.world = world;
+    this.name = name;
+    this.first = first;
+    this.sent = first.sent.number();
+    this.mayStall = first.isStalled || !first.fit();
+    for (Books.Mark each : first.waiting) {
+      if (first.fit()
+          ? each.number() > first.received.number()
+          : !applied.contains(each.command())) {
+        owe(new Message(each.number(), each.millis(), Order.parse(each.command())));
+      }
+    }
+  }
+
+  private void owe(Message message) {
+    due.add(message);
+    mayStall |= message.order.id().endsWith(Order.REFUSED);
+  }
+
+  void sent(Booking booking) {
+    owe(new Message(++sent, booking.millis(), Order.parse(booking.sent())));
+  }
+
+  void arrived(Order order) {
+    if (due.stream().noneMatch(each -> each.order.equals(order))) {
+      fail("has delivered " + order + ", which is not among the due " + due);
+      return;
+    } else if (awaitsRepair()) {
+      fail("has delivered " + order + ", although its numbers do not fit");
+    }
+    Message message = due.remove();
+    for (; !message.order.equals(order); message = due.remove()) {
+      skipped.add(message);
+      if (isOwed(message)) {
+        fail("has delivered " + order + " before " + message);
+      }
+    }
+    arrived.add(message.number);
+    if (dropped.contains(message.number)) {
+      fail("has delivered the dropped " + message);
+    }
+  }
+
+  /**
+   * {@code RaftCluster.redeliver}: a repair tells by the log times which messages the target had
+   * applied, so it may skip a message from a clock that was set back.
+   */
+  private boolean isOwed(Message message) {
+    boolean looksOld =
+        message.number <= first.received.number() && message.millis <= first.received.millis();
+    return !looksOld && drops.getOrDefault(message.number, 0) == 0;
+  }
+
+  /** Tells whether a message must still arrive. */
+  boolean owes(String command) {
+    return due.stream().anyMatch(each -> isOwed(each) && each.order.toString().equals(command));
+  }
+
+  /** Returns the oldest message that must arrive and has not. */
+  public Optional<Order> missing() {
+    return Stream.concat(skipped.stream(), due.stream())
+        .filter(this::isOwed)
+        .map(Message::order)
+        .findFirst();
+  }
+
+  /** Returns the money in the messages that have not arrived. */
+  long centsAway() {
+    return Stream.concat(skipped.stream(), due.stream())
+        .mapToLong(each -> each.order.cents())
+        .sum();
+  }
+
+  public String from() {
+    return name.substring(0, name.indexOf('>'));
+  }
+
+  public String to() {
+    return name.substring(name.indexOf('>') + 1);
+  }
+
+  /** Returns the number of the next message to arrive, which may not have been sent yet. */
+  public long next() {
+    return due.isEmpty() ? sent + 1 : due.element().number;
+  }
+
+  /** Tells whether the pair has had any cause to wait for the operator. */
+  public boolean mayStall() {
+    return mayStall;
+  }
+
+  /** Tells whether the numbers do not fit, and nobody has tried to repair them. */
+  public boolean awaitsRepair() {
+    return !first.fit() && !isTouched;
+  }
+
+  /** Notes a call of the operator, which drops the message with a number unless that is 0. */
+  public void called(long number) {
+    isTouched = true;
+    drops.merge(number, 1, Integer::sum);
+  }
+
+  /** Judges the answer to such a call. */
+  public void answered(long number, boolean done) {
+    if (!done) {
+      drops.merge(number, -1, Integer::sum);
+      return;
+    } else if (!first.fit() && repairedAt == Long.MAX_VALUE) {
+      world.count(Money.REPAIRED);
+      repairedAt = world.now();
+    }
+    if (number > sent || arrived.contains(number) || (number > 0 && !dropped.add(number))) {
+      fail("has dropped message " + number + ", which was not waiting");
+    }
+  }
+
+  /** Judges an item of a list that the operator has asked for at some time. */
+  void listed(StalledPair item, long askedAt) {
+    if (item.refused() ? !mayStall : (first.fit() || repairedAt < askedAt)) {
+      fail("is listed without a cause as " + item);
+    } else if (awaitsRepair()
+        && (item.refused()
+            || item.settled() != first.settled()
+            || item.received() != first.received.number())) {
+      fail("is listed with the wrong numbers as " + item);
+    }
+  }
+
+  private void fail(String problem) {
+    world.fail(Money.JUDGE, this + " " + problem);
+  }
+
+  @Override
+  public String toString() {
+    return "%s (at first %d sent, %d settled, %d received)"
+        .formatted(name, first.sent.number(), first.settled(), first.received.number());
+  }
+}

@@ -1,0 +1,2 @@
+/** Accounts that send each other money, and the judge of their messages. */
+package org.raftactors.cluster.nodesim.money;
