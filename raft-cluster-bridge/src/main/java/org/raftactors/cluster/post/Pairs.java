@@ -171,7 +171,12 @@ record Pairs(NodeCarrier carrier) {
   }
 
   private CompletionStage<Boolean> resume(Letter mark, Letter next, long dropped) {
-    if (dropped != 0 && (next.number() != dropped || next.hash() == 0)) {
+    if (dropped != 0 && mark.number() == dropped && next.follows(mark)) {
+      // An earlier call may have moved the mark, and failed before it ended the stall.
+      return carrier
+          .propose(mark.from(), Body.carrying(Kind.SETTLE, List.of(mark)))
+          .thenApply(done -> false);
+    } else if (dropped != 0 && (next.number() != dropped || next.hash() == 0)) {
       return completedStage(false);
     }
     Letter wanted = dropped != 0 ? next : next.before();
