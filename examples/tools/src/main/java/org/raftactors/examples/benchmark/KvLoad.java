@@ -112,7 +112,7 @@ final class KvLoad {
             });
   }
 
-  private static LongPredicate during(int seconds) {
+  static LongPredicate during(int seconds) {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     return i -> System.nanoTime() - end < 0;
   }

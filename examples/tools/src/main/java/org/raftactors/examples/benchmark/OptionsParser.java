@@ -66,7 +66,7 @@ final class OptionsParser {
   int mebibytes;
 
   @Option(names = "--cases", paramLabel = "LIST")
-  String cases = "rates,split,sleep,large";
+  String cases = "rates,split,sleep,large,transfers";
 
   @Option(names = "--large-mebibytes", paramLabel = "N")
   @Range(min = 10, max = 1_000_000)

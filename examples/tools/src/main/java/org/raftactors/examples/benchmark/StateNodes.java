@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.raftactors.examples.process.Folders;
 import org.raftactors.examples.process.FreePorts;
 
-/** The processes of the scenario {@code state}: one cluster of {@link StateServer}s at a time. */
+/** The processes of the scenario {@code state}: one cluster at a time. */
 final class StateNodes {
 
   private static final int PATIENCE_SECONDS = 3_600;
@@ -30,6 +30,7 @@ final class StateNodes {
   private final List<ServerProcess> processes = new CopyOnWriteArrayList<>();
   private List<Integer> ports = List.of();
   private List<String> jvm = List.of();
+  private Class<?> program = StateServer.class;
   private int partitions;
   private Path home;
 
@@ -45,7 +46,14 @@ final class StateNodes {
    * @param more options of the JVMs, which win over the options of the command line
    */
   void create(boolean onDisk, int nodes, int partitionCount, String... more) throws Exception {
+    create(StateServer.class, onDisk, nodes, partitionCount, more);
+  }
+
+  /** The same with another program in each process. */
+  void create(Class<?> main, boolean onDisk, int nodes, int partitionCount, String... more)
+      throws Exception {
     kill();
+    program = main;
     if (!home.equals(root) && !options.keep()) {
       Folders.delete(home);
     }
@@ -66,8 +74,7 @@ final class StateNodes {
     for (int i = 1; i <= ports.size(); i++) {
       String id = "n" + i;
       List<String> arguments = List.of(id, seeds, "" + home.resolve(id), "" + partitions);
-      processes.add(
-          ServerProcess.java(id, home.resolve(id + ".log"), jvm, StateServer.class, arguments));
+      processes.add(ServerProcess.java(id, home.resolve(id + ".log"), jvm, program, arguments));
     }
     for (ServerProcess process : processes) {
       process.await("ready", PATIENCE_SECONDS);
@@ -84,7 +91,7 @@ final class StateNodes {
     return (System.nanoTime() - launched) / 1_000_000;
   }
 
-  /** Has the first node obey a command of {@link StateServer}, and returns its figures. */
+  /** Has the first node obey a command of its program, and returns its figures. */
   ObjectNode ask(Object... words) throws IOException, InterruptedException {
     String line = Stream.of(words).map(String::valueOf).collect(Collectors.joining(" "));
     String answer = processes.get(0).ask(line, "done", PATIENCE_SECONDS).get(1);

@@ -18,7 +18,8 @@ record StateOptions(List<Case> cases, int largeMebibytes, int valueBytes) {
     RATES,
     SPLIT,
     SLEEP,
-    LARGE;
+    LARGE,
+    TRANSFERS;
 
     String word() {
       return name().toLowerCase(Locale.ROOT);
@@ -36,6 +37,8 @@ record StateOptions(List<Case> cases, int largeMebibytes, int valueBytes) {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "--cases has '" + word + "', but there are rates, split, sleep and large"));
+                    "--cases has '"
+                        + word
+                        + "', but there are rates, split, sleep, large and transfers"));
   }
 }

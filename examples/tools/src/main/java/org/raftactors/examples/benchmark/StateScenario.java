@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.raftactors.examples.benchmark.StateOptions.Case;
 
 /** The key-value service on disk beside the service on the heap, and the goals of state on disk. */
@@ -18,6 +19,7 @@ final class StateScenario {
   private static final int REPETITIONS = 3;
   private static final int LARGE_PARTITIONS = 16;
   private static final int BUSY_WINDOW = 256;
+  private static final int TRANSFER_WINDOW = 1_024;
   private static final String TRIMMING = "TrimNativeHeapInterval";
 
   /** The rows, two snapshots, and the log back to the older snapshot. */
@@ -42,7 +44,11 @@ final class StateScenario {
               .formatted(options.state().largeMebibytes(), needed, nodes.freeMib()));
     }
     for (Case each : options.state().cases()) {
-      judge(each, measure(each, false), measure(each, true));
+      if (each == Case.TRANSFERS) {
+        transfers();
+      } else {
+        judge(each, measure(each, false), measure(each, true));
+      }
     }
     return true;
   }
@@ -111,6 +117,41 @@ final class StateScenario {
         figures.set(request, warmed(request, CACHED_KEYS, cell.payload(), cell.window()));
       }
     }
+  }
+
+  /** Compares transfers with deposits in turns, because the machine's speed changes. */
+  private void transfers() throws Exception {
+    System.err.println("benchmark: the case transfers");
+    nodes.create(LedgerServer.class, true, 3, LARGE_PARTITIONS);
+    nodes.ask("open", TRANSFER_WINDOW);
+    nodes.ask("deposit", TRANSFER_WINDOW, options.prewarmSeconds() / 4);
+    nodes.ask("credit", options.prewarmSeconds() / 4);
+    nodes.ask("transfer", TRANSFER_WINDOW, options.prewarmSeconds() / 2);
+    List<JsonNode> rounds = new ArrayList<>();
+    for (int i = 0; i < REPETITIONS; i++) {
+      JsonNode deposits = nodes.ask("deposit", TRANSFER_WINDOW, options.measureSeconds());
+      JsonNode transfers = nodes.ask("transfer", TRANSFER_WINDOW, options.measureSeconds());
+      JsonNode write = nodes.ask("deposit", 1, options.warmSeconds());
+      JsonNode credit = nodes.ask("credit", options.warmSeconds());
+      ObjectNode round = Results.line("state", options).put("case", Case.TRANSFERS.word());
+      round.put("groups", LARGE_PARTITIONS).put("state", "disk");
+      round.setAll(
+          Map.of("deposits", deposits, "transfers", transfers, "write", write, "credit", credit));
+      results.add(round);
+      rounds.add(round);
+    }
+    double rate = medianRatio(rounds, "/transfers/ops_s", "/deposits/ops_s");
+    goal("transfer_rate_to_deposits", rate, ">= 0.25", rate >= 0.25);
+    double time = medianRatio(rounds, "/credit/p50_us", "/write/p50_us");
+    goal("credit_time_to_write", time, "<= 3.0", time <= 3);
+  }
+
+  private static double medianRatio(List<JsonNode> rounds, String figure, String base) {
+    return rounds.stream()
+        .map(round -> ratio(round.at(figure), round.at(base)))
+        .sorted()
+        .toList()
+        .get(REPETITIONS / 2);
   }
 
   private JsonNode warmed(String request, int keys, int bytes, int window) throws Exception {
