@@ -1,6 +1,8 @@
 package org.raftactors.post;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.RejectReason;
@@ -26,7 +29,7 @@ import org.raftactors.util.BackOff;
  * Delivers and settles the letters of one partition, while it is led from here and has letters. It
  * belongs to the state machine's thread, and nothing here is durable.
  *
- * <p>Each target partition has a lane with one request in flight, so a target delays no other.
+ * <p>Each target partition has a lane with one entry in flight, so a target delays no other.
  * Normally a lane gets its letters from the batch that has sent them, and reads nothing. After any
  * failure or overflow it <i>lags</i>: it forgets its queue, scans the stored letters, and asks the
  * target for its marks before it delivers them.
@@ -99,7 +102,9 @@ public final class Relay {
       return;
     }
     Set<Lane> touched = new LinkedHashSet<>();
-    due.forEach(letter -> touched.add(laneOf(carrier.rangeOf(letter.to())).add(letter)));
+    // While the lane of all keys scans, any pair may have earlier letters.
+    boolean inDoubt = lanes.containsKey(allKeys) && !carrier.rangeOf("").equals(allKeys);
+    due.forEach(letter -> touched.add(laneOf(carrier.rangeOf(letter.to())).add(letter, inDoubt)));
     touched.forEach(Lane::step);
   }
 
@@ -115,10 +120,8 @@ public final class Relay {
     return host.leads();
   }
 
-  /** While the lane of all keys looks for targets, any target may have letters that wait. */
   private Lane laneOf(KeyRange range) {
-    boolean lagging = lanes.containsKey(allKeys);
-    return lanes.computeIfAbsent(range, any -> new Lane(range, lagging));
+    return lanes.computeIfAbsent(range, Lane::new);
   }
 
   private <T> void when(CompletionStage<T> work, Consumer<T> next, Consumer<Throwable> failed) {
@@ -212,12 +215,18 @@ public final class Relay {
     private final KeyRange range;
     private final Letters queue = new Letters();
     private final Letters inFlight = new Letters();
+
+    /** The letters of the present step at which pairs must stall, with the reasons. */
+    private final Map<Letter, String> stalls = new LinkedHashMap<>();
+
+    private int unanswered;
+    private boolean broken;
     private boolean lagging;
     private boolean busy;
     private boolean scanning;
     private @Nullable Letter cursor;
 
-    /** The first letters of the queue, which the last scan may have delivered. */
+    /** The first letters of the queue, which a scan may have delivered or missed. */
     private int doubtful;
 
     /** Is 1 after a failure, so that a target that is down holds little memory. */
@@ -225,16 +234,16 @@ public final class Relay {
 
     private BackOff pause = PAUSES;
 
-    Lane(KeyRange range, boolean lagging) {
+    Lane(KeyRange range) {
       this.range = range;
-      this.lagging = lagging;
     }
 
-    Lane add(Letter letter) {
+    Lane add(Letter letter, boolean inDoubt) {
       if (lagging || queue.isFull()) {
         return lag();
       }
       queue.add(letter);
+      doubtful = inDoubt ? queue.letters.size() : doubtful;
       return this;
     }
 
@@ -281,7 +290,9 @@ public final class Relay {
 
     private void failed() {
       lag().forget();
+      stalls.clear();
       scanning = false;
+      broken = false;
       limit = 1;
       rest();
     }
@@ -299,9 +310,11 @@ public final class Relay {
       Set<Lane> others = new LinkedHashSet<>();
       for (Letter letter : page.letters()) {
         KeyRange target = carrier.rangeOf(letter.to());
-        var unused = target.equals(range) ? own.add(letter) : others.add(laneOf(target).lag());
+        var unused =
+            target.equals(range) ? own.add(letter) : others.add(laneOf(target).add(letter, true));
       }
       others.forEach(Lane::step);
+      limit = others.isEmpty() ? limit : mostDelivered;
       if (own.isEmpty()) {
         host.when(completedStage(whileOpen(this::next))); // Commands come in between.
       } else {
@@ -312,7 +325,7 @@ public final class Relay {
     private void send(List<Letter> letters, boolean mayHaveArrived) {
       letters.forEach(inFlight::add);
       if (!mayHaveArrived) {
-        deliver(letters, this::succeeded);
+        deliver(letters, List.of());
         return;
       }
       List<Letter> pairs = letters.stream().map(Letter::none).distinct().toList();
@@ -336,7 +349,6 @@ public final class Relay {
     private void compare(List<Letter> letters, List<Letter> oldest, List<Letter> marks) {
       List<Letter> next = nextAfter(marks);
       Map<List<String>, Letter> reached = new LinkedHashMap<>();
-      List<Letter> misfits = new ArrayList<>();
       for (int i = 0; i < marks.size(); i++) {
         Letter mark = marks.get(i);
         if (next.get(i).follows(mark)) {
@@ -345,7 +357,7 @@ public final class Relay {
             delivered.add(mark);
           }
         } else if (nextAfter(List.of(mark.none())).get(0).matches(oldest.get(i))) {
-          misfits.add(oldest.get(i));
+          stalls.put(oldest.get(i), "its target has another number than the sender expects");
         }
       }
       settle();
@@ -359,60 +371,88 @@ public final class Relay {
           lag();
         }
       }
-      if (!misfits.isEmpty()) {
-        stall(misfits, "its target has another number than the sender expects");
-      } else if (!due.isEmpty()) {
-        deliver(due, this::succeeded);
-      } else if (lagging) {
+      if (!due.isEmpty()) {
+        deliver(due, List.of());
+      } else if (lagging && stalls.isEmpty()) {
         rest();
       } else {
-        succeeded();
+        finish();
       }
     }
 
-    private void deliver(List<Letter> letters, Runnable then) {
+    /** Delivers some letters in one entry, and then the later letters of their pair. */
+    private void deliver(List<Letter> letters, List<Letter> later) {
+      unanswered++;
       when(
           carrier.propose(letters.get(0).to(), Body.carrying(Kind.DELIVER, letters)),
           verdict -> {
             if (verdict == Post.DONE) {
               letters.forEach(letter -> delivered.add(letter.mark()));
               settle();
-              then.run();
+              if (!later.isEmpty()) {
+                deliver(later, List.of());
+              }
             } else if (verdict == Post.MISFIT) {
-              failed();
+              broken = true;
             } else {
-              stall(List.of(letters.get(verdict)), "its target has refused the command");
+              narrow(letters, later, verdict, "its target has refused the command");
             }
+            unanswered--;
+            finish();
           },
           failure -> {
-            int half = letters.size() / 2;
-            if (!(Stages.cause(failure) instanceof Declined no)
-                || no.rejection().reason() != RejectReason.TOO_LARGE) {
-              failed();
-            } else if (half == 0) {
-              stall(letters, "its target has rejected the command as " + no.rejection());
-            } else { // The rejection does not say which command is to blame.
-              List<Letter> rest = letters.subList(half, letters.size());
-              deliver(letters.subList(0, half), () -> deliver(rest, then));
+            if (Stages.cause(failure) instanceof Declined no
+                && no.rejection().reason() == RejectReason.TOO_LARGE) {
+              String reason = "its target has rejected the command as " + no.rejection();
+              narrow(letters, later, letters.size() / 2, reason);
+            } else {
+              broken = true;
             }
+            unanswered--;
+            finish();
           });
     }
 
-    private void succeeded() {
-      limit = mostDelivered;
-      pause = PAUSES;
-      next();
+    /**
+     * Looks for the letters that have spoiled an entry. Each pair gets an entry of its own, and all
+     * are sent at once, so that many refusals take no longer than one refusal.
+     *
+     * @param innocent the number of first letters that are not known to be at fault
+     */
+    private void narrow(List<Letter> letters, List<Letter> later, int innocent, String reason) {
+      var pairs = letters.stream().collect(groupingBy(Letter::pair, LinkedHashMap::new, toList()));
+      if (pairs.size() > 1) {
+        pairs.values().forEach(ofPair -> deliver(ofPair, List.of()));
+      } else if (innocent == 0) {
+        stalls.put(letters.get(0), reason);
+      } else {
+        deliver(
+            letters.subList(0, innocent),
+            Stream.concat(letters.stream().skip(innocent), later.stream()).toList());
+      }
     }
 
-    private void stall(List<Letter> letters, String reason) {
-      when(
-          carrier.propose(letters.get(0).from(), Body.carrying(Kind.STALL, letters)),
-          done -> {
-            letters.forEach(letter -> host.stalled(letter, reason));
-            scanning = false;
-            lag().next();
-          },
-          failure -> failed());
+    /** Ends a step once all its deliveries are answered. */
+    private void finish() {
+      if (unanswered > 0) {
+        return;
+      } else if (!stalls.isEmpty()) {
+        List<Letter> letters = List.copyOf(stalls.keySet());
+        when(
+            carrier.propose(letters.get(0).from(), Body.carrying(Kind.STALL, letters)),
+            done -> {
+              stalls.forEach(host::stalled);
+              stalls.clear();
+              lag().finish();
+            },
+            failure -> failed());
+      } else if (broken) {
+        failed();
+      } else {
+        limit = mostDelivered;
+        pause = PAUSES;
+        next();
+      }
     }
   }
 }

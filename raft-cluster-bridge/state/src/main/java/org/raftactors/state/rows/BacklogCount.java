@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.raftactors.KeySpace;
 import org.raftactors.core.post.Letter;
 import org.raftactors.post.Post;
@@ -14,18 +15,19 @@ import org.raftactors.post.Post;
  */
 final class BacklogCount {
 
-  // Replicas must decide alike, so no release can change the bound or the number of shares.
+  // Replicas must decide alike, so no release can change the bounds or the number of shares.
   private static final long HEAVIEST_SHARE = 1 << 20;
-  private static final int SHARE_BITS = 6;
+  private static final int SLICE_BITS = 10;
+  private static final int SLICES_PER_SHARE = 16;
 
   /** Beyond this many different seconds, a letter counts towards an earlier second. */
   private static final int MOST_SECONDS = 256;
 
-  /** What a letter adds to the sums. Each 64th of the targets is a share with its own bound. */
-  record Item(long share, long weight, long second) {
+  /** What a letter adds to the sums. A slice is a 1,024th of the targets, and a share a 64th. */
+  record Item(long slice, long weight, long second) {
     static Item of(Letter letter, KeySpace keys) {
-      long share = keys.position(letter.to()) >>> (Long.SIZE - SHARE_BITS);
-      return new Item(share, letter.weight(), Math.floorDiv(letter.sentAt(), 1000));
+      long slice = keys.position(letter.to()) >>> (Long.SIZE - SLICE_BITS);
+      return new Item(slice, letter.weight(), Math.floorDiv(letter.sentAt(), 1000));
     }
   }
 
@@ -52,12 +54,21 @@ final class BacklogCount {
   private void change(Item item, long second, long sign) {
     used = true;
     letters += sign;
-    weights.merge(item.share(), sign * item.weight(), (a, b) -> a + b == 0 ? null : a + b);
+    weights.merge(item.slice(), sign * item.weight(), (a, b) -> a + b == 0 ? null : a + b);
     bySecond.merge(second, sign, (a, b) -> a + b == 0 ? null : a + b);
   }
 
-  boolean hasRoomFor(Item item) {
-    return weights.getOrDefault(item.share(), 0L) < HEAVIEST_SHARE;
+  /**
+   * Each slice has room of its own, so a target that is down leaves room for its neighbours. Beyond
+   * that, a pair that is not stalled may use what is left of its share.
+   */
+  boolean hasRoomFor(Item item, boolean stalled) {
+    if (weights.getOrDefault(item.slice(), 0L) < HEAVIEST_SHARE / SLICES_PER_SHARE) {
+      return true;
+    }
+    long first = item.slice() - item.slice() % SLICES_PER_SHARE;
+    LongStream share = LongStream.range(first, first + SLICES_PER_SHARE);
+    return !stalled && share.map(slice -> weights.getOrDefault(slice, 0L)).sum() < HEAVIEST_SHARE;
   }
 
   Post.Backlog backlog() {

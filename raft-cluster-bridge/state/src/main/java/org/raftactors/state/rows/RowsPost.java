@@ -77,9 +77,10 @@ final class RowsPost implements Post {
     BacklogCount.Item item = BacklogCount.Item.of(letter, call.keySpace);
     boolean hasCaller =
         context instanceof BatchContext batch ? batch.hasCaller() : context.sender().isEmpty();
+    boolean heldBack = isHeldBack(rows, letter);
     if (letter.weight() > Letter.MAX_WEIGHT) {
       throw new Declined(RejectCause.MESSAGE_TOO_LARGE);
-    } else if (!count(rows).hasRoomFor(item) && hasCaller) {
+    } else if (!count(rows).hasRoomFor(item, heldBack) && hasCaller) {
       throw new Declined(RejectCause.MESSAGE_BACKLOG_FULL);
     }
     rows.put(SENT, letter);
@@ -88,7 +89,7 @@ final class RowsPost implements Post {
     dueWeight += letter.weight();
     if (dueWeight > HEAVIEST_DUE) {
       due = null;
-    } else if (due != null && !isHeldBack(rows, letter)) {
+    } else if (due != null && !heldBack) {
       due.add(letter);
     }
   }

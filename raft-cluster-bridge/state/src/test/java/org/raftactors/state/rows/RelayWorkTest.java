@@ -1,0 +1,226 @@
+package org.raftactors.state.rows;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.raftactors.PlainCodecs.TEXT;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.raftactors.KeyNotOwnedException;
+import org.raftactors.KeyRange;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+import org.raftactors.core.post.Packet.Kind;
+import org.raftactors.post.Carrier;
+import org.raftactors.post.OfflinePost;
+import org.raftactors.post.Post;
+import org.raftactors.post.Posts;
+import org.raftactors.post.Relay;
+
+/** Counts the work of a real relay over real rows, with the test in the place of the cluster. */
+class RelayWorkTest {
+
+  private static final ActorTestKit KIT = ActorTestKit.create();
+  private static final KeyRange ALL = new KeyRange(TestNode.KEYS, 0, -1);
+  private static final String REFUSED = "refused";
+
+  @AfterAll
+  static void stop() {
+    KIT.shutdownTestKit();
+  }
+
+  private static final class Partition {
+    final TestReplica replica;
+    final Post post;
+
+    Partition(TestNode node) {
+      var context = new OfflinePost(TestNode.context(1).spec(), () -> TestNode.KEYS, TEXT);
+      replica = node.start(context);
+      post = Objects.requireNonNull(context.post());
+    }
+
+    void send(String from, String to, String command) {
+      replica.apply(state -> state.of(from).send(to, command));
+    }
+  }
+
+  /** A sender and its relay. One state stands for all target partitions. */
+  private static final class Scene implements Relay.Host, Carrier {
+    final TestNode node = new TestNode();
+    final Partition sender = new Partition(node);
+    final Partition target = new Partition(new TestNode());
+    final List<String> applied = new ArrayList<>();
+    private final ArrayDeque<Runnable> mailbox = new ArrayDeque<>();
+    private final int partitionBits;
+    private final Relay relay;
+    int roundTrips;
+    int stalls;
+
+    Scene(int partitionBits) {
+      this.partitionBits = partitionBits;
+      relay = new Relay(this, sender.post, this, Posts.get(KIT.system()), true, 1 << 20);
+    }
+
+    void endBatch() {
+      sender.replica.end();
+      relay.batchEnded(sender.post.takeDue(), Objects.requireNonNull(sender.post.backlog()));
+    }
+
+    /** Begins as a new leader does, which knows no letters. */
+    void takeOver() {
+      sender.replica.end();
+      sender.post.takeDue();
+      relay.batchEnded(null, Objects.requireNonNull(sender.post.backlog()));
+    }
+
+    /** Answers all requests that are in flight. */
+    boolean step() {
+      roundTrips++;
+      for (int left = mailbox.size(); left > 0; left--) {
+        mailbox.remove().run();
+      }
+      return !mailbox.isEmpty();
+    }
+
+    @Override
+    public boolean leads() {
+      return true;
+    }
+
+    @Override
+    public void when(CompletionStage<Runnable> next) {
+      var unused = next.thenAccept(mailbox::add);
+    }
+
+    @Override
+    public void after(Duration delay, Runnable next) {
+      mailbox.add(next);
+    }
+
+    @Override
+    public void stalled(Letter letter, String reason) {
+      stalls++;
+    }
+
+    @Override
+    public KeyRange rangeOf(String key) {
+      long within = -1L >>> partitionBits;
+      long position = TestNode.KEYS.position(key);
+      return new KeyRange(TestNode.KEYS, position & ~within, position | within);
+    }
+
+    @Override
+    public CompletionStage<Integer> propose(String key, Body body) {
+      Packet packet = Objects.requireNonNull(body.packet());
+      Partition owner = packet.kind() == Kind.DELIVER ? target : sender;
+      List<String> commands =
+          body.commands().stream()
+              .map(each -> TEXT.decode(each.bytes(), each.offset(), each.length()))
+              .toList();
+      int verdict =
+          Post.take(
+              owner.post,
+              owner.replica.nextEntry(),
+              packet,
+              place -> {
+                if (commands.get(place).equals(REFUSED)) {
+                  throw new KeyNotOwnedException("foreign");
+                }
+              });
+      owner.replica.end();
+      if (verdict == Post.DONE) {
+        applied.addAll(commands);
+      }
+      return completedStage(verdict);
+    }
+
+    @Override
+    public CompletionStage<List<Letter>> read(String key, Packet query) {
+      return completedStage(target.post.query(query));
+    }
+  }
+
+  @Test
+  void healthyMessage_doesNotWaitForEachRefusedMessageAfterIt() {
+    Scene scene = new Scene(0);
+    scene.sender.send("payer", "payee", "healthy");
+    IntStream.range(0, 300).forEach(i -> scene.sender.send("k" + i, "payee", REFUSED));
+    scene.endBatch();
+
+    boolean goesOn = true;
+    while (goesOn && scene.applied.isEmpty()) {
+      goesOn = scene.step();
+    }
+
+    assertThat(scene.applied).containsExactly("healthy");
+    assertThat(scene.roundTrips).isLessThan(4);
+  }
+
+  @Test
+  void healthyMessages_areDelivered_whileRefusedMessagesKeepComing() {
+    Scene scene = new Scene(0);
+    for (int round = 0; round < 300; round++) {
+      scene.sender.send("good" + round, "payee", "healthy");
+      scene.sender.send("bad" + round, "payee", REFUSED);
+      scene.endBatch();
+      scene.step();
+      scene.step();
+    }
+
+    assertThat(scene.applied)
+        .as(
+            "healthy messages delivered after %d round trips and %d stalls",
+            scene.roundTrips, scene.stalls)
+        .hasSizeGreaterThan(280);
+  }
+
+  @Test
+  void stalledPair_leavesRoomForOtherPairs() {
+    Partition sender = new Partition(new TestNode());
+    long share = TestNode.KEYS.position("shop") >>> 58;
+    String neighbour =
+        Stream.iterate(0, i -> i + 1)
+            .map(i -> "k" + i)
+            .filter(key -> TestNode.KEYS.position(key) >>> 58 == share)
+            .findFirst()
+            .orElseThrow();
+    sender.send("fees", "shop", REFUSED);
+    Packet stall = new Packet(Kind.STALL, sender.post.scan(ALL, null, 1, 1_000).letters());
+    Post.take(sender.post, sender.replica.nextEntry(), stall, place -> {});
+
+    assertThatCode(
+            () ->
+                IntStream.range(0, 10_000)
+                    .forEach(i -> sender.send("fees", "shop", "x".repeat(60))))
+        .hasMessageContaining("too many messages");
+
+    assertThatCode(() -> sender.send("alice", neighbour, "healthy")).doesNotThrowAnyException();
+  }
+
+  @Test
+  void newLeader_readsEachWaitingLetterAFewTimes_howeverManyTargetsThereAre() {
+    Scene scene = new Scene(8);
+    int letters = 5_000;
+    IntStream.range(0, letters).forEach(i -> scene.sender.send("from" + i, "to" + i, "m"));
+    scene.takeOver();
+
+    boolean goesOn = true;
+    while (goesOn) {
+      goesOn = scene.step();
+    }
+
+    assertThat(scene.applied).hasSize(letters);
+    assertThat(scene.node.database.steps / letters).as("rows read for each letter").isLessThan(20);
+  }
+}
