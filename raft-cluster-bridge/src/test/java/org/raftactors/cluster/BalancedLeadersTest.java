@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -75,6 +76,38 @@ class BalancedLeadersTest {
         assertThat(outcomes).allMatch(ProposalResult.Committed.class::isInstance);
       }
     }
+  }
+
+  @Test
+  void newPartitions_areLedInTurn_withoutAnElectionTimeout(@TempDir Path directory) {
+    String settings =
+        """
+        raft-actors.node.partitions = 6
+        raft-actors.partition { election-timeout-min = 10m, election-timeout-max = 20m }
+        raft-actors.partition { write-stall-timeout = 20m, lease-reads = on }
+        raft-actors.partition.apply-stall-timeout = 20m
+        raft-actors.leader-balancing.enabled = off
+        """;
+    try (TestCluster cluster = new TestCluster(directory, "a", "b", "c")) {
+      Stream.of("a", "b", "c").forEach(id -> cluster.up(id, settings));
+
+      await()
+          .atMost(LONG)
+          .untilAsserted(
+              () -> assertThat(counts(cluster)).as(() -> describe(cluster)).containsOnly(2L));
+    }
+  }
+
+  private static String describe(TestCluster cluster) {
+    return cluster.all().stream()
+        .map(each -> Monitor.get(each.system()))
+        .flatMap(
+            monitor ->
+                Stream.concat(
+                    monitor.replicas().stream().map(ReplicaSample::status),
+                    monitor.events().stream()))
+        .map(String::valueOf)
+        .collect(Collectors.joining("\n"));
   }
 
   private static List<ProposalResult<String>> write(RaftClient<String, String, String> client) {

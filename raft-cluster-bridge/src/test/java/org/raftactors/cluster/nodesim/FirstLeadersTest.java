@@ -24,11 +24,7 @@ import org.raftactors.core.Role;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
 
-/**
- * No election timeout ends in these tests, so whoever leads has campaigned at once. They need
- * virtual time: if a real machine stalls for {@code apply-stall-timeout} while a leader applies its
- * first entry, that leader rightly hands over.
- */
+/** No election timeout ends in these tests, so whoever leads has campaigned at once. */
 class FirstLeadersTest {
 
   private static final Map<String, Object> SETTINGS =
