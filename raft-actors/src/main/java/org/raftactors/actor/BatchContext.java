@@ -24,6 +24,8 @@ public interface BatchContext extends ApplyContext {
    */
   boolean holds(long bytes);
 
-  /** Returns false if nobody could retry the command, because a timer or a key has sent it. */
-  boolean hasCaller();
+  /** Returns false if the command may send messages however many of them wait. */
+  default boolean boundsMessages() {
+    return true;
+  }
 }

@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
+import org.raftactors.Codecs;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.post.Packet;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
@@ -22,11 +24,13 @@ final class CommandCheck {
 
   private final ThrottledLog log;
   private final Codec<?> codec;
+  private final Codecs<?, ?, ?> codecs;
   private final String label;
   private final int maxBytes;
 
   CommandCheck(ReplicaBlueprint<?, ?, ?> blueprint, ThrottledLog log) {
     this.log = log;
+    this.codecs = blueprint.codecs();
     this.codec = blueprint.codecs().command();
     this.label = blueprint.label();
     this.maxBytes = blueprint.settings().core().maxEntryBytes();
@@ -60,6 +64,25 @@ final class CommandCheck {
       commands.add(decoded);
     }
     return commands;
+  }
+
+  /** Tells whether each message has the key that it was sent to, if the codecs name keys. */
+  @SuppressWarnings("unchecked") // by the same codecs
+  boolean fitsTargets(Body body, List<Object> commands) {
+    Packet packet = body.packet();
+    try {
+      for (int i = 0; packet != null && i < commands.size(); i++) {
+        String to = packet.letters().get(i).to();
+        if (!((Codecs<Object, ?, ?>) codecs).keyOfCommand(commands.get(i)).orElse(to).equals(to)) {
+          return false;
+        }
+      }
+      return true;
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      log.error("{} refuses a message, whose key cannot be found", label, LogText.redact(e));
+      return false;
+    }
   }
 
   /**

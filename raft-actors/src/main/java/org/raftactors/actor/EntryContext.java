@@ -21,7 +21,6 @@ public final class EntryContext implements BatchContext {
   private final BatchBudget.Share batch;
   private LogEntry entry;
   private boolean reported;
-  private boolean hasCaller = true;
   private long written;
 
   /**
@@ -65,19 +64,7 @@ public final class EntryContext implements BatchContext {
     entry = next;
     reported = false;
     written = 0;
-    hasCaller = true;
     return this;
-  }
-
-  /** Marks the present entry as one that nobody could retry, and returns this context. */
-  public EntryContext withoutCaller() {
-    hasCaller = false;
-    return this;
-  }
-
-  @Override
-  public boolean hasCaller() {
-    return hasCaller;
   }
 
   @Override

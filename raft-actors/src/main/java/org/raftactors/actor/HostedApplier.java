@@ -218,12 +218,13 @@ final class HostedApplier<C, R> {
       HostedEntry hosted,
       @Nullable Object waiter)
       throws Undecodable {
+    Post post = tenancy.post();
     Packet packet = hosted.body().packet();
     if (packet != null) {
       List<C> commands = commands(entry, hosted.body(), waiter);
       int verdict =
           Post.take(
-              tenancy.post(),
+              post,
               at,
               packet,
               i -> calls.apply(machine, at.of(hosted.body(), i), entry, commands.get(i)));
@@ -235,8 +236,11 @@ final class HostedApplier<C, R> {
       return ByteBuffer.allocate(Integer.BYTES).putInt(verdict).array();
     }
     boolean ofTimer = hosted instanceof HostedEntry.Fire;
+    if (ofTimer && post != null) {
+      post.withoutCaller(entry.index());
+    }
     try {
-      byte[] encoded = apply(machine, ofTimer ? at.withoutCaller() : at, entry, hosted, waiter);
+      byte[] encoded = apply(machine, at, entry, hosted, waiter);
       noteWrites(at, entry);
       return encoded;
     } catch (KeyNotOwnedException e) {

@@ -76,11 +76,6 @@ record HostedContext(
   }
 
   @Override
-  public boolean hasCaller() {
-    return body.packet() == null && ofEntry.hasCaller();
-  }
-
-  @Override
   public void wrote(long hash) {
     ofEntry.wrote(hash);
   }

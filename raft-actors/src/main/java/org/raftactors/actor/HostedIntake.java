@@ -209,10 +209,13 @@ final class HostedIntake {
       List<Object> commands = check.decode(entry.body(), batch.replyTo());
       if (commands == null) {
         refuse(place, RejectCause.COMMAND_UNREADABLE, Duration.ZERO);
+      } else if (!check.fitsTargets(entry.body(), commands)) {
+        refuse(place, RejectCause.WRONG_KEY, Duration.ZERO);
       } else {
         add(place, commands);
+        return true;
       }
-      return commands != null;
+      return false;
     }
 
     private void add(int place, @Nullable List<Object> commands) {

@@ -174,9 +174,12 @@ final class Rebuild<C, Q, R> {
                   "the codec cannot read",
                   entry,
                   () -> commands.decode(bytes.bytes(), bytes.offset(), bytes.length()));
-          ApplyContext context = (ofTimer ? at.withoutCaller() : at).of(body, place);
+          ApplyContext context = at.of(body, place);
           call("the state machine cannot apply", entry, () -> machine.apply(context, command));
         };
+    if (ofTimer && post != null) {
+      post.withoutCaller(entry.index());
+    }
     try {
       if (body.packet() != null) {
         Post.take(post, at, body.packet(), apply);

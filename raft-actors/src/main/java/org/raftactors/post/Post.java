@@ -46,6 +46,9 @@ public interface Post {
   /** Some letters, and the letter after which their scan continues; null at its end. */
   record Page(List<Letter> letters, @Nullable Letter last) {}
 
+  /** Notes an entry that nobody could retry. Its commands may send however many letters wait. */
+  void withoutCaller(long index);
+
   /** Tells whether a command may be applied. Changes nothing. */
   boolean admits(ApplyContext context, Packet command);
 
@@ -74,6 +77,7 @@ public interface Post {
     if (post == null || !post.admits(context, packet)) {
       return MISFIT;
     }
+    post.withoutCaller(context.index());
     for (int i = 0; packet.kind() == Packet.Kind.DELIVER && i < packet.letters().size(); i++) {
       try {
         commands.accept(i);

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -32,6 +33,7 @@ public final class Posts implements Extension {
   private final long budget;
   private final Set<String> outboxFields = new ConcurrentSkipListSet<>();
   private final AtomicLong misfitPairs = new AtomicLong();
+  private final AtomicBoolean unaudited = new AtomicBoolean();
   private volatile Function<ReplicaSpec, @Nullable Carrier> carriers = replica -> null;
 
   Posts(long budget) {
@@ -73,6 +75,11 @@ public final class Posts implements Extension {
   /** Returns the number of pairs whose numbers do not fit, which the node's audit sets. */
   public AtomicLong misfitPairs() {
     return misfitPairs;
+  }
+
+  /** Returns whether the node has yet to finish the audit that follows a restore or a recovery. */
+  public AtomicBoolean unaudited() {
+    return unaudited;
   }
 
   /** Returns the names of the fields in which a state machine on disk keeps an outbox. */

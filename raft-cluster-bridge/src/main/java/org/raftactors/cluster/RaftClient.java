@@ -25,12 +25,13 @@ import org.raftactors.cluster.client.ClientEngine;
  * <p><b>Outcomes.</b> Each stage completes by its deadline, with a value. {@code Committed} means
  * that the command is durable on a majority and was applied; {@code Rejected} that it never will
  * be; {@code Unknown} that it may have been applied, may still be, or never. A proposal is sent
- * again after a rejection, but not after {@code TOO_LARGE} and {@code NO_SPACE}, and never after an
- * unknown outcome. A read changes nothing: it is tried again after a rejection, and also if no
- * answer comes, but not after {@code TOO_LARGE}, nor if the state machine has thrown at it. As long
- * as nobody leads, both end as {@code NOT_LEADER} without a leader. What a codec throws is thrown
- * where it encodes, and fails the stage where it decodes; the command was applied then. Each
- * rejection names its precise cause, see {@link org.raftactors.Rejection}.
+ * again after a rejection, but not after {@code TOO_LARGE}, {@code NO_SPACE} and {@code
+ * message-backlog-full}, and never after an unknown outcome. A read changes nothing: it is tried
+ * again after a rejection, and also if no answer comes, but not after {@code TOO_LARGE}, nor if the
+ * state machine has thrown at it. As long as nobody leads, both end as {@code NOT_LEADER} without a
+ * leader. What a codec throws is thrown where it encodes, and fails the stage where it decodes; the
+ * command was applied then. Each rejection names its precise cause, see {@link
+ * org.raftactors.Rejection}.
  *
  * <p><b>Exactly once.</b> Requests of a {@link #session}, with a {@link RequestId}, and for tickets
  * and timers are sent again after an unknown outcome too, and take effect once. Their stages, and

@@ -80,7 +80,7 @@ public final class RaftCluster {
   /**
    * Lists the pairs of keys whose messages wait for an operator, in all applications. These are the
    * pairs whose target has refused a message, and the pairs that an {@linkplain #auditPairs audit}
-   * on this node has found.
+   * on this node has found. After a restore or a recovery, the list waits for the node's audit.
    *
    * @return about 10,000 pairs of each kind at most; fails if a partition does not answer
    */
@@ -109,33 +109,49 @@ public final class RaftCluster {
    * neither lost messages nor lost commands</b>, so correct the state of both keys from your own
    * records.
    *
-   * @param pair only its partition and its keys count
-   * @return fails if a partition does not answer; a retry is safe
+   * <p>A sender that has lost commands uses their numbers again. A waiting message whose number is
+   * not above {@link StalledPair#received} may therefore come from a retry of a lost command, or
+   * from a timer that has fired again. This method delivers such a message, and the target then has
+   * its effect twice. Use {@link #dropMessage} for it first.
+   *
+   * @param pair only its partition, its keys and {@link StalledPair#sent} count
+   * @return fails with an {@link IllegalArgumentException} if the pair is not stalled, or if its
+   *     next message uses a number again and is above {@code sent}, so that the caller has not seen
+   *     it. Also fails if a partition does not answer; a retry is safe
    */
   public CompletionStage<Done> redeliver(StalledPair pair) {
-    return post.resume(pair, 0).thenApply(done -> Done.getInstance());
+    return post.redeliver(pair)
+        .thenApply(
+            stalled -> {
+              if (!stalled) {
+                throw new IllegalArgumentException(
+                    "the pair of these keys is not stalled. Either it has gone on already, or the"
+                        + " partition or a key is not as the list of stalled pairs shows it");
+              }
+              return Done.getInstance();
+            });
   }
 
   /**
-   * Deletes the next message of a pair without delivering it, and lets the pair go on as {@link
-   * #redeliver} does. The sender is not told, so refund a dropped transfer with a command of your
-   * own.
+   * Deletes the next message of a stalled pair without delivering it, and lets the pair go on as
+   * {@link #redeliver} does. The sender is not told, so refund a dropped transfer with a command of
+   * your own. If the message's number is not above {@link StalledPair#received}, the numbers of the
+   * pair stay as they are, so you can decide on each later message, too.
    *
    * @param pair only its partition, its keys and {@link StalledPair#next} count
-   * @return true if this call has dropped the message, which is then never applied. False if that
-   *     message is not the next waiting message. The stage fails if a partition does not answer,
-   *     and the message may have been dropped then
+   * @return true if the message is dropped, and is never applied. False if it is not the next
+   *     message of a stalled pair, which can also mean that an earlier call has dropped it. The
+   *     stage fails if a partition does not answer; a retry then finishes the drop
    */
   public CompletionStage<Boolean> dropMessage(StalledPair pair) {
-    return pair.next() < 1
-        ? CompletableFuture.completedStage(false)
-        : post.resume(pair, pair.next());
+    return post.drop(pair);
   }
 
   /**
    * Lets audits and repairs reach an outbox. Its relay calls this.
    *
    * @param application empty for the main application
+   * @param relay the name of the relay
    * @param query encodes a packet as a query
    * @param command encodes a packet as a command
    * @param answer finds the packet in an encoded result
@@ -143,10 +159,11 @@ public final class RaftCluster {
   @InternalApi
   public void auditOutbox(
       Optional<String> application,
+      String relay,
       UnaryOperator<byte[]> query,
       UnaryOperator<byte[]> command,
       UnaryOperator<byte[]> answer) {
-    post.hasOutbox(application, new NodePost.Wrapping(query, command, answer));
+    post.hasOutbox(application, relay, new NodePost.Wrapping(query, command, answer));
   }
 
   /** {@return the partitions of the cluster, and requests to split, merge and move them} */

@@ -21,7 +21,7 @@ import org.raftactors.PartitionId;
  *     so it may have lost commands even if the numbers look right
  * @param next the message that is delivered next; above {@code sent} if no such message waits
  * @param command that message's command as text; empty if there is none, or the pair belongs to an
- *     {@code Outbox}
+ *     {@code Outbox}. It is also empty if a drop of that message was interrupted
  */
 public record StalledPair(
     PartitionId partition,

@@ -154,7 +154,7 @@ class KeyMessagesTest {
         .containsPattern("1 +%s +%s +refused +5 +1 +1 +2 +%s touch".formatted(A, B, B));
 
     assertThat(admin(1, "drop-message", "p1", "--from", A, "--to", B, "--number", "3"))
-        .contains("nothing was dropped");
+        .contains("not the next message");
     admin(0, "drop-message", "p1", "--from", A, "--to", B, "--number", "2");
     awaitNotes(B, A + ":1 " + A + ":3 ");
     assertThat(cluster.await(operator().dropMessage(second))).as("a retry").isFalse();

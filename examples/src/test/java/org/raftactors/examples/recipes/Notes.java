@@ -20,6 +20,7 @@ import org.raftactors.state.StateStore;
  *
  * <ul>
  *   <li>{@code KEY send TARGET COMMAND} sends the command {@code TARGET COMMAND}.
+ *   <li>{@code KEY address TARGET COMMAND} sends a command that has any key.
  *   <li>{@code KEY note TEXT PADDING} appends the sender and the text to the notes of the key.
  *   <li>{@code KEY touch OTHER} notes a touch, and reads the other key unless the key is tame.
  *   <li>{@code KEY put NAME VALUE} writes a row, such as {@code tame}.
@@ -52,6 +53,8 @@ final class Notes implements DiskMachine<String, String, String> {
     } else if (words[1].equals("send")) {
       rows.put("sent", TEXT, rows.get("sent", TEXT).orElse("") + "x");
       rows.send(words[2], words[2] + " " + words[3]);
+    } else if (words[1].equals("address")) {
+      rows.send(words[2], words[3]);
     } else {
       String note = context.sender().orElse("caller") + ":" + words[2] + " ";
       rows.put("notes", TEXT, query(words[0], state) + note);

@@ -68,6 +68,15 @@ public record Letter(
     return new Letter(from, to, number - 1, sentAt, 0, previous);
   }
 
+  /** Returns the mark by which a target notes that an operator has dropped this letter. */
+  public Letter dropped() {
+    return new Letter(from, to, number, sentAt, hash, hash);
+  }
+
+  public boolean isDropped() {
+    return hash != 0 && previous == hash;
+  }
+
   public boolean follows(Letter mark) {
     return number == mark.number + 1 && previous == mark.hash;
   }

@@ -36,6 +36,8 @@ public record Packet(Kind kind, List<Letter> letters) {
     MARKS,
     /** Asks the sender of each pair for the first letter that a target with this mark lacks. */
     NEXT,
+    /** Asks the sender of each pair for the letter at which the pair has stalled. */
+    STALLS,
     /** Answers a query. */
     ANSWER;
 

@@ -38,7 +38,7 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
    * Hides the type name, by which the simulation tells equal commands apart. It also lifts the
    * bound on waiting messages, which the checks could not reproduce in a fresh instance.
    */
-  private record Unnamed(ApplyContext context) implements BatchContext {
+  record Unnamed(ApplyContext context) implements BatchContext {
     @Override
     public long index() {
       return context.index();
@@ -75,7 +75,7 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     }
 
     @Override
-    public boolean hasCaller() {
+    public boolean boundsMessages() {
       return false;
     }
 

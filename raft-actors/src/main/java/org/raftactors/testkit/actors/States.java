@@ -140,14 +140,14 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
             EntryKind.COMMAND,
             Payload.of(bytes));
     C command = plan.codecs().command().decode(bytes, 0, bytes.length);
-    EntryContext context =
-        new EntryContext(PARTITION, Fence.INITIAL.generation(), owned, logEntry).withoutCaller();
+    EntryContext context = new EntryContext(PARTITION, Fence.INITIAL.generation(), owned, logEntry);
     Letter message = entry.message();
     R result =
         machine.apply(
-            message == null
-                ? context
-                : context.of(Body.carrying(Packet.Kind.DELIVER, List.of(message)), 0),
+            new ObservedMachine.Unnamed(
+                message == null
+                    ? context
+                    : context.of(Body.carrying(Packet.Kind.DELIVER, List.of(message)), 0)),
             command);
     return plan.codecs().result().encode(result);
   }

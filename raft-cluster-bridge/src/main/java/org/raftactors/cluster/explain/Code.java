@@ -93,7 +93,15 @@ enum Code {
    * commands that sent them.
    */
   MESSAGES_DIFFER,
-  /** The target of a message between keys has refused it, so its pair waits for an operator. */
+  /**
+   * The cluster comes from a restore or a recovery, and the node has not yet compared the numbers
+   * of all pairs of keys since its start.
+   */
+  MESSAGES_UNAUDITED,
+  /**
+   * A pair of keys waits for an operator, because its target has refused a message or expects
+   * another number.
+   */
   MESSAGES_STALLED,
   /**
    * Messages between keys wait to be delivered. The finding gives their number and the age of the

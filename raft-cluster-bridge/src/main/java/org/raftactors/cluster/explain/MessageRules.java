@@ -33,18 +33,36 @@ record MessageRules(NodeId node, Findings findings) {
           .figure("pairs", facts.misfitPairs())
           .remedy(
               LIST
-                  + "Correct the state of both keys from your own records, and then run `redeliver`"
-                  + " for each pair.");
+                  + "Correct both keys from your own records, with commands that send nothing. Drop"
+                  + " the waiting messages whose effect the target already has, and then run"
+                  + " `redeliver`.");
     }
+    if (facts.unaudited()) {
+      findings
+          .of(
+              Severity.INFO,
+              Code.MESSAGES_UNAUDITED,
+              node + " has not finished its audit of the messages between keys")
+          .at(node)
+          .remedy("Wait. The audit needs an answer from every partition.");
+    }
+    backlog(facts);
+  }
+
+  private void backlog(NodeFacts.Messages facts) {
     if (facts.stalledPairs() > 0) {
       findings
           .warning(
               Code.MESSAGES_STALLED,
-              "%s holds back the messages of %d pairs of keys, because their targets have refused a message"
+              "%s holds back the messages of %d pairs of keys until an operator acts"
                   .formatted(node, facts.stalledPairs()))
           .at(node)
           .figure("pairs", facts.stalledPairs())
-          .remedy(LIST + "Remove the cause and run `redeliver`, or run `drop-message`.");
+          .remedy(
+              LIST
+                  + "If the target has refused a message, remove the cause and run `redeliver`, or"
+                  + " run `drop-message`. If the numbers differ, correct both keys from your own"
+                  + " records first.");
     }
     if (facts.waiting() > 0) {
       boolean isLong = facts.oldestMillis() >= LONG_WAIT.toMillis();
@@ -58,7 +76,7 @@ record MessageRules(NodeId node, Findings findings) {
           .figure("messages", facts.waiting())
           .figure("oldestMillis", facts.oldestMillis())
           .remedy(
-              isLong
+              isLong || facts.stalledPairs() > 0
                   ? "See to the findings about stalled pairs, and about partitions that cannot"
                       + " write. If there are none, check that all nodes run release 0.4.0 or"
                       + " later."

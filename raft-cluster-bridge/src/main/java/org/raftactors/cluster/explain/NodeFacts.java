@@ -49,6 +49,7 @@ public record NodeFacts(
    *
    * @param oldestMillis the time for which the oldest message has waited
    * @param misfitPairs pairs of any partition whose numbers do not fit, by the node's audit
+   * @param unaudited true until the node has audited all pairs after a restore or a recovery
    * @param outboxFields the fields of state machines on disk that hold an outbox
    */
   public record Messages(
@@ -56,6 +57,7 @@ public record NodeFacts(
       long oldestMillis,
       long stalledPairs,
       long misfitPairs,
+      boolean unaudited,
       List<String> outboxFields) {}
 
   /**

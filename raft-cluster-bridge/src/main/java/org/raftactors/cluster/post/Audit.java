@@ -24,6 +24,7 @@ import org.raftactors.core.post.Packet.Kind;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.post.Posts;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.Stages;
 import org.raftactors.util.BackOff;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +61,12 @@ public final class Audit {
 
   synchronized void runIfUneven() {
     due |= state.mayBeUneven();
+    unaudited(due && !audited.get().isEmpty());
     watch(PAUSES, Duration.ZERO);
+  }
+
+  private void unaudited(boolean isSo) {
+    Posts.get(system).unaudited().set(isSo);
   }
 
   private synchronized void watch(BackOff pause, Duration delay) {
@@ -90,6 +96,11 @@ public final class Audit {
     var unused =
         look.whenComplete(
             (done, failure) -> {
+              if (failure != null && state.started().isDone() && !state.isStopping()) {
+                log.warn(
+                    "the audit of messages is tried again: {}",
+                    String.valueOf(Stages.cause(failure)));
+              }
               synchronized (this) {
                 // An audit ends early if it finds many pairs, so another follows their repair.
                 due |= readsAll ? failure != null : misfits.isEmpty();
@@ -126,12 +137,16 @@ public final class Audit {
               if (!shape().equals(shape)) {
                 throw new IllegalStateException("the partitions have changed during the audit");
               }
+              unaudited(false);
             });
   }
 
   private List<List<Object>> shape() {
-    return state.map().partitions().all().stream()
-        .map(each -> List.<Object>of(each.id(), each.generation()))
+    return audited.get().entrySet().stream()
+        .flatMap(
+            way ->
+                way.getValue().stream()
+                    .map(each -> List.<Object>of(way.getKey(), each.id(), each.generation())))
         .toList();
   }
 
@@ -144,6 +159,10 @@ public final class Audit {
 
   /** Lists the pairs at which relays have stalled, and the misfits that audits have found. */
   public CompletionStage<List<StalledPair>> stalledPairs() {
+    return Posts.get(system).unaudited().get() ? run().thenCompose(done -> list()) : list();
+  }
+
+  private CompletionStage<List<StalledPair>> list() {
     List<StalledPair> all = new ArrayList<>();
     return forEach(
             (pairs, partitions) ->

@@ -86,7 +86,13 @@ record NodeCarrier(
     byte[] bytes = outbox == null ? query.encode() : outbox.query().apply(query.encode());
     return engine
         .read(partition, bytes, ReadLevel.LINEARIZABLE, DEADLINE)
-        .thenApply(answer -> lettersOf(answer.resultOrThrow()));
+        .thenApply(
+            answer -> {
+              if (answer instanceof Rejection no) {
+                throw new IllegalStateException(partition.id() + " does not answer: " + no.cause());
+              }
+              return lettersOf(answer.resultOrThrow());
+            });
   }
 
   private List<Letter> lettersOf(byte[] answer) {

@@ -1,6 +1,9 @@
 package org.raftactors.cluster.post;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,11 +11,15 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
+import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.client.ApplicationRoutes;
@@ -25,6 +32,8 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.post.Letter;
 import org.raftactors.post.Carrier;
 import org.raftactors.post.Posts;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gives the relays and the audit of a node their ways to the partitions. Thread-safe. */
 public final class NodePost {
@@ -33,6 +42,7 @@ public final class NodePost {
   public record Wrapping(
       UnaryOperator<byte[]> query, UnaryOperator<byte[]> command, UnaryOperator<byte[]> answer) {}
 
+  private static final Logger LOG = LoggerFactory.getLogger(NodePost.class);
   private static final int LEVEL = ClusterMap.FOURTH_RELEASE_LEVEL;
 
   private final NodeState state;
@@ -40,7 +50,10 @@ public final class NodePost {
   private final Function<Routes, ClientEngine> engines;
   private final Audit audit;
   private final Map<Optional<String>, NodeCarrier> carriers = new ConcurrentHashMap<>();
-  private final Map<Optional<String>, Wrapping> outboxes = new ConcurrentHashMap<>();
+  private final long heaviestQuery;
+
+  /** By the names of the application and of the relay. */
+  private final Map<Optional<String>, Map<String, Wrapping>> outboxes = new ConcurrentHashMap<>();
 
   /**
    * Connects to the relays.
@@ -56,6 +69,10 @@ public final class NodePost {
     this.state = state;
     this.routes = routes;
     this.engines = engines;
+    this.heaviestQuery =
+        Math.min(
+            Letter.MAX_WEIGHT,
+            system.settings().config().getBytes("raft-actors.partition.max-entry-bytes"));
     this.audit = new Audit(system, state, this::audited, commands);
     Posts.get(system).carryBy(this::carrierOf);
     var unused = state.started().thenRun(audit::runIfUneven);
@@ -69,8 +86,9 @@ public final class NodePost {
   }
 
   /** Lets audits and repairs reach the outbox of an application. */
-  public void hasOutbox(Optional<String> application, Wrapping wrapping) {
-    if (outboxes.putIfAbsent(application, wrapping) == null) {
+  public void hasOutbox(Optional<String> application, String relay, Wrapping wrapping) {
+    var byRelay = outboxes.computeIfAbsent(application, any -> new ConcurrentSkipListMap<>());
+    if (byRelay.putIfAbsent(relay, wrapping) == null) {
       audit.runIfUneven();
     }
   }
@@ -80,19 +98,25 @@ public final class NodePost {
       return null;
     }
     state.releases().gate().dataNeeds(LEVEL);
-    return carrierOf(state.map().partition(replica.partition()), false);
+    ClusterMap map = state.map();
+    PartitionId id = replica.partition();
+    MappedPartition partition = map.partition(id);
+    if (partition != null) {
+      return carrierOf(partition);
+    }
+    // The child of a split may run before the map has it. Any other partition has been removed.
+    boolean isChild =
+        id.value() > map.lastPartition()
+            || map.plans().stream().anyMatch(plan -> plan.target().equals(Optional.of(id)));
+    NodeCarrier main = carriers.computeIfAbsent(Optional.empty(), this::newCarrier);
+    return isChild ? main : main.with(id, null);
   }
 
-  /** The child of a split may run before the map has it. It belongs to the main application. */
-  private NodeCarrier carrierOf(@Nullable MappedPartition partition, boolean ofOutbox) {
-    Optional<String> application = partition == null ? Optional.empty() : partition.application();
+  private NodeCarrier carrierOf(MappedPartition partition) {
+    boolean byName = partition.application().isEmpty() && partition.name().isPresent();
     return carriers
-        .computeIfAbsent(application, this::newCarrier)
-        .with(
-            partition != null && application.isEmpty() && partition.name().isPresent()
-                ? partition.id()
-                : null,
-            ofOutbox ? outboxes.get(application) : null);
+        .computeIfAbsent(partition.application(), this::newCarrier)
+        .with(byName ? partition.id() : null, null);
   }
 
   private NodeCarrier newCarrier(Optional<String> application) {
@@ -109,13 +133,25 @@ public final class NodePost {
         null);
   }
 
+  /**
+   * Returns the ways to the pairs of a partition. Only a cluster at the level has pairs in rows.
+   */
+  private List<Pairs> pairsOf(MappedPartition partition) {
+    NodeCarrier carrier = carrierOf(partition);
+    return Stream.concat(
+            Stream.of(carrier).filter(ofRows -> state.map().level() >= LEVEL),
+            outboxes.getOrDefault(partition.application(), Map.of()).values().stream()
+                .map(outbox -> carrier.with(carrier.named(), outbox)))
+        .map(each -> new Pairs(each, heaviestQuery))
+        .toList();
+  }
+
   /** Lists the partitions that can have messages, by the way to their pairs. */
   private Map<Pairs, List<MappedPartition>> audited() {
     Map<Pairs, List<MappedPartition>> all = new LinkedHashMap<>();
-    ClusterMap map = state.map();
-    for (MappedPartition each : map.partitions().all()) {
-      if (!each.isRetired() && (map.level() >= LEVEL || outboxes.containsKey(each.application()))) {
-        all.computeIfAbsent(new Pairs(carrierOf(each, true)), any -> new ArrayList<>()).add(each);
+    for (MappedPartition each : state.map().partitions().all()) {
+      for (Pairs pairs : each.isRetired() ? List.<Pairs>of() : pairsOf(each)) {
+        all.computeIfAbsent(pairs, any -> new ArrayList<>()).add(each);
       }
     }
     return all;
@@ -125,11 +161,39 @@ public final class NodePost {
     return audit;
   }
 
-  /** See {@link Pairs#resume}. */
-  public CompletionStage<Boolean> resume(StalledPair pair, long dropped) {
+  /** See {@link Pairs#redeliver}. */
+  public CompletionStage<Boolean> redeliver(StalledPair pair) {
+    return repair(pair, Pairs::redeliver, "delivered again");
+  }
+
+  /** See {@link Pairs#drop}. */
+  public CompletionStage<Boolean> drop(StalledPair pair) {
+    return repair(pair, Pairs::drop, "dropped");
+  }
+
+  private CompletionStage<Boolean> repair(
+      StalledPair pair,
+      BiFunction<Pairs, StalledPair, CompletionStage<Boolean>> step,
+      String deed) {
     MappedPartition home = state.map().partitions().get(pair.partition());
-    return home == null
-        ? CompletableFuture.failedStage(state.noSuchPartition(pair.partition()))
-        : new Pairs(carrierOf(home, true)).resume(Letter.none(pair.from(), pair.to()), dropped);
+    if (home == null) {
+      return CompletableFuture.failedStage(state.noSuchPartition(pair.partition()));
+    }
+    CompletionStage<Boolean> done = completedStage(false);
+    for (Pairs pairs : pairsOf(home)) {
+      done = done.thenCompose(before -> before ? completedStage(true) : step.apply(pairs, pair));
+    }
+    return done.thenApply(
+        repaired -> {
+          if (repaired) {
+            LOG.info(
+                "an operator has had the next message from the key at position {} to the key at"
+                    + " position {} {}",
+                HexFormat.of().toHexDigits(state.keys().position(pair.from())),
+                HexFormat.of().toHexDigits(state.keys().position(pair.to())),
+                deed);
+          }
+          return repaired;
+        });
   }
 }

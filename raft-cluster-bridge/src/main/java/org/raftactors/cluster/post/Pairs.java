@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.raftactors.KeyRange;
 import org.raftactors.cluster.StalledPair;
@@ -23,7 +24,7 @@ import org.raftactors.core.post.Packet.Kind;
 import org.raftactors.post.Post;
 
 /** Examines and repairs the pairs of one application, while its relays go on. Keeps nothing. */
-record Pairs(NodeCarrier carrier) {
+record Pairs(NodeCarrier carrier, long heaviestQuery) {
 
   /** A search ends when it has found this many pairs. */
   private static final int MOST_FOUND = 10_000;
@@ -94,10 +95,13 @@ record Pairs(NodeCarrier carrier) {
     Function<Letter, String> key = query == Kind.MARKS ? Letter::to : Letter::from;
     Map<KeyRange, List<Letter>> groups = new LinkedHashMap<>();
     int count = 0;
-    for (long room = Letter.MAX_WEIGHT; count < letters.size() && room > 0; count++) {
+    for (long room = heaviestQuery; count < letters.size(); count++) {
       Letter each = letters.get(count);
-      groups.computeIfAbsent(carrier.rangeOf(key.apply(each)), any -> new ArrayList<>()).add(each);
       room -= each.weight();
+      if (room < 0 && count > 0) {
+        break;
+      }
+      groups.computeIfAbsent(carrier.rangeOf(key.apply(each)), any -> new ArrayList<>()).add(each);
     }
     CompletionStage<List<Letter>> all = completedStage(List.of());
     for (List<Letter> group : groups.values()) {
@@ -151,45 +155,98 @@ record Pairs(NodeCarrier carrier) {
                     next.get(0).number(),
                     Optional.of(next.get(0))
                         .filter(each -> each.hash() != 0 && carrier.outbox() == null)
+                        .filter(each -> !each.matches(marks.get(0)))
                         .map(each -> commands.apply(each.body()))));
   }
 
   /**
-   * Moves the target's mark to the letter before the next letter, or to a dropped letter, and then
-   * ends the stall. The mark moves only if it is still as it was read, so a letter is either
-   * dropped or delivered. Both steps may be retried.
+   * What the two keys know of their pair.
    *
-   * @param dropped the number of the letter to drop, or 0
-   * @return false if the letter to drop is not the next letter
+   * @param mark the target's mark
+   * @param next the first letter that the target lacks
    */
-  CompletionStage<Boolean> resume(Letter pair, long dropped) {
-    return ask(Kind.MARKS, List.of(pair))
+  private record Standing(Letter mark, Letter next, boolean heldBack) {
+    boolean needsOperator() {
+      return heldBack || !next.follows(mark);
+    }
+
+    /** Tells whether a waiting letter has a number that the target has received before. */
+    boolean reusesNumber() {
+      return next.hash() != 0 && next.number() <= mark.number();
+    }
+  }
+
+  /** A state machine that cannot have letters answers with none. */
+  private CompletionStage<Standing> standing(StalledPair pair) {
+    Letter none = Letter.none(pair.from(), pair.to());
+    List<Letter> asked = List.of(none);
+    return ask(Kind.MARKS, asked)
         .thenCompose(
             marks ->
                 ask(Kind.NEXT, marks)
-                    .thenCompose(next -> resume(marks.get(0), next.get(0), dropped)));
+                    .thenCombine(
+                        ask(Kind.STALLS, asked),
+                        (next, stalls) ->
+                            new Standing(
+                                marks.isEmpty() ? none : marks.get(0),
+                                next.isEmpty() ? none.unsent() : next.get(0),
+                                stalls.stream().anyMatch(stall -> stall.number() > 0))));
   }
 
-  private CompletionStage<Boolean> resume(Letter mark, Letter next, long dropped) {
-    if (dropped != 0 && mark.number() == dropped && next.follows(mark)) {
-      // An earlier call may have moved the mark, and failed before it ended the stall.
-      return carrier
-          .propose(mark.from(), Body.carrying(Kind.SETTLE, List.of(mark)))
-          .thenApply(done -> false);
-    } else if (dropped != 0 && (next.number() != dropped || next.hash() == 0)) {
-      return completedStage(false);
-    }
-    Letter wanted = dropped != 0 ? next : next.before();
-    CompletionStage<Integer> reset =
-        wanted.matches(mark)
-            ? completedStage(Post.DONE)
-            : carrier.propose(mark.to(), Body.carrying(Kind.RESET, List.of(mark, wanted)));
-    return reset.thenCompose(
-        verdict ->
-            verdict != Post.DONE
-                ? resume(mark, dropped)
-                : carrier
-                    .propose(mark.from(), Body.carrying(Kind.RESUME, List.of(wanted)))
-                    .thenApply(done -> true));
+  /** Lets a pair go on with its next letter. Gives false if the pair needs no operator. */
+  CompletionStage<Boolean> redeliver(StalledPair pair) {
+    return standing(pair)
+        .thenCompose(
+            now -> {
+              if (!now.needsOperator()) {
+                return completedStage(false);
+              } else if (now.reusesNumber() && now.next.number() > pair.sent()) {
+                throw new IllegalArgumentException(
+                    ("the target has received %d messages, and message %d waits again. It may be a"
+                            + " retry of a lost command, which the target would apply twice. Drop"
+                            + " it with drop-message, or deliver it with redeliver --reused")
+                        .formatted(now.mark.number(), now.next.number()));
+              }
+              return move(now.mark, now.next.before(), () -> redeliver(pair));
+            });
+  }
+
+  /** Drops a letter, or finishes its drop. Gives false if the letter is not known to be dropped. */
+  CompletionStage<Boolean> drop(StalledPair pair) {
+    return standing(pair)
+        .thenCompose(
+            now -> {
+              if (!now.needsOperator()
+                  || now.next.hash() == 0
+                  || now.next.number() != pair.next()) {
+                boolean earlier = now.mark.isDropped() && now.mark.number() == pair.next();
+                return earlier && now.heldBack && now.next.follows(now.mark)
+                    ? resume(now.mark)
+                    : completedStage(earlier);
+              }
+              // The target keeps its number, so the operator also decides on the later letters.
+              return now.reusesNumber()
+                  ? resume(now.next)
+                  : move(now.mark, now.next.dropped(), () -> drop(pair));
+            });
+  }
+
+  /**
+   * Moves the target's mark, and then ends the stall. The mark moves only if it is still as it was
+   * read, so a letter is either dropped or delivered.
+   */
+  private CompletionStage<Boolean> move(
+      Letter mark, Letter wanted, Supplier<CompletionStage<Boolean>> again) {
+    return wanted.matches(mark)
+        ? resume(wanted)
+        : carrier
+            .propose(mark.to(), Body.carrying(Kind.RESET, List.of(mark, wanted)))
+            .thenCompose(verdict -> verdict == Post.DONE ? resume(wanted) : again.get());
+  }
+
+  private CompletionStage<Boolean> resume(Letter mark) {
+    return carrier
+        .propose(mark.from(), Body.carrying(Kind.RESUME, List.of(mark)))
+        .thenApply(done -> true);
   }
 }

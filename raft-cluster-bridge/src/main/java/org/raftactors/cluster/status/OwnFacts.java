@@ -120,6 +120,7 @@ record OwnFacts(
         backlog.ageMillis(ProcessEnvironment.of(system).currentTimeMillis()),
         backlog.stalledPairs(),
         posts.misfitPairs().get(),
+        posts.unaudited().get(),
         List.copyOf(posts.outboxFields()));
   }
 

@@ -73,7 +73,7 @@ public final class OutboxRelay<C, Q, R> {
   public RaftLeaders.Registration run(
       RaftNode node, String name, RaftApplication<C, Q, R> application) {
     RaftClient<C, Q, R> client = node.client(application);
-    offerAudit(node, Optional.empty(), application.codecs());
+    offerAudit(node, name, Optional.empty(), application.codecs());
     return node.leaders().run(name, leader -> rounds(name, client, leader.partition()));
   }
 
@@ -88,16 +88,18 @@ public final class OutboxRelay<C, Q, R> {
   public RaftLeaders.Registration run(
       RaftNode node, String name, NamedApplication<C, Q, R> application) {
     RaftClient<C, Q, R> client = node.client(application);
-    offerAudit(node, Optional.of(application.name()), application.application().codecs());
+    offerAudit(node, name, Optional.of(application.name()), application.application().codecs());
     return node.leaders()
         .run(name, application, leader -> rounds(name, client, leader.partition()));
   }
 
-  private void offerAudit(RaftNode node, Optional<String> application, Codecs<C, Q, R> codecs) {
+  private void offerAudit(
+      RaftNode node, String name, Optional<String> application, Codecs<C, Q, R> codecs) {
     Function<byte[], OutboxPacket> packet = bytes -> OutboxPacket.of(OutboxFormat.audit(bytes));
     node.cluster()
         .auditOutbox(
             application,
+            name,
             bytes -> codecs.query().encode(query.apply(packet.apply(bytes))),
             bytes -> codecs.command().encode(command.apply(packet.apply(bytes))),
             bytes -> {

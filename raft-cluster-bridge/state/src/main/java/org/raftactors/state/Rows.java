@@ -107,19 +107,21 @@ public interface Rows {
    * {@link org.raftactors.ApplyContext#sender()} names this key there. The result of that call is
    * dropped, so the target answers or refunds by sending a command back.
    *
-   * <p>In two cases this throws, and the command then has no effect even if it catches the
+   * <p>At two bounds this throws, and the command then has no effect even if it catches the
    * exception. Its caller gets a rejection, and may retry with the same request id.
    *
    * <ul>
    *   <li>{@code message-too-large}: the message weighs more than 64 KiB. Its weight is the size of
    *       the encoded command, two bytes for each character of both keys, and 128 bytes more.
-   *   <li>{@code message-backlog-full}: the messages that wait in this partition for the same 64th
-   *       of all keys weigh 1 MiB. A command that a key or a timer has sent may always send.
+   *   <li>{@code message-backlog-full}: the messages that wait in this partition for the target's
+   *       1,024th of all keys weigh 64 KiB, and those for its 64th weigh 1 MiB. For a stalled pair,
+   *       the first condition is enough. A command that a key or a timer has sent may always send.
    * </ul>
    *
    * <p>If the target refuses the command, for example because it touches a key of another
-   * partition, the message and all later messages to that target wait for an operator. In a
-   * partition that was created by name, a group or a plain actor, all keys are in that partition.
+   * partition, or because the codecs name another key than {@code to}, the message and all later
+   * messages to that target wait for an operator. In a partition that was created by name, a group
+   * or a plain actor, all keys are in that partition.
    *
    * @param to the target's key, which need not have rows, and may be this key
    * @param command a command of this state machine. The application's codec for commands encodes it

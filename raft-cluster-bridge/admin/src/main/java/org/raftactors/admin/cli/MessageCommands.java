@@ -39,9 +39,30 @@ final class MessageCommands {
       @Parameters(paramLabel = "PARTITION") PartitionId partition,
       @Option(names = "--from", paramLabel = "KEY", required = true) String from,
       @Option(names = "--to", paramLabel = "KEY", required = true) String to,
+      @Option(names = "--reused") boolean reused,
       @Mixin Target.Json target)
       throws InterruptedException {
-    return post(target, "/raft/redeliver" + pair(partition, from, to), "The pair goes on.");
+    String path = "/raft/redeliver" + pair(partition, from, to) + "&reused=" + reused;
+    return post(target, path, "The pair goes on.");
+  }
+
+  @Command(name = "redeliver-refused")
+  static boolean redeliverRefused(@Mixin Target.Json target) throws InterruptedException {
+    Conversation cluster = new Conversation(target);
+    Conversation.Reply last = cluster.get("/raft/stalled-pairs");
+    JsonNode pairs = last.body().path("pairs");
+    int count = 0;
+    for (int i = 0; i < pairs.size() && last.isSuccess(); i++) {
+      JsonNode pair = pairs.get(i);
+      if (pair.path("cause").asText().equals("refused")) {
+        PartitionId partition = new PartitionId(pair.path("partition").asLong());
+        String query = pair(partition, pair.path("from").asText(), pair.path("to").asText());
+        last = cluster.post("/raft/redeliver" + query);
+        count++;
+      }
+    }
+    String done = "Pairs that go on: " + count + ".";
+    return cluster.show(last, body -> List.of(done));
   }
 
   @Command(name = "drop-message")

@@ -22,7 +22,7 @@ import org.raftactors.process.Stages;
 record MessageRoutes(RaftCluster cluster) {
 
   Route create() {
-    List<String> pair = List.of("partition", "from", "to");
+    List<String> pair = List.of("partition", "from", "to", "reused");
     List<String> message = List.of("partition", "from", "to", "number");
     return pathPrefix(
         "raft",
@@ -75,7 +75,7 @@ record MessageRoutes(RaftCluster cluster) {
         given.text("from"),
         given.text("to"),
         true,
-        0,
+        given.flag("reused", false) ? Long.MAX_VALUE : 0,
         0,
         0,
         next,
@@ -86,22 +86,21 @@ record MessageRoutes(RaftCluster cluster) {
     return change.handle(
         (done, failure) -> {
           if (Stages.cause(failure) instanceof IllegalArgumentException wrong) {
-            return AdminRoutes.error(StatusCodes.BAD_REQUEST, "bad-request", text(wrong));
+            return AdminRoutes.error(StatusCodes.CONFLICT, "refused", text(wrong));
           } else if (failure != null) {
             return AdminRoutes.error(
                 StatusCodes.GATEWAY_TIMEOUT,
                 "unknown",
-                "the change may have been made: list the stalled pairs again ("
-                    + text(failure)
-                    + ")");
+                "the change may have been made, and a retry finishes it (" + text(failure) + ")");
           }
           return done
               ? AdminRoutes.json(StatusCodes.OK, Reports.object().put("accepted", true))
               : AdminRoutes.error(
                   StatusCodes.CONFLICT,
                   "refused",
-                  "that message is not the next waiting message of its pair, so nothing was"
-                      + " dropped");
+                  "that message is not the next message of a stalled pair. Either an earlier call"
+                      + " has dropped it, or it was delivered, or the keys or the number are not as"
+                      + " the list of stalled pairs shows them");
         });
   }
 

@@ -55,6 +55,7 @@ final class RowsPost implements Post {
 
   private int dueBeforeEntry;
   private long dueWeight;
+  private long withoutCaller;
 
   RowsPost(ReplicaContext replica, Reads reads, Writes writes) {
     this.replica = replica;
@@ -75,12 +76,13 @@ final class RowsPost implements Post {
     Letter last = rows.mark(SENT, Letter.none(from, to));
     Letter letter = last.followedBy(context.timestamp().toEpochMilli(), body);
     BacklogCount.Item item = BacklogCount.Item.of(letter, call.keySpace);
-    boolean hasCaller =
-        context instanceof BatchContext batch ? batch.hasCaller() : context.sender().isEmpty();
+    boolean bounded =
+        context.index() != withoutCaller
+            && !(context instanceof BatchContext batch && !batch.boundsMessages());
     boolean heldBack = isHeldBack(rows, letter);
     if (letter.weight() > Letter.MAX_WEIGHT) {
       throw new Declined(RejectCause.MESSAGE_TOO_LARGE);
-    } else if (!count(rows).hasRoomFor(item, heldBack) && hasCaller) {
+    } else if (!count(rows).hasRoomFor(item, heldBack) && bounded) {
       throw new Declined(RejectCause.MESSAGE_BACKLOG_FULL);
     }
     rows.put(SENT, letter);
@@ -92,6 +94,11 @@ final class RowsPost implements Post {
     } else if (due != null && !heldBack) {
       due.add(letter);
     }
+  }
+
+  @Override
+  public void withoutCaller(long index) {
+    withoutCaller = index;
   }
 
   /** Makes the letters of the entry before final. */
@@ -226,6 +233,10 @@ final class RowsPost implements Post {
             case MARKS ->
                 asked.stream()
                     .map(each -> rows.mark(RECEIVED, owned(call, each.to(), each)))
+                    .toList();
+            case STALLS ->
+                asked.stream()
+                    .map(each -> rows.mark(STALLED, owned(call, each.from(), each)))
                     .toList();
             case NEXT -> nextOfEach(rows, asked);
             default -> throw new IllegalArgumentException(query.kind() + " is no query");

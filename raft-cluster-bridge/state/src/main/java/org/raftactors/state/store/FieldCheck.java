@@ -4,13 +4,13 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.IdentityHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.FrozenMap;
 import org.raftactors.state.DiskMachine;
@@ -34,8 +34,11 @@ public final class FieldCheck {
           + "|java\\.util\\.(BitSet|Random)|scala\\.collection\\.(mutable|concurrent)\\..*";
   private static final String CONSTANT_COLLECTION = ".*(Immutable|Unmodifiable|Empty|Singleton).*";
 
+  private static final int DEEPEST = 4;
+  private static final int MOST_ELEMENTS = 16;
+
   private final Object machine;
-  private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Field> seen = new HashSet<>();
   private final List<String> outboxes = new ArrayList<>();
 
   private FieldCheck(Object machine) {
@@ -46,35 +49,36 @@ public final class FieldCheck {
   public static List<String> warnOfState(DiskMachine<?, ?, ?> machine) {
     FieldCheck check = new FieldCheck(machine);
     try {
-      check.inspect(machine);
-    } catch (IllegalAccessException | LinkageError e) {
+      check.inspect(machine, 0);
+    } catch (IllegalAccessException | RuntimeException | LinkageError e) {
       LOG.debug("the fields of {} cannot be read", machine.getClass().getName(), e);
     }
     return check.outboxes;
   }
 
-  private void inspect(Object object) throws IllegalAccessException {
-    if (!seen.add(object)) {
+  private void inspect(Object object, int depth) throws IllegalAccessException {
+    if (depth > DEEPEST) {
       return;
     }
     for (Class<?> type = object.getClass(); isOwn(type); type = type.getSuperclass()) {
       for (Field field : type.getDeclaredFields()) {
-        boolean ofCompiler = field.isSynthetic() && !field.getName().startsWith("val$");
-        if (!ofCompiler && field.trySetAccessible()) {
-          inspect(field, object);
+        boolean ofCompiler = field.isSynthetic() && !field.getName().matches("(val|this)\\$.*");
+        if (!ofCompiler && field.trySetAccessible() && seen.add(field)) {
+          inspect(field, field.get(object), depth);
         }
       }
     }
   }
 
   private boolean isOwn(Class<?> type) {
-    return Objects.equals(
-        type.getProtectionDomain().getCodeSource(),
-        machine.getClass().getProtectionDomain().getCodeSource());
+    return type != Object.class
+        && Objects.equals(
+            type.getProtectionDomain().getCodeSource(),
+            machine.getClass().getProtectionDomain().getCodeSource());
   }
 
-  private void inspect(Field field, Object owner) throws IllegalAccessException {
-    Object value = field.get(owner);
+  private void inspect(Field field, @Nullable Object value, int depth)
+      throws IllegalAccessException {
     String name = field.getDeclaringClass().getName() + "." + field.getName();
     boolean isStatic = Modifier.isStatic(field.getModifiers());
     if ((value == null ? field.getType() : value.getClass()).getName().equals(OUTBOX)) {
@@ -93,8 +97,13 @@ public final class FieldCheck {
               + " field, and a restart loses it, so replicas differ if commands depend on it. Keep"
               + " state in rows, and make every other field final and immutable",
           name);
+    } else if ((value instanceof Map<?, ?> map ? map.values() : value)
+        instanceof Collection<?> all) {
+      for (Object each : all.stream().limit(MOST_ELEMENTS).toList()) {
+        inspect(field, depth < DEEPEST ? each : null, depth + 1);
+      }
     } else if (value != null) {
-      inspect(value);
+      inspect(value, depth + 1);
     }
   }
 

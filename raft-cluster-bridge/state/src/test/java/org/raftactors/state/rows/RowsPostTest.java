@@ -177,9 +177,9 @@ class RowsPostTest {
             e -> assertThat(e.rejection()).isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL));
     assertThat(sender.replica.content()).isEmpty();
     sender.send("a", "c", "elsewhere");
-    sender.replica.hasCaller = false;
+    sender.replica.bounded = false;
     sender.send("a", "b", "delivered");
-    sender.replica.hasCaller = true;
+    sender.replica.bounded = true;
     sender.take(Kind.SETTLE, sender.waiting().get(12));
     sender.send("a", "b", "room again");
     assertThat(sender.backlog().messages()).isEqualTo(20);
@@ -233,7 +233,7 @@ class RowsPostTest {
 
   @Test
   void scan_passesFewRowsAtATime() {
-    sender.replica.hasCaller = false;
+    sender.replica.bounded = false;
     sender.send("a", "b", IntStream.range(0, 5_000).mapToObj(i -> "").toArray(String[]::new));
     sender.send("a", "c", "wanted");
     long position = TestNode.KEYS.position("c");
@@ -280,7 +280,7 @@ class RowsPostTest {
     assertThat(HexFormat.of().formatHex(new Packet(Kind.ANSWER, sender.waiting()).encode()))
         .isEqualTo(
             "ff52616674506f7374fe9d41c6e2b801"
-                + "0a00000001"
+                + "0b00000001"
                 + "000000010061"
                 + "000000010062"
                 + mark

@@ -38,7 +38,7 @@ final class TestReplica {
 
   long mostHeld;
   long millis;
-  boolean hasCaller = true;
+  boolean bounded = true;
 
   TestReplica(StateMachine<Step, Step, Object> machine) {
     this.machine = machine;
@@ -200,8 +200,8 @@ final class TestReplica {
     }
 
     @Override
-    public boolean hasCaller() {
-      return hasCaller;
+    public boolean boundsMessages() {
+      return bounded;
     }
 
     @Override
