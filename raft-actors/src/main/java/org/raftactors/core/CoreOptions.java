@@ -61,8 +61,8 @@ public abstract class CoreOptions extends CoreQueries {
    * no client.
    *
    * @param withhold false to end that
-   * @param briefly true if it will probably serve as soon as the partition has a leader. The replica
-   *     then campaigns as usual
+   * @param briefly true if it will probably serve as soon as the partition has a leader. The
+   *     replica then campaigns as usual
    */
   public void withholdMachine(boolean withhold, boolean briefly) {
     state.machine.withhold(withhold, briefly);
