@@ -42,6 +42,7 @@ final class HostedApplier<C, R> {
   private final ThrottledLog repeated =
       new ThrottledLog(LoggerFactory.getLogger(HostedApplier.class));
   private final String label;
+  private final long partition;
   private final WriteAlarms alarms;
   private final CommandCalls<C, R> calls;
   private final HostAnswers<?, R> answers;
@@ -68,6 +69,7 @@ final class HostedApplier<C, R> {
     this.lookup = start.blueprint().environment().lookup();
     this.tenancy = start.tenancy();
     this.label = start.blueprint().label();
+    this.partition = start.blueprint().spec().partition().value();
     this.alarms = WriteAlarms.get(system);
     this.check = new CommandCheck(start.blueprint(), repeated);
     this.state = start.hosted();
@@ -246,13 +248,13 @@ final class HostedApplier<C, R> {
     } catch (KeyNotOwnedException e) {
       throw new EntryRefused(refuse(entry, e, ofTimer));
     } catch (Declined e) {
-      if (!ofTimer) {
+      if (!Declined.usesUp(hosted)) {
         throw e;
+      } else if (ofTimer) {
+        repeated.error(
+            "{} has dropped the timer of entry {}. {}", label, entry.position(), e.getMessage());
       }
-      // A timer that left no trace would be due for ever.
-      repeated.error(
-          "{} has dropped the timer of entry {}. {}", label, entry.position(), e.getMessage());
-      NotOwned reason = new NotOwned(0, hosted.position());
+      NotOwned reason = e.recorded(partition);
       state.refused(entry, reason);
       throw new EntryRefused(reason);
     }

@@ -144,12 +144,12 @@ final class Rebuild<C, Q, R> {
       if (entry.kind() == EntryKind.COMMAND) {
         Payload bytes = entry.payload();
         Command command = new Command("", bytes.bytes(), bytes.offset(), bytes.length());
-        apply(entry, Body.of(command), false);
+        apply(entry, Body.of(command), null);
       } else if (entry.kind() == EntryKind.HOSTED) {
         hosted.apply(
             entry,
             admitted -> {
-              apply(entry, admitted.body(), admitted instanceof HostedEntry.Fire);
+              apply(entry, admitted.body(), admitted);
               return null;
             });
       }
@@ -158,7 +158,7 @@ final class Rebuild<C, Q, R> {
     }
   }
 
-  private void apply(LogEntry entry, Body body, boolean ofTimer) {
+  private void apply(LogEntry entry, Body body, @Nullable HostedEntry admitted) {
     EntryContext at =
         new EntryContext(
             replica.partition(),
@@ -177,7 +177,7 @@ final class Rebuild<C, Q, R> {
           ApplyContext context = at.of(body, place);
           call("the state machine cannot apply", entry, () -> machine.apply(context, command));
         };
-    if (ofTimer && post != null) {
+    if (admitted instanceof HostedEntry.Fire && post != null) {
       post.withoutCaller(entry.index());
     }
     try {
@@ -189,7 +189,7 @@ final class Rebuild<C, Q, R> {
     } catch (KeyNotOwnedException e) {
       // The state machine has undone the whole entry.
     } catch (Declined e) {
-      if (!ofTimer) {
+      if (admitted == null || !Declined.usesUp(admitted)) {
         throw e;
       }
     }

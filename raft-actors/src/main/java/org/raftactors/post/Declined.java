@@ -1,6 +1,10 @@
 package org.raftactors.post;
 
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.RejectCause;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.NotOwned;
 
 /**
  * Says that a request had no effect. A state machine throws it as it throws a {@code
@@ -9,6 +13,12 @@ import org.raftactors.RejectCause;
  */
 public final class Declined extends RuntimeException {
   private static final long serialVersionUID = 1L;
+
+  /** The positions that stand for the causes in a recorded refusal. They are part of the format. */
+  private static final Map<Long, RejectCause> CAUSES =
+      Map.of(
+          0x4261636b6c6f6721L, RejectCause.MESSAGE_BACKLOG_FULL,
+          0x546f6f4c61726765L, RejectCause.MESSAGE_TOO_LARGE);
 
   private final transient RejectCause rejection;
 
@@ -20,5 +30,27 @@ public final class Declined extends RuntimeException {
 
   public RejectCause rejection() {
     return rejection;
+  }
+
+  /**
+   * Tells whether a declined entry must leave a trace. A timer would otherwise be due for ever, and
+   * the later commands of a session would wait for its number.
+   */
+  public static boolean usesUp(HostedEntry entry) {
+    return entry instanceof HostedEntry.Fire || entry instanceof HostedEntry.Numbered;
+  }
+
+  /** Returns the reason to record for an entry that must leave a trace. */
+  public NotOwned recorded(long partition) {
+    return CAUSES.entrySet().stream()
+        .filter(each -> each.getValue().equals(rejection))
+        .map(each -> new NotOwned(partition, each.getKey()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Returns the cause that {@link #recorded} has put into a reason, or null for a real key. */
+  public static @Nullable RejectCause causeIn(NotOwned reason) {
+    return CAUSES.get(reason.position());
   }
 }

@@ -21,7 +21,7 @@ public final class Posts implements Extension {
       new ExtensionId<>() {
         @Override
         public Posts createExtension(ActorSystem<?> system) {
-          return new Posts(ProcessEnvironment.of(system).maxHeapBytes() / 32);
+          return new Posts(Math.min(ProcessEnvironment.of(system).maxHeapBytes() / 32, 16 << 20));
         }
       };
 

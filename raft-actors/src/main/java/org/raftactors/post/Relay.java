@@ -200,10 +200,6 @@ public final class Relay {
       remove(letters.size());
     }
 
-    boolean isFull() {
-      return weight >= HEAVIEST_QUEUE || (weight > 0 && shared.isFull());
-    }
-
     private void weigh(long more) {
       weight += more;
       shared.held.addAndGet(more);
@@ -229,8 +225,8 @@ public final class Relay {
     /** The first letters of the queue, which a scan may have delivered or missed. */
     private int doubtful;
 
-    /** Is 1 after a failure, so that a target that is down holds little memory. */
-    private int limit = mostDelivered;
+    /** Is true after a failure, so that a target that is down holds no command in memory. */
+    private boolean probes;
 
     private BackOff pause = PAUSES;
 
@@ -239,7 +235,7 @@ public final class Relay {
     }
 
     Lane add(Letter letter, boolean inDoubt) {
-      if (lagging || queue.isFull()) {
+      if (lagging || queue.weight >= HEAVIEST_QUEUE || shared.isFull()) {
         return lag();
       }
       queue.add(letter);
@@ -263,14 +259,16 @@ public final class Relay {
         return;
       }
       busy = true;
-      if (delivered.isFull()) {
+      if (delivered.weight >= HEAVIEST_QUEUE) {
         rest(); // Marks must not pile up while this partition is slow.
+      } else if ((scanning || lagging) && shared.isFull()) {
+        lag().rest();
       } else if (scanning || lagging) {
         scan();
       } else if (queue.letters.isEmpty()) {
         lanes.remove(range);
       } else {
-        List<Letter> letters = queue.first(limit);
+        List<Letter> letters = queue.first(mostDelivered);
         queue.remove(letters.size());
         send(letters, doubtful > 0);
         doubtful = Math.max(0, doubtful - letters.size());
@@ -293,7 +291,7 @@ public final class Relay {
       stalls.clear();
       scanning = false;
       broken = false;
-      limit = 1;
+      probes = true;
       rest();
     }
 
@@ -302,7 +300,7 @@ public final class Relay {
         lagging = false;
         cursor = null;
       }
-      Post.Page page = post.scan(range, cursor, shared.isFull() ? 1 : limit, heaviestEntry);
+      Post.Page page = post.scan(range, cursor, probes ? 1 : mostDelivered, heaviestEntry);
       cursor = page.last();
       scanning = cursor != null;
       doubtful = queue.letters.size();
@@ -314,9 +312,19 @@ public final class Relay {
             target.equals(range) ? own.add(letter) : others.add(laneOf(target).add(letter, true));
       }
       others.forEach(Lane::step);
-      limit = others.isEmpty() ? limit : mostDelivered;
+      probes &= others.isEmpty();
       if (own.isEmpty()) {
         host.when(completedStage(whileOpen(this::next))); // Commands come in between.
+      } else if (probes) {
+        Letter pair = own.get(0).none();
+        when(
+            carrier.read(pair.to(), new Packet(Kind.MARKS, List.of(pair))),
+            marks -> {
+              probes = false;
+              scanning = false;
+              lag().next();
+            },
+            failure -> failed());
       } else {
         send(own, true);
       }
@@ -449,7 +457,6 @@ public final class Relay {
       } else if (broken) {
         failed();
       } else {
-        limit = mostDelivered;
         pause = PAUSES;
         next();
       }

@@ -20,8 +20,9 @@ import org.raftactors.PartitionId;
  *     sender has lost the commands that sent messages. A restored sender uses those numbers again,
  *     so it may have lost commands even if the numbers look right
  * @param next the message that is delivered next; above {@code sent} if no such message waits
- * @param command that message's command as text; empty if there is none, or the pair belongs to an
- *     {@code Outbox}. It is also empty if a drop of that message was interrupted
+ * @param command that message's command as text, cut at 2,000 characters; empty if there is none,
+ *     or the pair belongs to an {@code Outbox}. It is also empty if a drop of that message was
+ *     interrupted
  */
 public record StalledPair(
     PartitionId partition,

@@ -29,6 +29,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
+import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.ReplicaContext;
 import org.raftactors.SnapshotReader;
@@ -133,7 +134,7 @@ class KeyMessagePromisesTest {
     var session = client.renewingSession();
 
     var stages =
-        IntStream.range(0, 100)
+        IntStream.range(0, 400)
             .mapToObj(i -> session.propose(A + (i % 2 == 0 ? " send " + B : "") + " note " + i))
             .toList();
 
@@ -142,7 +143,11 @@ class KeyMessagePromisesTest {
           .as("command %d", i)
           .isInstanceOf(i % 2 == 0 ? Rejection.class : ProposalResult.Committed.class);
     }
-    assertThat(notes(A).split(" ", -1)).hasSize(51);
+    assertThat(notes(A).split(" ", -1)).hasSize(201);
+    assertThat(((Rejection) cluster.await(stages.get(0))).cause())
+        .isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
+    var last = (ProposalResult.Committed<String>) cluster.await(stages.get(399));
+    assertThat(last.token().index()).as("log entries").isLessThan(4_000);
   }
 
   @Test

@@ -25,6 +25,7 @@ import org.raftactors.core.hosted.client.Ending;
 import org.raftactors.core.hosted.client.Lane;
 import org.raftactors.core.hosted.client.Listener;
 import org.raftactors.core.hosted.client.Request;
+import org.raftactors.post.Declined;
 
 /**
  * The open calls of one sender to one partition, with their deadlines. Turns the answers of
@@ -193,9 +194,14 @@ final class HostedCalls implements Listener<HostedCall> {
         call,
         refusal == null
             ? new HostedEnd.Answered(outcome, at, position)
-            : new HostedEnd.Unanswered(
-                Rejected.of(
-                    RejectCause.KEY_NOT_OWNED, refusal.detail(), Optional.empty(), Duration.ZERO)));
+            : new HostedEnd.Unanswered(rejectionOf(refusal)));
+  }
+
+  private static Rejected<byte[]> rejectionOf(NotOwned refusal) {
+    RejectCause declined = Declined.causeIn(refusal);
+    return declined != null
+        ? Rejected.of(declined, Duration.ofSeconds(declined.retryCanHelp() ? 1 : 0))
+        : Rejected.of(RejectCause.KEY_NOT_OWNED, refusal.detail(), Optional.empty(), Duration.ZERO);
   }
 
   @Override

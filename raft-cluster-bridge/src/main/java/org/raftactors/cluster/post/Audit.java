@@ -37,6 +37,8 @@ public final class Audit {
 
   private static final BackOff PAUSES = BackOff.of(Duration.ofSeconds(5), Duration.ofMinutes(1));
 
+  private static final int LONGEST_TEXT = 2_000;
+
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(Audit.class));
   private final ActorSystem<?> system;
   private final NodeState state;
@@ -183,12 +185,13 @@ public final class Audit {
   }
 
   private String text(Optional<String> application, byte[] command) {
-    String raw = "base64:" + Base64.getEncoder().encodeToString(command);
+    String text = "base64:" + Base64.getEncoder().encodeToString(command);
     try {
       Object decoded = commands.apply(application).decode(command, 0, command.length);
-      return decoded instanceof byte[] ? raw : decoded.toString();
+      text = decoded instanceof byte[] ? text : decoded.toString();
     } catch (Exception e) { // Codecs written in Scala throw checked exceptions, too.
-      return raw;
+      // The bytes are all that can be shown.
     }
+    return text.length() > LONGEST_TEXT ? text.substring(0, LONGEST_TEXT) + "..." : text;
   }
 }

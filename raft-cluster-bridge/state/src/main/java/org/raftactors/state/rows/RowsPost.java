@@ -270,7 +270,7 @@ final class RowsPost implements Post {
   /**
    * Finds the first letter that a target with this mark lacks. If the sender was restored to an
    * earlier time, the letters from before that time are not later than the mark, and the letters
-   * that use its numbers again are later.
+   * that use its numbers again are later. A letter with the mark's own number has another hash.
    */
   private static Letter next(LetterRows rows, Letter mark) {
     Letter[] next = {rows.mark(SENT, mark).unsent()};
@@ -284,7 +284,7 @@ final class RowsPost implements Post {
           mark.none(),
           letter -> {
             boolean ofPair = letter.pair().equals(mark.pair());
-            boolean seen = letter.number() <= mark.number() && letter.sentAt() <= mark.sentAt();
+            boolean seen = letter.number() < mark.number() && letter.sentAt() <= mark.sentAt();
             next[0] = ofPair && !seen ? letter : next[0];
             return ofPair && seen;
           });

@@ -119,6 +119,25 @@ class RowsPostTest {
   }
 
   @Test
+  void restoredSender_keepsItsNewLetter_whenAClockWasOnceAhead() throws IOException {
+    sender.replica.millis = 1_000_000;
+    sender.send("a", "b", "while the clock was ahead");
+    byte[] backup = sender.replica.end().snapshot();
+    sender.replica.millis = 10;
+    sender.send("a", "b", "lost");
+    target.take(Kind.DELIVER, sender.waiting().toArray(Letter[]::new));
+    sender = new Partition(3);
+    sender.replica.restore(1, backup).millis = 20;
+    sender.send("a", "b", "new");
+
+    // A redelivery settles all letters before the next letter.
+    Letter next = sender.ask(Kind.NEXT, target.ask(Kind.MARKS, Letter.none("a", "b")));
+    sender.take(Kind.RESUME, next.before());
+
+    assertThat(commands(sender.waiting())).containsExactly("new");
+  }
+
+  @Test
   void stalledPair_holdsBackOnlyItsLaterLetters_untilItIsResumed() {
     sender.send("a", "b", "1", "2");
     sender.take(Kind.STALL, sender.waiting().get(1));
