@@ -26,13 +26,25 @@ final class HeldIds {
     CompletionStage<ProposalResult<Done>> send(Duration within);
   }
 
+  private static final class Held {
+    final Renewal renewal;
+
+    /** The last round in which the id was taken or renewed. */
+    volatile long freshIn;
+
+    Held(Renewal renewal, long round) {
+      this.renewal = renewal;
+      this.freshIn = round;
+    }
+  }
+
   /** Two rounds in a row may fail before an id has less than half of its time left. */
   private static final int ROUNDS_IN_A_LIFE = 8;
 
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
 
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(RaftFlow.class));
-  private final Queue<Renewal> held = new ConcurrentLinkedQueue<>();
+  private final Queue<Held> held = new ConcurrentLinkedQueue<>();
   private final Duration interval;
   private final BiConsumer<Duration, Runnable> scheduler;
   private boolean hasBegun;
@@ -46,7 +58,7 @@ final class HeldIds {
 
   /** Adds the id of the next command. Called by one thread at a time. */
   void hold(Renewal renewal) {
-    held.add(renewal);
+    held.add(new Held(renewal, round));
     if (!hasBegun) {
       hasBegun = true;
       scheduler.accept(interval, () -> renewAll(1));
@@ -68,32 +80,37 @@ final class HeldIds {
     if (!stopped) {
       round = number;
       scheduler.accept(interval, () -> renewAll(number + 1));
-      held.forEach(renewal -> renew(renewal, number));
+      held.forEach(id -> renew(id, number));
     }
   }
 
-  private void renew(Renewal renewal, long inRound) {
+  private void renew(Held id, long inRound) {
     if (stopped || inRound != round) {
       return;
     }
     var unused =
-        renewal
+        id.renewal
             .send(interval)
             .thenAccept(
                 outcome -> {
-                  if (!(outcome instanceof ProposalResult.Committed)) {
-                    failed(outcome, () -> renew(renewal, inRound));
+                  if (outcome instanceof ProposalResult.Committed) {
+                    id.freshIn = inRound;
+                  } else {
+                    failed(id, inRound, outcome);
                   }
                 });
   }
 
-  private void failed(ProposalResult<Done> outcome, Runnable retry) {
-    log.warn(
-        "a flow cannot renew a request id: {}. If that lasts for id-time-to-live while the flow"
-            + " is held up, a restart of the stream may apply a command again",
-        outcome);
+  /** Warns only if the id will have less than half of its time left before the next round. */
+  private void failed(Held id, long inRound, ProposalResult<Done> outcome) {
+    if (inRound - id.freshIn >= ROUNDS_IN_A_LIFE / 2) {
+      log.warn(
+          "a flow cannot renew a request id that it has held for about half of id-time-to-live:"
+              + " {}. If the id expires, a restart of the stream may apply a command again",
+          outcome);
+    }
     if (outcome instanceof ProposalResult.Rejected<Done> rejected && rejected.retryCanHelp()) {
-      scheduler.accept(SHORTEST_PAUSE.plus(rejected.retryAfter()), retry);
+      scheduler.accept(SHORTEST_PAUSE.plus(rejected.retryAfter()), () -> renew(id, inRound));
     }
   }
 }
