@@ -31,4 +31,9 @@ interface HostedEffects {
   default boolean hasRoom(ReplicaId to) {
     return true;
   }
+
+  /** Returns {@link WriteLink#timeWhenFull} for the link to a replica. */
+  default long timeWhenFull(ReplicaId to) {
+    return 0;
+  }
 }

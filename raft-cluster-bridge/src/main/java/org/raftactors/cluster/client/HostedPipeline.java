@@ -230,7 +230,7 @@ final class HostedPipeline {
     if (heldSince != NEVER && now - shedAt >= LOOK) {
       shedAt = now;
       calls.shed(
-          now, now + WriteLink.timeWhenFull(suspectAfter), load.retryAfter(calls.size(), now));
+          now, now + effects.timeWhenFull(leader.target()), load.retryAfter(calls.size(), now));
     }
     gatherUntil = NEVER;
     if (calls.isEmpty()) {

@@ -168,6 +168,11 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
   }
 
   @Override
+  public long timeWhenFull(ReplicaId to) {
+    return environment.links().timeWhenFull(replica(to).orElse(null));
+  }
+
+  @Override
   public void wake(boolean isSilent) {
     later(
         () -> {

@@ -230,6 +230,11 @@ final class PartitionClient {
     }
 
     @Override
+    public long timeWhenFull(ReplicaId to) {
+      return environment.links().timeWhenFull(owner.replica(environment.routes(), to));
+    }
+
+    @Override
     public void wake(boolean isSilent) {
       Runnable input =
           () -> {

@@ -14,6 +14,11 @@ interface PipelineEffects {
     return true;
   }
 
+  /** Returns {@link WriteLink#timeWhenFull} for the link to a replica. */
+  default long timeWhenFull(ReplicaId to) {
+    return 0;
+  }
+
   /** Send it, and report the answers as they come. */
   void send(ProposalBatch batch);
 

@@ -54,9 +54,6 @@ final class ProposalPipeline {
 
   private final PipelineEffects effects;
   private final long maxBatchBytes;
-
-  private final long timeOnAFullLink;
-
   private final LeaderTracker leader;
   private final LeaderSilence silence;
   private final PartitionLoad load = new PartitionLoad();
@@ -105,7 +102,6 @@ final class ProposalPipeline {
       PipelineEffects effects) {
     this.here = here;
     this.maxBatchBytes = WaitingProposals.maxBatchBytes(maxRequestBytes);
-    this.timeOnAFullLink = WriteLink.timeWhenFull(settings.suspectAfter().toNanos());
     this.local = local;
     this.effects = effects;
     RetryPauses pauses = new RetryPauses(settings, random, effects::isReshaping);
@@ -445,7 +441,8 @@ final class ProposalPipeline {
   }
 
   private boolean isTooOldForAFullLink(PendingProposal proposal, long now) {
-    return proposal.halfTime <= now && proposal.deadline - now < timeOnAFullLink;
+    return proposal.halfTime <= now
+        && proposal.deadline - now < effects.timeWhenFull(leader.target());
   }
 
   private void send(ProposalBatch batch, long now) {

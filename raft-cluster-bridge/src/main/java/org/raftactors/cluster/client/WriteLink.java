@@ -51,6 +51,11 @@ final class WriteLink {
   private boolean isWatching;
   private long heardAt = Long.MIN_VALUE;
 
+  // The pace of the link before each of the last two receipts that covered new bytes.
+  private double nanosPerByte;
+  private double earlierNanosPerByte;
+  private long measuredAt = Long.MIN_VALUE;
+
   // These count all bytes since the link was made.
   private long sent;
   private long askedFor;
@@ -63,9 +68,12 @@ final class WriteLink {
     this.surroundings = surroundings;
   }
 
-  /** Returns the time that a message and its answer may need on a full link with a timeout. */
-  static long timeWhenFull(long timeout) {
-    return 2 * timeout;
+  /**
+   * Returns the time that a message and its answer may need while the link is full. The faster of
+   * the last two receipts counts, since a single late receipt shows only a silence of the node.
+   */
+  synchronized long timeWhenFull() {
+    return 2 * Math.min(timeout, (long) (window * Math.min(nanosPerByte, earlierNanosPerByte)));
   }
 
   /** Returns true if a message of any size may leave. Otherwise the waiter is woken once. */
@@ -112,6 +120,9 @@ final class WriteLink {
     if (upTo <= measured) {
       return;
     }
+    earlierNanosPerByte = nanosPerByte;
+    nanosPerByte = (double) (heardAt - Math.max(askedAt, measuredAt)) / (upTo - measured);
+    measuredAt = heardAt;
     long took = heardAt - askedAt;
     if (took > timeout) {
       long inTime = (long) ((double) queued * timeout / took);

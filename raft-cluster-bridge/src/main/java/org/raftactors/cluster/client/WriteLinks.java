@@ -29,8 +29,18 @@ final class WriteLinks {
 
   /** See {@link WriteLink#hasRoom}. A message without a route is rejected, and takes no room. */
   boolean hasRoom(@Nullable ActorRef<?> replica, WriteLink.Waiter waiter) {
-    WriteLink link = replica == null ? null : links.get(replica.path().address());
+    WriteLink link = linkTo(replica);
     return link == null || link.hasRoom(waiter);
+  }
+
+  /** See {@link WriteLink#timeWhenFull}. */
+  long timeWhenFull(@Nullable ActorRef<?> replica) {
+    WriteLink link = linkTo(replica);
+    return link == null ? 0 : link.timeWhenFull();
+  }
+
+  private @Nullable WriteLink linkTo(@Nullable ActorRef<?> replica) {
+    return replica == null ? null : links.get(replica.path().address());
   }
 
   /** Counts a message with these commands. See {@link WriteLink#sent}. */

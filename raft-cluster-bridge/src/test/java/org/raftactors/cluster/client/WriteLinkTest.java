@@ -62,6 +62,23 @@ class WriteLinkTest implements WriteLink.Surroundings {
   }
 
   @Test
+  void timeWhenFull_countsASlowLinkButNoSilence() {
+    fill();
+    now += 3 * SECOND;
+    while (!receipts.isEmpty()) {
+      receipts.remove(0).run();
+      assertThat(link.timeWhenFull()).isZero();
+    }
+
+    for (int round = 0; round < 2; round++) {
+      fill();
+      now += SECOND;
+      runAll(receipts);
+    }
+    assertThat(link.timeWhenFull()).isBetween(SECOND, 2 * SECOND);
+  }
+
+  @Test
   void lostReceipts_areAskedForAgain() {
     fill();
     receipts.clear();

@@ -88,4 +88,28 @@ class SlowLinesTest {
       assertThat(count(ProposalResult.Committed.class)).isGreaterThan(withIds ? 199 : 180);
     }
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pauseOfTheNode_rejectsNoWriteThatHasTimeLeft(boolean withIds) {
+    try (CountingCluster cluster =
+        new CountingCluster(1, Map.of("raft-actors.node.partitions", 4))) {
+      RemoteProcess at = cluster.remote();
+      cluster.pass(2);
+      for (int tick = 0; tick < 40; tick++) {
+        if (tick == 10) {
+          cluster.first().process().process().pause();
+        } else if (tick == 25) {
+          cluster.first().process().process().resume();
+        }
+        for (int i = 0; i < 4; i++) {
+          var unused = write(at, withIds, Duration.ofSeconds(2));
+        }
+        cluster.world.runFor(Duration.ofMillis(100));
+      }
+      cluster.pass(3);
+
+      assertThat(count(ProposalResult.Committed.class)).isEqualTo(writes.size());
+    }
+  }
 }
