@@ -8,9 +8,10 @@ import org.raftactors.util.BackOff;
  * that state. The digest of the writes is as durable as the state, so this finds every difference
  * again that an earlier incarnation has not found, or has not stored.
  *
- * <p>A difference keeps the replica from serving until the other voters have decided. Silence does
- * so only for a short time, because the other state machines may take hours to start. Belongs to
- * one incarnation, and nothing is durable. Times are monotonic nanoseconds.
+ * <p>The wait is bounded, because a voter may be gone, and a state machine may take hours to start.
+ * A known difference makes it longer. Afterwards the replica serves like a replica that has not
+ * restarted: it raises the alarm, and stops when a majority outvotes it. Belongs to one
+ * incarnation, and nothing is durable. Times are monotonic nanoseconds.
  */
 final class StartComparison {
 
@@ -19,6 +20,9 @@ final class StartComparison {
 
   /** Without a leader, a replica can answer only reads that accept any lag. */
   private static final long WITHOUT_LEADER = Duration.ofSeconds(10).toNanos();
+
+  /** The further wait if a voter differs. It exceeds the longest pause between two questions. */
+  private static final long IN_DISPUTE = Duration.ofSeconds(15).toNanos();
 
   private final WriteComparison comparison;
   private BackOff pause = BackOff.of(Duration.ofMillis(200), Duration.ofSeconds(10));
@@ -42,7 +46,7 @@ final class StartComparison {
     } else if (now - patientUntil < 0 && comparison.hasEarlyReports()) {
       patientUntil = now + WITH_LEADER; // An answer has come, and this replica is catching up.
     }
-    return now - patientUntil < 0 || comparison.isDisputed();
+    return now - patientUntil < (comparison.isDisputed() ? IN_DISPUTE : 0);
   }
 
   /** Tells whether to ask the other members for their digests now. */

@@ -103,7 +103,9 @@ final class WriteChecks implements WriteComparison.Shell {
     boolean before = withheld;
     if (comparison(now).mayBeOutvoted()) {
       withheld = start.withholds(core.leader() != null, now);
-      if (start.asks(now) && allCompare()) {
+      // A follower does not know the releases of the members, and releases before 0.3.0 log each
+      // question that they drop. So the leader's checks take over when the wait has ended.
+      if (withheld && start.asks(now) && allCompare()) {
         comparison(now).check();
       }
     } else {

@@ -152,8 +152,9 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
     } else if (status.detail().equals(WriteAlarms.DISPUTED)) {
       found(Severity.WARNING, Code.REPLICA_STARTING, "does not serve: " + status.detail())
           .remedy(
-              "Start the other voters, or replace their nodes if they are gone for good. A replica"
-                  + " that differs from their majority then stops, and the others serve.");
+              "Start the other voters, so that a majority can decide which replica stops. Without"
+                  + " them, this replica waits for about 15 seconds, and then serves although it"
+                  + " differs.");
     } else if (!status.detail().isEmpty()) {
       found(
               group.leads(member) ? Severity.WARNING : Severity.INFO,

@@ -76,39 +76,72 @@ class RestartScenariosTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void differingReplica_neverServes_whenItRestartsBeforeTheVerdict(boolean allRestart) {
-    create(3);
-    Machine odd = cluster.node(1);
-    writeWithBadRelease(odd);
-    cluster.node(3).kill();
-    odd.kill();
+  void differingReplica_waitsAndThenServes_untilItIsOutvoted(boolean allRestart) {
+    Machine odd = killBeforeTheVerdict();
     if (allRestart) {
       cluster.node(2).kill();
       cluster.node(2).start();
     }
-    assertThat(verdicts(odd)).isEmpty();
     odd.start();
     cluster.world.runUntil(() -> cluster.site.serving().contains(odd), Duration.ofMinutes(1));
+    cluster.pass(5);
 
-    for (int attempt = 0; attempt < 4; attempt++) {
-      var unused = cluster.transfer(1, partition().value(), "n1");
-      for (ReadLevel level : List.of(ReadLevel.LINEARIZABLE, ReadLevel.stale(Duration.ofDays(1)))) {
-        var read = cluster.ask(odd, node -> odd.process().client().read(KEY, KEY, level));
-        if (!allRestart || read instanceof ReadResult.Answered) {
-          assertThat(read.resultOrThrow()).isEqualTo("a ");
-        }
-      }
-      cluster.pass(4);
-    }
     assertThat(cluster.ask(odd, node -> node.health()).ready()).isFalse();
     assertThat(cluster.findings("replica-starting"))
         .anyMatch(finding -> finding.remedy().startsWith("Start the other voters"));
+    assertNoWrongRead(odd);
+
+    cluster.pass(25);
+
+    assertThat(cluster.findings("replica-starting")).isEmpty();
+    assertThat(cluster.findings("states-differ")).isNotEmpty();
+    assertThat(read(odd, ReadLevel.LINEARIZABLE)).isInstanceOf(ReadResult.Answered.class);
 
     cluster.node(3).start();
     cluster.pass(20);
 
     assertFailed(odd);
     assertThat(write(odd, "b").resultOrThrow()).isEqualTo("a b ");
+  }
+
+  @Test
+  void differingReplica_neverServes_whenItRestartsBesideAllVoters() {
+    Machine odd = killBeforeTheVerdict();
+    cluster.node(3).start();
+    odd.start();
+    cluster.world.runUntil(() -> cluster.site.serving().contains(odd), Duration.ofMinutes(1));
+
+    for (int attempt = 0; attempt < 4; attempt++) {
+      assertNoWrongRead(odd);
+      var unused = cluster.transfer(1, partition().value(), "n1");
+      assertThat(read(odd, ReadLevel.LINEARIZABLE).resultOrThrow()).isEqualTo("a ");
+      cluster.pass(4);
+    }
+
+    assertFailed(odd);
+    assertThat(write(odd, "b").resultOrThrow()).isEqualTo("a b ");
+  }
+
+  /** Kills the third node, and the first node, whose replica differs. Returns the first node. */
+  private Machine killBeforeTheVerdict() {
+    create(3);
+    Machine odd = cluster.node(1);
+    writeWithBadRelease(odd);
+    cluster.node(3).kill();
+    odd.kill();
+    assertThat(verdicts(odd)).isEmpty();
+    return odd;
+  }
+
+  private ReadResult<String> read(Machine at, ReadLevel level) {
+    return cluster.ask(at, node -> at.process().client().read(KEY, KEY, level));
+  }
+
+  private void assertNoWrongRead(Machine at) {
+    var read = read(at, ReadLevel.stale(Duration.ofDays(1)));
+    if (read instanceof ReadResult.Answered) {
+      assertThat(read.resultOrThrow()).isEqualTo("a ");
+    }
   }
 
   @Test

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.state.DiskLedger;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 
 /** Replicas with state on disk start at different indexes, so they cannot compare at once. */
@@ -40,6 +41,24 @@ class UnevenRestartsTest {
       cluster.world.runUntil(() -> cluster.site.serving().size() == 2, Duration.ofMinutes(1));
 
       writeToAllPartitions(cluster, Duration.ofSeconds(3));
+    }
+  }
+
+  @Test
+  void replicasThatAllDiffer_goOn_afterRestartsBesideADeadNode() {
+    Map<String, Object> settings = Map.of(StateDisk.SETTING, true, DiskLedger.CHANGED, true);
+    try (CountingCluster cluster = new CountingCluster(3, settings)) {
+      NodeProcess at = cluster.first().process();
+      cluster.await(in(at, () -> at.client().propose("k0", "k0 " + DiskLedger.RANDOM)), 10);
+      cluster.pass(20);
+      cluster.site.machines().get(2).kill();
+      for (Machine each : cluster.site.machines().subList(0, 2)) {
+        stop(cluster, each);
+        each.start();
+        cluster.pass(20);
+      }
+
+      writeToAllPartitions(cluster, Duration.ofSeconds(15));
     }
   }
 

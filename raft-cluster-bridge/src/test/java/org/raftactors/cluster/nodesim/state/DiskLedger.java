@@ -38,6 +38,9 @@ public record DiskLedger(PartitionId partition, Ledger.Observer observer, boolea
   /** Gives a machine the bad release at its next start. */
   public static final String CHANGED = "simulation.changed-apply";
 
+  /** For this entry, the bad release writes another row at each replica. */
+  public static final String RANDOM = "random";
+
   private record Snapshot(long index, long term, InputStream state) implements SnapshotReader {}
 
   @Override
@@ -47,6 +50,9 @@ public record DiskLedger(PartitionId partition, Ledger.Observer observer, boolea
     List<Row> last = rows.scan(RowRange.all().descending(), 1);
     int number = last.isEmpty() ? 100_000 : Integer.parseInt(last.get(0).name()) + 1;
     String entry = command.substring(key.length() + 1);
+    if (changed && entry.equals(RANDOM)) {
+      entry += System.identityHashCode(this);
+    }
     rows.put(
         String.valueOf(number), PlainCodecs.TEXT, changed ? entry.toUpperCase(Locale.ROOT) : entry);
     if (command.endsWith(Ledger.STRAYS)) {
