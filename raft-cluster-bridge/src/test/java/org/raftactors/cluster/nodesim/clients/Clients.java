@@ -123,9 +123,13 @@ public final class Clients {
     payments.ifPresent(Payments::demandArrivals);
   }
 
+  Optional<Payments> payments() {
+    return payments;
+  }
+
   /** Amid payments, a backup is read slowly, so that it often has only one side of a message. */
   void takeBackup(NodeProcess through) {
-    payments.ifPresent(each -> each.burst(Duration.ofMillis(500), 20));
+    payments.ifPresent(each -> each.surge(false));
     var unused = backups.take(through, Duration.ofMillis(payments.isPresent() ? 50 : 0));
   }
 

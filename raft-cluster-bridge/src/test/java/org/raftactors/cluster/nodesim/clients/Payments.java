@@ -23,6 +23,8 @@ public final class Payments {
   /** Decides whether targets refuse messages, which is otherwise drawn for each cluster. */
   public static final String REFUSALS = "simulation.refused-messages";
 
+  private static final Duration SURGE = Duration.ofMillis(300);
+
   private final Calls calls;
   private final Backups backups;
   private final Money money;
@@ -50,18 +52,26 @@ public final class Payments {
 
   /** A long pause lets partitions sleep, and leaves a forgotten message without a successor. */
   private void next() {
-    long millis = random.nextInt(60) == 0 ? random.nextInt(2_000, 8_000) : random.nextInt(250);
+    long millis = random.nextInt(60) == 0 ? random.nextInt(2_000, 8_000) : random.nextInt(350);
     calls.world.after(Duration.ofMillis(millis), this::next);
     if (loading && random.nextInt(40) == 0) {
       burst(Duration.ofMillis(5), 12);
-    } else if (loading && random.nextInt(6) == 0) {
+    } else if (loading && random.nextInt(4) == 0) {
       operator.look();
     }
     request();
   }
 
+  /** Makes many requests around another step, and perhaps no further request in this storm. */
+  void surge(boolean isLast) {
+    burst(SURGE, 40);
+    if (isLast) {
+      calls.world.after(SURGE, () -> loading = false);
+    }
+  }
+
   /** Makes many requests in a short time, so that an entry delivers several messages. */
-  void burst(Duration within, int requests) {
+  private void burst(Duration within, int requests) {
     for (int left = requests; left > 0; left--) {
       calls.world.after(random.nextLong(within.toNanos()), this::request);
     }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
+import org.raftactors.cluster.nodesim.clients.PaymentAction;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.losses.LossFault;
 import org.raftactors.cluster.nodesim.money.Bank;
@@ -83,7 +84,8 @@ public final class OnDisk {
 
   /**
    * Returns the schedule with the state on disk, and with transfers between accounts. It gets more
-   * splits and merges, and a quarter of the schedules get a restore or a recovery.
+   * splits and merges, and surges of payments around its steps. A quarter of the schedules get a
+   * restore or a recovery.
    */
   public static Schedule withTransfers(Schedule schedule) {
     Schedule onDisk = of(schedule);
@@ -93,6 +95,16 @@ public final class OnDisk {
     for (int round = 0; round < schedule.rounds(); round++) {
       Action call = round == 0 || random.nextBoolean() ? PartitionCall.SPLIT : PartitionCall.MERGE;
       steps.add(step(steps, round, random.nextLong(storm), call));
+    }
+    for (Step other : List.copyOf(steps)) {
+      boolean reshapes =
+          other.action() == PartitionCall.SPLIT || other.action() == PartitionCall.MERGE;
+      long at = other.at().toMillis() - (reshapes ? 0 : random.nextInt(300));
+      if (other.trigger() == Trigger.NONE && at >= 0 && (reshapes || random.nextInt(4) == 0)) {
+        boolean isLast = at > storm / 2 && random.nextBoolean();
+        Action surge = isLast ? PaymentAction.LAST_PAYMENTS : PaymentAction.PAYMENTS;
+        steps.add(step(steps, other.round(), at, surge));
+      }
     }
     if (random.nextInt(4) == 0) {
       int round = random.nextInt(schedule.rounds());
