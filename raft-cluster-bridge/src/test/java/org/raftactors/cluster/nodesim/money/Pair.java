@@ -88,7 +88,7 @@ public final class Pair {
   private boolean isOwed(Message message) {
     boolean looksOld =
         message.number <= first.received.number() && message.millis <= first.received.millis();
-    return !looksOld && drops.getOrDefault(message.number, 0) == 0;
+    return !looksOld && (!mayStall || drops.getOrDefault(message.number, 0) == 0);
   }
 
   /** Tells whether a message must still arrive. */
@@ -140,17 +140,24 @@ public final class Pair {
     drops.merge(number, 1, Integer::sum);
   }
 
-  /** Judges the answer to such a call. */
+  /** Judges the answer to such a call. Several calls may report the same drop. */
   public void answered(long number, boolean done) {
     if (!done) {
       drops.merge(number, -1, Integer::sum);
       return;
-    } else if (!first.fit() && repairedAt == Long.MAX_VALUE) {
+    } else if (number > 0 && number == first.received.number()) {
+      return; // The answer may speak of a drop in the cluster that the first state comes from.
+    } else if (!mayStall) {
+      fail("has accepted a repair, although it has never had a cause to stall");
+    } else if (number > sent || arrived.contains(number)) {
+      fail("has dropped message " + number + ", which was not waiting");
+    }
+    dropped.add(number);
+    // The drop of a number that the target has received before leaves the numbers as they are.
+    boolean repairs = number == 0 || number > first.received.number();
+    if (repairs && !first.fit() && repairedAt == Long.MAX_VALUE) {
       world.count(Money.REPAIRED);
       repairedAt = world.now();
-    }
-    if (number > sent || arrived.contains(number) || (number > 0 && !dropped.add(number))) {
-      fail("has dropped message " + number + ", which was not waiting");
     }
   }
 
