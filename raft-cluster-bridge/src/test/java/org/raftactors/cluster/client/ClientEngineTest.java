@@ -390,8 +390,12 @@ class ClientEngineTest {
       assertThat(((ProposalResult.Committed<byte[]>) done(answers.get(i))).result())
           .isEqualTo(bytes("c" + i));
     }
-    assertThat(batches).as("one alone, and 5,000 bytes in each of the others").hasValue(4);
-    assertThat(attempts).hasValue(5);
+    // The last round may still linger when the first answer comes, and then leaves on its own.
+    int late = lingerMillis > 0 ? 1 : 0;
+    assertThat(batches)
+        .as("one alone, and 5,000 bytes in each of the others")
+        .hasValueBetween(4, 4 + late);
+    assertThat(attempts).hasValueBetween(5, 5 + late);
   }
 
   @Test
