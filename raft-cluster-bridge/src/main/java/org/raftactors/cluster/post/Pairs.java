@@ -170,6 +170,14 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
       return heldBack || !next.follows(mark);
     }
 
+    boolean isUntouchedIn(Standing later) {
+      if (!later.mark.matches(mark)) {
+        throw new IllegalStateException(
+            "another call has repaired the pair meanwhile, so the message may have been delivered");
+      }
+      return true;
+    }
+
     /** Tells whether a waiting letter has a number that the target has received before. */
     boolean reusesNumber() {
       return next.hash() != 0 && next.number() <= mark.number();
@@ -227,6 +235,8 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
               // The target keeps its number, so the operator also decides on the later letters.
               return now.reusesNumber()
                   ? resume(now.next)
+                      .thenCompose(done -> standing(pair))
+                      .thenApply(now::isUntouchedIn)
                   : move(now.mark, now.next.dropped(), () -> drop(pair));
             });
   }
