@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -17,6 +18,7 @@ import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.Room;
+import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
@@ -205,8 +207,18 @@ class HinderedMembersTest {
   private static void joinsAlthoughTheNewSystemVoter(Consumer<Machine> fault) {
     try (SteeredCluster cluster = new SteeredCluster(4, Map.of()).start()) {
       Machine fifth = NodeCall.join(cluster.site, null);
+      // The fault must come before the node has stored the plan, or else its move would finish.
+      Network.Fault delay =
+          new Network.Fault(
+              Set.of("n1", "n2", "n3", "n4"),
+              Set.of(fifth.nodeId()),
+              Set.of(Network.Port.values()),
+              0,
+              Duration.ofMillis(200).toNanos());
+      cluster.site.network().add(delay);
       await(cluster, () -> isToVoteInTheSystemPartition(cluster, fifth));
       fault.accept(fifth);
+      cluster.site.network().remove(delay);
       cluster.pass(5);
       assertThat(map(cluster).system().move()).isPresent();
 
