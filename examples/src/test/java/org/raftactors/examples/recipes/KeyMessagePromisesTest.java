@@ -46,6 +46,7 @@ import org.raftactors.cluster.testkit.TestClusterBuilder;
 import org.raftactors.cluster.work.Outbox;
 import org.raftactors.cluster.work.OutboxPacket;
 import org.raftactors.cluster.work.OutboxRelay;
+import org.raftactors.monitoring.Monitor;
 import org.raftactors.post.Posts;
 import org.raftactors.state.StateStore;
 
@@ -170,6 +171,22 @@ class KeyMessagePromisesTest {
                 .runWith(Sink.seq(), system()));
 
     assertThat(elements).containsExactly(List.of(A + " send " + B + " note 1"), List.of(last));
+  }
+
+  @Test
+  void partitions_sleep_whenMessagesAreDeliveredOrStalled() {
+    start(
+        TestCluster.builderPerSystem(Notes::application).settings("raft-actors.sleep.after = 1s"));
+    run(B + " send " + A + " note 1");
+    stallFromAToB();
+    eventually(() -> assertThat(notes(A)).isEqualTo(B + ":1 "));
+
+    eventually(
+        () ->
+            assertThat(Monitor.get(system()).replicas())
+                .filteredOn(each -> each.status().partition().value() > 0)
+                .hasSize(2)
+                .allMatch(each -> each.status().asleep()));
   }
 
   @Test
