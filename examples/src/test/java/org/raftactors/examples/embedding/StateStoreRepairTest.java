@@ -171,6 +171,12 @@ class StateStoreRepairTest {
   private final class Broken implements DiskMachine<String, String, String> {
     private final ActorSystem<?> system;
 
+    /** Typed actor systems are equal if they have the same name. */
+    private boolean isVictim() {
+      ActorSystem<?> chosen = victim;
+      return chosen != null && chosen.classicSystem().equals(system.classicSystem());
+    }
+
     Broken(ActorSystem<?> system) {
       this.system = system;
     }
@@ -178,10 +184,10 @@ class StateStoreRepairTest {
     @Override
     public String apply(ApplyContext context, String key, DiskState state) {
       Rows rows = state.of(key);
-      if (system.equals(victim) && key.equals("fails")) {
+      if (isVictim() && key.equals("fails")) {
         struck.add(key);
         throw new IllegalStateException("a bug of this application");
-      } else if (system.equals(victim)) {
+      } else if (isVictim()) {
         try {
           rows.scan(RowRange.all(), row -> struck.add(key) && hang.join());
         } catch (RuntimeException e) {

@@ -127,7 +127,7 @@ class UpgradeIT {
         script,
         """
         #!/bin/sh
-        exec "$JAVA_HOME/bin/java" $JAVA_OPTS -cp '%s' %s "$@"
+        exec "$JAVA_HOME/bin/java" $JAVA_OPTS -Dpekko.logger-startup-timeout=2m -cp '%s' %s "$@"
         """
             .formatted(classPath, ShopMember.class.getName()));
     return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
