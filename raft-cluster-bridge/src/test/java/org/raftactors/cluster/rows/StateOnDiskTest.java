@@ -37,7 +37,7 @@ class StateOnDiskTest {
           .faults(CRASHES, FAILING_DISKS)
           .operations(40)
           .splitsAndMerges()
-          .seeds(1, 30)
+          .seeds(1, 60)
           .run();
     }
   }
