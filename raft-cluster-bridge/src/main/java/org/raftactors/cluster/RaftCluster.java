@@ -141,7 +141,9 @@ public final class RaftCluster {
    * @param pair only its partition, its keys and {@link StalledPair#next} count
    * @return true if the message is dropped, and is never applied. False if it is not the next
    *     message of a stalled pair, which can also mean that an earlier call has dropped it. The
-   *     stage fails if a partition does not answer; a retry then finishes the drop
+   *     stage fails if a partition does not answer; a retry then finishes the drop. It fails with
+   *     an {@link IllegalArgumentException} if another call has repaired the pair meanwhile, so
+   *     that the message may have been delivered
    */
   public CompletionStage<Boolean> dropMessage(StalledPair pair) {
     return post.drop(pair);

@@ -172,7 +172,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
 
     boolean isUntouchedIn(Standing later) {
       if (!later.mark.matches(mark)) {
-        throw new IllegalStateException(
+        throw new IllegalArgumentException(
             "another call has repaired the pair meanwhile, so the message may have been delivered");
       }
       return true;
