@@ -26,6 +26,26 @@ public interface BackupStore {
   }
 
   /**
+   * Makes the store at a location, as settings and commands name it.
+   *
+   * @param location a directory, or {@code s3://bucket/prefix} if {@code raft-cluster-s3} is on the
+   *     class path
+   * @return the store, which has not been contacted yet
+   * @throws IllegalArgumentException if the location names no store
+   */
+  static BackupStore at(String location) {
+    if (!location.contains("://")) {
+      return inDirectory(Path.of(location));
+    }
+    try {
+      return StoreProvider.of(location.strip());
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "The location is '" + location + "', but " + e.getMessage(), e);
+    }
+  }
+
+  /**
    * Stores an object. It is durable and can be read when this returns.
    *
    * @param name of the object

@@ -9,6 +9,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.admin.commandline.CommandLines;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.backup.StoreProvider;
 import picocli.CommandLine;
 
 /** Reads the values of arguments. The name of the argument begins each error message. */
@@ -68,13 +69,13 @@ final class Values {
   }
 
   private static BackupStore archive(String value) {
-    if (value.contains("://")) {
-      throw new BadArgumentException(
-          " is '"
-              + value
-              + "', but must be a directory: mount the bucket, or use a BackupStore in your"
-              + " service");
+    if (!value.contains("://")) {
+      return BackupStore.inDirectory(file(value));
     }
-    return BackupStore.inDirectory(file(value));
+    try {
+      return StoreProvider.of(value.strip());
+    } catch (IllegalArgumentException e) {
+      throw new BadArgumentException(" is '" + value + "', but " + e.getMessage());
+    }
   }
 }
