@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -101,10 +102,8 @@ public final class SettingNames {
   }
 
   private void compare(String path, ConfigObject found, ConfigObject known) {
-
-    for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(found).entrySet()) {
-      String name = entry.getKey();
-      ConfigValue value = entry.getValue();
+    for (String name : new TreeSet<>(found.keySet())) {
+      ConfigValue value = Objects.requireNonNull(found.get(name));
       ConfigValue documented = known.get(name);
       if (documented == null) {
         if (!isAllowed(path + "." + name, value)) {

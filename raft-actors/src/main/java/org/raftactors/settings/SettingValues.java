@@ -2,14 +2,17 @@ package org.raftactors.settings;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds values in the section {@code raft-actors} that are valid but probably do not mean what
@@ -17,6 +20,8 @@ import java.util.regex.Pattern;
  * them. The default of a setting shows which kind of value it takes.
  */
 final class SettingValues {
+
+  private static final String ROOT = "raft-actors";
 
   /** The store can be used without this module, so it checks its own settings. */
   private static final String OF_THE_STORE = "raft-actors.persistence.rocksdb.store.";
@@ -46,27 +51,41 @@ final class SettingValues {
    * @param reference the defaults of all settings
    */
   static List<String> doubts(Config config, Config reference) {
-    List<String> doubts = new ArrayList<>();
-    Map<String, ConfigValue> defaults = new TreeMap<>();
-    reference
-        .withOnlyPath("raft-actors")
-        .entrySet()
-        .forEach(each -> defaults.put(each.getKey(), each.getValue()));
-    defaults.forEach(
-        (path, value) -> {
-          if (!path.startsWith(OF_THE_STORE)
-              && isText(value)
-              && config.hasPath(path)
-              && isText(config.getValue(path))) {
-            String given = config.getString(path).strip();
-            String doubt = doubt(path, given, reference.getString(path));
-            if (!doubt.isEmpty()) {
-              doubts.add(path + " = " + given + " " + doubt + placeOf(config.getValue(path)));
-            }
-          }
-        });
+    Map<String, String> byPath = new TreeMap<>();
+    compare(List.of(ROOT), config.root().get(ROOT), reference.root().get(ROOT), byPath);
+    List<String> doubts = new ArrayList<>(byPath.values());
     wideNames(config.root()).stream().distinct().forEach(doubts::add);
     return doubts;
+  }
+
+  /** Goes by the keys, since parsing each path and hashing each section would slow down a start. */
+  private static void compare(
+      List<String> keys,
+      @Nullable ConfigValue value,
+      @Nullable ConfigValue byDefault,
+      Map<String, String> doubts) {
+    if (value instanceof ConfigObject section && byDefault instanceof ConfigObject defaults) {
+      for (String key : defaults.keySet()) {
+        List<String> inner = new ArrayList<>(keys);
+        inner.add(key);
+        compare(inner, section.get(key), defaults.get(key), doubts);
+      }
+    } else if (value != null && byDefault != null && isText(value) && isText(byDefault)) {
+      String given = text(value).strip();
+      String usual = text(byDefault);
+      if (!given.equals(usual)) {
+        String path = ConfigUtil.joinPath(keys);
+        String doubt = path.startsWith(OF_THE_STORE) ? "" : doubt(path, given, usual);
+        if (!doubt.isEmpty()) {
+          doubts.put(path, path + " = " + given + " " + doubt + placeOf(value));
+        }
+      }
+    }
+  }
+
+  /** Returns a number as it was written. */
+  private static String text(ConfigValue value) {
+    return value.atKey("value").getString("value");
   }
 
   /** Names the file and line of a value, as the end of a warning. */
@@ -89,12 +108,12 @@ final class SettingValues {
 
   /** The parser reads UTF-16 as names with a NUL character between their letters. */
   private static List<String> wideNames(ConfigObject root) {
-    return root.entrySet().stream()
-        .filter(each -> each.getKey().indexOf('\0') >= 0)
+    return root.keySet().stream()
+        .filter(key -> key.indexOf('\0') >= 0)
         .map(
-            each ->
+            key ->
                 "The configuration has text in UTF-16, whose settings have no effect (%s): save the file as UTF-8"
-                    .formatted(each.getValue().origin().description()))
+                    .formatted(Objects.requireNonNull(root.get(key)).origin().description()))
         .toList();
   }
 
