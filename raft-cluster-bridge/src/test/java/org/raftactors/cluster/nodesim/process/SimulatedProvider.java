@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim.process;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorPathExtractor;
@@ -21,6 +22,7 @@ import org.apache.pekko.serialization.Serialization;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
 import scala.collection.Iterator;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Resolves the paths of other processes to references that send over the simulated network, and
@@ -113,6 +115,8 @@ public final class SimulatedProvider extends LocalActorRefProvider {
   /** Artery also caches references. Those of asks are used once, and are not worth keeping. */
   private final Map<String, ActorRef> remoteRefs = new HashMap<>();
 
+  private final Map<String, Address> addresses = new HashMap<>();
+
   private Serialization.@Nullable Information information;
 
   /** Called by Pekko. */
@@ -153,15 +157,17 @@ public final class SimulatedProvider extends LocalActorRefProvider {
     if (known != null) {
       return known;
     }
-    var parsed = ActorPathExtractor.unapply(path);
-    if (parsed.isEmpty()) {
+    int root = path.indexOf('/', path.indexOf("://") + 3);
+    Address address = root < 0 ? null : addressOf(path.substring(0, root + 1));
+    if (address == null) {
       return deadLetters();
     }
-    Address address = parsed.get()._1();
+    var names =
+        CollectionConverters.asScala(List.of(path.substring(root + 1).split("/", -1))).toList();
     if (isLocal(address)) {
-      return resolveActorRef(rootGuardian(), parsed.get()._2());
+      return resolveActorRef(rootGuardian(), names);
     }
-    ActorRef remote = new RemoteRef(new RootActorPath(address, "/").$div(parsed.get()._2()));
+    ActorRef remote = new RemoteRef(new RootActorPath(address, "/").$div(names));
     if (path.indexOf('$') < 0) {
       remoteRefs.put(path, remote);
     }
@@ -173,6 +179,16 @@ public final class SimulatedProvider extends LocalActorRefProvider {
     return isLocal(path.address())
         ? resolveActorRef(rootGuardian(), path.elements())
         : new RemoteRef(path);
+  }
+
+  /** Parses each address once, because parsing a URI costs more than delivering its message. */
+  private @Nullable Address addressOf(String root) {
+    return addresses.computeIfAbsent(
+        root,
+        any -> {
+          var parsed = ActorPathExtractor.unapply(root);
+          return parsed.isEmpty() ? null : parsed.get()._1();
+        });
   }
 
   private boolean isLocal(Address address) {
