@@ -58,7 +58,8 @@ final class Sweepers implements Extension {
       public Answer apply(ApplyContext context, Command command, DiskState state) {
         if (command instanceof Command.HideEvents
             || command instanceof Command.HideSnapshots
-            || command instanceof Command.SavePart) {
+            || command instanceof Command.SavePart
+            || command instanceof Command.Erase) {
           touchedSlices.add(command.slice());
         }
         return machine.apply(context, command, state);

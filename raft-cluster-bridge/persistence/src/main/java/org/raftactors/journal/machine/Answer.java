@@ -62,7 +62,8 @@ public sealed interface Answer {
    * @param highest the highest number that was ever stored
    * @param deletedTo the number up to which events are deleted
    * @param newestSnapshot the number of the newest snapshot if the query began at a deleted event,
-   *     or else zero
+   *     or else zero. For a query that begins after the first event, an erasure counts as a
+   *     snapshot
    * @param events in the order of their numbers
    * @param more true if the range has further events
    */

@@ -12,7 +12,7 @@ import org.raftactors.Codec;
  */
 public sealed interface Command {
 
-  /** The format level that the cluster must have before a command of kind 8 to 11 is sent. */
+  /** The format level that the cluster must have before a command of kind 8 to 12 is sent. */
   int LEVEL_OF_SWEEPS = 5;
 
   /** The format of commands in the log. */
@@ -38,6 +38,7 @@ public sealed interface Command {
       case 9 -> new HideSnapshots(in.text(), Snapshot.read(in), SnapshotRange.read(in));
       case 10 -> new Sweep(in.text(), in.count());
       case 11 -> DropSave.read(in);
+      case 12 -> new Erase(in.text(), in.number(), in.number());
       default -> throw new IllegalArgumentException("its kind is unknown to this release");
     };
   }
@@ -105,8 +106,8 @@ public sealed interface Command {
   /**
    * Stores the last part of a snapshot and makes the snapshot visible. It replaces a snapshot with
    * the same sequence number only if that has the write id {@code replaces}. The answer is {@code
-   * Done}, {@code Missing} if a part is missing, or {@code Snapshots} with the snapshot that it has
-   * not replaced.
+   * Done}, {@code Missing} if a part is missing, {@code Fenced} if an erasure covers its number, or
+   * {@code Snapshots} with the snapshot that it has not replaced.
    */
   record PublishSnapshot(String id, Snapshot snapshot, ByteString lastPart, UUID replaces)
       implements OfEntity {
@@ -211,6 +212,20 @@ public sealed interface Command {
 
     static DropSave read(In in) {
       return new DropSave(in.text(), in.id());
+    }
+  }
+
+  /**
+   * Deletes all events, snapshots and tags of an entity and its durable state at once, and leaves
+   * the rows of the events to {@link Sweep}. It raises the highest number and the revision, which
+   * fences running instances. It changes nothing if the entity has been erased since the sender
+   * read these two numbers. The answer is {@code Done}.
+   */
+  record Erase(String id, long highest, long revision) implements OfEntity {
+
+    @Override
+    public void writeTo(Out out) {
+      out.number(12).text(id).number(highest).number(revision);
     }
   }
 }

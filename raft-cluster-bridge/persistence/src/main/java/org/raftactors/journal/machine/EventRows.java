@@ -80,6 +80,23 @@ final class EventRows {
     return Answer.Plain.DONE;
   }
 
+  /** Skips one number, hides all events, and gives that number. */
+  static long erase(String id, Rows rows, Stamper stamper) {
+    Head head = head(id, rows);
+    if (head.highest == 0) {
+      IndexRows.add(rows, Index.EVENT_IDS, "", id, 0, stamper.next());
+      stamper.finish();
+    }
+    long skipped = head.highest + 1;
+    rows.put(Names.head(id), Head.CODEC, new Head(skipped, head.deletedTo));
+    hide(new Command.HideEvents(id, skipped), rows);
+    return skipped;
+  }
+
+  static long highest(String id, Rows rows) {
+    return head(id, rows).highest;
+  }
+
   /** Removes the first hidden events, and gives what is left. */
   static Hidden sweep(Hidden hidden, int limit, Rows rows) {
     long last = hidden.lastEvent();
@@ -126,9 +143,16 @@ final class EventRows {
     return new Answer.Events(
         head.highest,
         head.deletedTo,
-        beginsAtDeleted ? SnapshotRows.newestNumber(id, rows) : 0,
+        beginsAtDeleted ? newestSnapshot(replay, rows) : 0,
         events,
         page.isFull() && next <= to);
+  }
+
+  // A recovery that has loaded a snapshot before an erasure must fail. Otherwise it would keep the
+  // erased state, and pass the fence.
+  private static long newestSnapshot(Query.Replay replay, Rows rows) {
+    long erasedTo = replay.from() > 1 ? Erasure.of(replay.id(), rows).highest() : 0;
+    return Math.max(erasedTo, SnapshotRows.newestNumber(replay.id(), rows));
   }
 
   private static Head head(String id, Rows rows) {

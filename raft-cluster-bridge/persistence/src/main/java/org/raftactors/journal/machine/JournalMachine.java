@@ -40,6 +40,8 @@ public final class JournalMachine implements DiskMachine<Command, Query, Answer>
       return LeftoverRows.sweep(sweep, rows);
     } else if (command instanceof Command.DropSave save) {
       return SnapshotRows.drop(save, rows);
+    } else if (command instanceof Command.Erase erase) {
+      return Erasure.apply(erase, rows, new Stamper(context, state, rows));
     }
     return Stamps.advance(state, ((Command.Advance) command).stamp());
   }

@@ -1,7 +1,9 @@
 package org.raftactors.journal.machine;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.raftactors.state.RowRange;
 
 /**
@@ -66,6 +68,17 @@ final class Names {
 
   static RowRange allHidden() {
     return RowRange.withPrefix(new byte[] {'x'});
+  }
+
+  /** Gives the ranges of an entity's snapshots, of their parts, and of its unfinished saves. */
+  static List<RowRange> allOfSnapshots(String id) {
+    return Stream.of('s', 'p', 'u')
+        .map(kind -> RowRange.withPrefix(begin(kind, id).toArray()))
+        .toList();
+  }
+
+  static byte[] erasure(String id) {
+    return begin('z', id).toArray();
   }
 
   static byte[] state(String id) {

@@ -36,6 +36,11 @@ final class SnapshotRows {
     String id = publication.id();
     Snapshot snapshot = publication.snapshot();
     UUID writeId = snapshot.writeId();
+    Erasure erasure = Erasure.of(id, rows);
+    if (erasure.covers(snapshot)) {
+      drop(new Command.DropSave(id, writeId), rows);
+      return new Answer.Fenced(erasure.highest());
+    }
     byte[] name = Names.snapshot(id, snapshot.sequenceNr());
     Optional<Snapshot> old = rows.get(name, SNAPSHOT);
     if (old.isPresent() && old.get().writeId().equals(writeId)) {

@@ -143,6 +143,58 @@ public final class Deletions {
                     : completedStage(Fate.HIDDEN));
   }
 
+  /**
+   * Erases an entity, and completes when none of its rows holds data any more.
+   *
+   * @return false if the journal has nothing under the id
+   */
+  public CompletionStage<Boolean> erase(String id) {
+    var requests = connection.requests();
+    int limit = Query.FindSnapshots.BEFORE_A_DELETION;
+    long most = Long.MAX_VALUE;
+    return requests
+        .read(new Query.Replay(id, 0, 0, 0))
+        .thenCombine(
+            requests.read(new Query.GetState(id)),
+            (head, state) ->
+                new Command.Erase(
+                    id,
+                    ((Answer.Events) head).highest(),
+                    state instanceof Answer.State found ? found.stored().number() : 0))
+        .thenCompose(
+            erase ->
+                erase.highest() > 0 || erase.revision() > 0
+                    ? send(erase)
+                    : requests
+                        .read(
+                            new Query.FindSnapshots(
+                                id, 0, most, Long.MIN_VALUE, most, limit, false))
+                        .thenCompose(
+                            found ->
+                                found instanceof Answer.Snapshots all && all.snapshots().isEmpty()
+                                    ? completedStage(false)
+                                    : send(erase)));
+  }
+
+  private CompletionStage<Boolean> send(Command.Erase erase) {
+    String refusal =
+        "nothing was erased for '%s', because a node is not known to read format level %d. Upgrade"
+            + " all nodes to release 0.4.0 or later";
+    return connection
+        .cluster()
+        .requestLevel(Command.LEVEL_OF_SWEEPS, LEVEL_WITHIN)
+        .thenCompose(
+            has -> {
+              if (!has) {
+                throw new JournalException(
+                    refusal.formatted(erase.id(), Command.LEVEL_OF_SWEEPS), null);
+              }
+              return write(erase);
+            })
+        .thenCompose(done -> untilDone(new Command.Sweep(erase.id(), step)))
+        .thenApply(done -> true);
+  }
+
   private CompletionStage<Boolean> hasLevel(String id, String otherwise) {
     return connection
         .cluster()

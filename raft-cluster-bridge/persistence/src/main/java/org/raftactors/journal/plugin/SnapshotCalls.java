@@ -84,6 +84,11 @@ public final class SnapshotCalls {
             answer -> {
               if (answer instanceof Answer.Snapshots stored && attempts > 1) {
                 return publish(publication.replacing(stored.snapshots().get(0)), attempts - 1);
+              } else if (answer instanceof Answer.Fenced erased) {
+                String text =
+                    "the snapshot of '%s' was not saved, because the entity is erased up to number"
+                        + " %d";
+                throw new JournalException(text.formatted(publication.id(), erased.stored()), null);
               } else if (answer != Answer.Plain.DONE) {
                 String text =
                     "the snapshot of '%s' was not saved, because a later save has overtaken it,"

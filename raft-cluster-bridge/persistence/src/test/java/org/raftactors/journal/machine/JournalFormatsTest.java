@@ -51,7 +51,8 @@ class JournalFormatsTest {
             new Command.HideEvents(ID, 7),
             new Command.HideSnapshots(ID, SNAPSHOT, RANGE),
             new Command.Sweep(ID, 7),
-            new Command.DropSave(ID, WRITE));
+            new Command.DropSave(ID, WRITE),
+            new Command.Erase(ID, 7, 8));
     List<Command> commands = Stream.concat(WRITES.stream(), others).toList();
     List<String> bytes =
         List.of(
@@ -65,7 +66,8 @@ class JournalFormatsTest {
             "010803547c6107",
             "010903547c610506000000000000000100000000000000020201090208",
             "010a03547c6107",
-            "010b03547c6100000000000000010000000000000002");
+            "010b03547c6100000000000000010000000000000002",
+            "010c03547c610708");
 
     assertThat(commands).map(each -> HEX.formatHex(Command.CODEC.encode(each))).isEqualTo(bytes);
     assertThat(bytes).map(each -> decode(Command.CODEC, each)).isEqualTo(commands);
@@ -112,6 +114,13 @@ class JournalFormatsTest {
     new Hidden(ID, 3, 4, List.of(RANGE)).store(recordingState().of(""));
 
     assertThat(written).isEqualTo(Map.of("7803547c61", "0103547c6103040101090208"));
+  }
+
+  @Test
+  void rowOfAnErasure_keepsItsBytes() {
+    recordingState().of("").put(Names.erasure(ID), Erasure.CODEC, new Erasure(3, 4));
+
+    assertThat(written).isEqualTo(Map.of("7a03547c61", "010304"));
   }
 
   @Test

@@ -154,12 +154,41 @@ class PlantedWriteBugsTest {
             "true"));
   }
 
+  static List<Arguments> rulesOfErasures() {
+    Class<?> tests = ErasureRulesTest.class;
+    String running = "runningInstance_canNeitherPersistNorSaveButTheNextInstanceCan";
+    String late = "lateCopy_erasesNothingNewer";
+    return List.of(
+        bug(
+            tests,
+            running,
+            "machine/EventRows",
+            "skipped = head.highest + 1",
+            "skipped = head.highest"),
+        bug(tests, running, "machine/SnapshotRows", "erasure.covers(snapshot)", "false"),
+        bug(
+            tests,
+            running,
+            "machine/SnapshotRows",
+            "drop(new Command.DropSave(id, writeId), rows);",
+            ""),
+        bug(tests, late, "machine/Erasure", "last.highest > erase.highest()", "false"),
+        bug(tests, late, "machine/Erasure", "last.revision > erase.revision()", "false"),
+        bug(
+            tests,
+            "recovery_fails_whenItsSnapshotIsErasedBeforeItsReplay",
+            "machine/EventRows",
+            "replay.from() > 1",
+            "false"));
+  }
+
   @ParameterizedTest
   @MethodSource({
     "rulesOfEvents",
     "rulesOfReplaysAndDeletions",
     "rulesOfSnapshotsAndStates",
-    "rulesOfLargeDeletions"
+    "rulesOfLargeDeletions",
+    "rulesOfErasures"
   })
   void test_fails_withoutItsRule(Class<?> tests, Bug bug, @TempDir Path folder) throws Exception {
     Class<?> broken = bug.load(tests, folder);

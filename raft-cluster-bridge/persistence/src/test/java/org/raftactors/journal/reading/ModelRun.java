@@ -17,8 +17,9 @@ import org.raftactors.journal.reading.SlicesCursor.Extent;
 
 /**
  * One random run of the real queries in two processes, over the real state machine. It has lagging
- * replicas, old maps, lost and doubled commands, splits, merges, skewed log times, deletions, small
- * buffers and consumers that crash. At its end the faults stop, and every query is judged.
+ * replicas, old maps, lost and doubled commands, splits, merges, skewed log times, deletions,
+ * erasures, small buffers and consumers that crash. At its end the faults stop, and every query is
+ * judged.
  */
 public final class ModelRun {
 
@@ -113,6 +114,8 @@ public final class ModelRun {
       writer.deleteHalf(any(IDS));
     } else if (choice < 6) {
       writer.put(any(IDS), isTagged);
+    } else if (choice == 20) {
+      writer.erase(any(IDS));
     } else {
       int count = random.nextInt(1, choice < 12 ? 12 : 4);
       writer

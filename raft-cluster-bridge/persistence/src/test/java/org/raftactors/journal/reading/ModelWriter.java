@@ -41,6 +41,8 @@ final class ModelWriter {
   private final Map<String, Long> deletedTo = new HashMap<>();
   private final Map<String, Long> revisions = new HashMap<>();
 
+  private Optional<Command> lastErasure = Optional.empty();
+
   ModelWriter(ModelPartitions partitions) {
     this.partitions = partitions;
   }
@@ -72,7 +74,30 @@ final class ModelWriter {
   void deleteHalf(String id) {
     long to = highest.getOrDefault(id, 0L) / 2;
     propose(to % 2 == 0 ? new Command.DeleteEvents(id, to) : new Command.HideEvents(id, to))
-        .ifPresent(token -> deletedTo.put(id, to));
+        .ifPresent(token -> deletedTo.merge(id, to, Math::max));
+  }
+
+  /** Erases an entity. The last erasure arrives once more before, as a late copy. */
+  void erase(String id) {
+    long number = highest.getOrDefault(id, 0L);
+    long revision = revisions.getOrDefault(id, 0L);
+    var erase = new Command.Erase(id, number, revision);
+    lastErasure.ifPresent(this::propose);
+    if (number + revision == 0 || propose(erase).isEmpty()) {
+      return;
+    }
+    lastErasure = Optional.of(erase);
+    if (number > 0) {
+      highest.put(id, number + 1);
+      deletedTo.put(id, number + 1);
+    }
+    if (revision > 0) {
+      revisions.put(id, revision + 1);
+      written.add(new Written(written.size(), id, revision + 1, true, false));
+    }
+    if (number % 2 == 0) {
+      propose(new Command.Sweep(id, 1000));
+    }
   }
 
   boolean isStored(Written change) {
