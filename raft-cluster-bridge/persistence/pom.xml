@@ -22,6 +22,12 @@
       <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-state</artifactId>
     </dependency>
+    <!-- Only the program JournalAdmin needs it. -->
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-admin</artifactId>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-bridge</artifactId>

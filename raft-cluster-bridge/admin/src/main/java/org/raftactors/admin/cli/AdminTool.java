@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.admin.commandline.CommandLines;
@@ -54,6 +56,7 @@ public final class AdminTool {
   private final String variable;
   private final String nodes;
   private final @Nullable GetCommand<?, ?, ?> get;
+  private final List<Callable<Boolean>> added;
 
   /**
    * Makes a tool.
@@ -64,15 +67,20 @@ public final class AdminTool {
    *     http://n1:8081,http://n2:8081}; empty if there are none
    */
   public AdminTool(String program, String variable, String nodes) {
-    this(program, variable, nodes, null);
+    this(program, variable, nodes, null, List.of());
   }
 
   private AdminTool(
-      String program, String variable, String nodes, @Nullable GetCommand<?, ?, ?> get) {
+      String program,
+      String variable,
+      String nodes,
+      @Nullable GetCommand<?, ?, ?> get,
+      List<Callable<Boolean>> added) {
     this.program = program;
     this.variable = variable;
     this.nodes = nodes;
     this.get = get;
+    this.added = added;
   }
 
   /**
@@ -90,7 +98,20 @@ public final class AdminTool {
    */
   public <C, Q, R> AdminTool withGet(
       RaftApplication<C, Q, R> application, Function<String, Q> query, Function<R, Object> result) {
-    return new AdminTool(program, variable, nodes, new GetCommand<>(application, query, result));
+    return new AdminTool(
+        program, variable, nodes, new GetCommand<>(application, query, result), added);
+  }
+
+  /**
+   * Adds a command of your own, which takes the place of a command with the same name.
+   *
+   * @param command has picocli's annotations, with a name, a description and at least one option or
+   *     operand. It prints its own results and problems, and returns true if it was carried out
+   * @return a tool with that command as well
+   */
+  public AdminTool withCommand(Callable<Boolean> command) {
+    var all = Stream.concat(added.stream(), Stream.of(command)).toList();
+    return new AdminTool(program, variable, nodes, get, all);
   }
 
   /**
@@ -198,6 +219,10 @@ public final class AdminTool {
     all.put("recover", () -> RecoverCommand.withSteps(mixins));
     if (get == null) {
       all.remove("get");
+    }
+    for (Callable<Boolean> own : added) {
+      CommandLine command = new CommandLine(own);
+      all.put(command.getCommandName(), () -> command);
     }
     // Setting up all commands would slow the start, and only the general help needs them.
     if (all.containsKey(name)) {

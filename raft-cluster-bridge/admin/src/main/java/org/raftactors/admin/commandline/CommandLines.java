@@ -146,7 +146,9 @@ public final class CommandLines {
 
   private static String explain(ParameterException e, CommandSpec spec, List<String> operands) {
     var texts = spec.usageMessage().messages();
-    String wanted = texts == null ? "no operand" : texts.getString("operands", "no operand");
+    var declared = spec.positionalParameters();
+    String usual = declared.isEmpty() ? "no operand" : "one " + declared.get(0).paramLabel();
+    String wanted = texts == null ? usual : texts.getString("operands", usual);
     if (e.getCause() instanceof BadArgumentException refusal) {
       return name(e.getArgSpec()) + refusal.getMessage();
     } else if (e instanceof OverwrittenOptionException twice) {

@@ -24,7 +24,8 @@ public final class Bodies {
   /** A snapshot or a durable state, and the metadata that Pekko may keep with it. */
   public record Value(Object value, Optional<Object> metadata) {}
 
-  private record Serialized(int serializer, String manifest, ByteString bytes) {
+  /** What a serializer has made of a value. */
+  public record Serialized(int serializer, String manifest, ByteString bytes) {
 
     void writeTo(Out out) {
       out.number(serializer).text(manifest).bytes(bytes);
@@ -86,6 +87,11 @@ public final class Bodies {
                 body.writer)
             .withTimestamp(stored.change().millis());
     return body.metadata.map(this::deserialize).map(event::withMetadata).orElse(event);
+  }
+
+  /** Gives an event as its serializer has written it. */
+  public static Serialized serializedEvent(Stored stored) {
+    return decode(stored.change().body()).value;
   }
 
   /** Deserializes a snapshot or a durable state. */

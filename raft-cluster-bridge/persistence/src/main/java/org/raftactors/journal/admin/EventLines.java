@@ -1,0 +1,123 @@
+package org.raftactors.journal.admin;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.PersistentRepr;
+import org.apache.pekko.persistence.journal.EventAdapters;
+import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
+import org.raftactors.journal.RaftPersistence;
+import org.raftactors.journal.connection.Bodies;
+import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.machine.Stored;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Turns stored events into JSON. The event's own serializer makes an object of the bytes, and the
+ * application's settings for Jackson then decide how that object is written.
+ */
+final class EventLines {
+
+  private final Bodies bodies;
+  private final EventAdapters adapters;
+  private final ObjectWriter writer;
+  private long failures;
+
+  EventLines(Connection journal) {
+    var system = journal.system().classicSystem();
+    String plugin =
+        system.settings().config().getString(RaftPersistence.READ_JOURNAL + ".write-plugin");
+    this.bodies = journal.bodies();
+    this.adapters = Persistence.get(system).adaptersFor(plugin);
+    this.writer =
+        JacksonObjectMapperProvider.get(system)
+            .getOrCreate("jackson-json", Optional.empty())
+            .writer()
+            .without(SerializationFeature.INDENT_OUTPUT);
+  }
+
+  /** Gives the number of events that could not be deserialized or adapted. */
+  long failures() {
+    return failures;
+  }
+
+  ObjectNode of(Stored stored) {
+    ObjectNode line = JsonNodeFactory.instance.objectNode().put("sequenceNr", stored.number());
+    line.put("timestamp", Instant.ofEpochMilli(stored.change().millis()).toString());
+    stored.change().tags().forEach(line.putArray("tags")::add);
+    try {
+      add(bodies.event(stored), line);
+    } catch (Exception | LinkageError e) { // Code written in Scala throws checked exceptions, too.
+      failures++;
+      Bodies.Serialized raw = Bodies.serializedEvent(stored);
+      line.put("error", e.toString()).put("serializerId", raw.serializer());
+      line.put("serializerManifest", raw.manifest()).put("base64", raw.bytes().toArray());
+    }
+    return line;
+  }
+
+  // An adapter may drop or change an event, so the line always shows what is stored, too.
+  private void add(PersistentRepr event, ObjectNode line) {
+    Object payload = event.payload();
+    add(payload, line);
+    if (event.metadata().isDefined()) {
+      put(line, "metadata", event.metadata().get());
+    }
+    var events = adapters.get(payload.getClass()).fromJournal(payload, event.manifest()).events();
+    List<Object> adapted = CollectionConverters.asJava(events);
+    if (!adapted.equals(List.of(payload))) {
+      ArrayNode all = line.putArray("adapted");
+      adapted.forEach(each -> add(each, all.addObject()));
+    }
+  }
+
+  private void add(Object event, ObjectNode into) {
+    put(into.put("type", event.getClass().getName()), "event", event);
+  }
+
+  // A tree of JSON nodes would change the scale of decimal numbers, such as amounts of money.
+  private void put(ObjectNode into, String field, Object value) {
+    try {
+      Object plain = hasMethod(value, "getAllFields") ? ofProtobuf(value) : value;
+      into.putRawValue(field, new RawValue(writer.writeValueAsString(plain)));
+    } catch (JsonProcessingException e) {
+      into.put(field, value.toString());
+    }
+  }
+
+  /** Uses reflection, because the application brings its own copy of protobuf, if any. */
+  private static Object ofProtobuf(Object value) {
+    if (hasMethod(value, "getAllFields") && call(value, "getAllFields") instanceof Map<?, ?> all) {
+      Map<Object, Object> fields = new LinkedHashMap<>();
+      all.forEach((field, each) -> fields.put(call(field, "getName"), ofProtobuf(each)));
+      return fields;
+    } else if (value instanceof List<?> repeated) {
+      return repeated.stream().map(EventLines::ofProtobuf).toList();
+    } else if (hasMethod(value, "toByteArray")) {
+      return call(value, "toByteArray");
+    }
+    return value instanceof Number || value instanceof Boolean ? value : value.toString();
+  }
+
+  private static boolean hasMethod(Object value, String name) {
+    return List.of(value.getClass().getMethods()).stream().anyMatch(m -> m.getName().equals(name));
+  }
+
+  private static Object call(Object value, String name) {
+    try {
+      return value.getClass().getMethod(name).invoke(value);
+    } catch (ReflectiveOperationException e) {
+      return value.toString();
+    }
+  }
+}

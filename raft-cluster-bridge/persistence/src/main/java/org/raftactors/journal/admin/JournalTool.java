@@ -1,0 +1,32 @@
+package org.raftactors.journal.admin;
+
+import com.typesafe.config.Config;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.function.Supplier;
+import org.raftactors.admin.cli.AdminTool;
+
+/**
+ * The operators' tool with the commands of the journal.
+ *
+ * @param settings loads the application's configuration, which only some commands need
+ * @param out gets the results
+ * @param err gets problems and remarks
+ */
+public record JournalTool(Supplier<Config> settings, PrintStream out, PrintStream err) {
+
+  private static final String NAME = "journal-admin";
+  private static final String NODES = "RAFT_NODES";
+
+  /** Runs one command, and gives the exit status. */
+  public int run(List<String> arguments) throws InterruptedException {
+    return new AdminTool(NAME, NODES, System.getenv().getOrDefault(NODES, ""))
+        .withCommand(new EventsCommand(this))
+        .withCommand(new EraseCommand(this))
+        .run(arguments, out, err);
+  }
+
+  void remark(String line) {
+    err.println(NAME + ": " + line);
+  }
+}
