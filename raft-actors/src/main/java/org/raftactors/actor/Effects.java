@@ -2,6 +2,7 @@ package org.raftactors.actor;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
+import org.raftactors.archive.WriteGate;
 import org.raftactors.core.Effect;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
@@ -42,6 +44,7 @@ final class Effects {
   private final ReplicaMonitor monitor;
   private final ProposalAnswers proposalAnswers = new ProposalAnswers();
   private DurableState durable;
+  private WriteGate.@Nullable Seat seat;
   private long now;
   private @Nullable String failStop;
 
@@ -87,12 +90,31 @@ final class Effects {
    * else an acknowledgement, or a commit, would rest on what that one does not have.
    */
   void written(ShellMessage.Durable write, long monotonicNow) {
-    if (blueprint.logStore().mayPromise(context.getSystem())) {
+    ActorRef<RaftPartition.Command> self = context.getSelf();
+    if (!blueprint.logStore().mayPromise(context.getSystem())) {
+      context.scheduleOnce(ASK_AGAIN, self, write);
+    } else if (seat().pass(write.state().last(), () -> self.tell(write))) {
       advance(write.state());
       core.written(write.number(), monotonicNow);
-    } else {
-      context.scheduleOnce(ASK_AGAIN, context.getSelf(), write);
     }
+  }
+
+  /** Shows the recovered log at the node's gate. To be called before any effect is executed. */
+  void begin() {
+    seat =
+        WriteGate.get(context.getSystem())
+            .join(blueprint.spec(), durable.last(), core.vitals().cautious());
+  }
+
+  /** Takes the log end away from the gate, where it would be outdated by the next run. */
+  void end() {
+    if (seat != null) {
+      seat.leave();
+    }
+  }
+
+  private WriteGate.Seat seat() {
+    return Objects.requireNonNull(seat);
   }
 
   DurableState durable() {
@@ -141,6 +163,7 @@ final class Effects {
     } else if (effect instanceof Effect.InstallSnapshot snapshot) {
       snapshots.install(snapshot);
     } else if (effect instanceof Effect.CaughtUp) {
+      seat().caughtUp();
       blueprint.logStore().caughtUp(context.getSystem(), blueprint.spec().persistenceId());
     } else {
       answer(effect);

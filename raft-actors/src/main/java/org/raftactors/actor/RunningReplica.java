@@ -161,6 +161,7 @@ final class RunningReplica<C, Q, R> {
 
   /** From now on it votes and acknowledges; its state machine comes when it can. */
   void begin() {
+    effects.begin();
     settle(clock.nanos());
   }
 
@@ -401,6 +402,7 @@ final class RunningReplica<C, Q, R> {
 
   /** Answers those who wait in the core, and does nothing else any more. May be repeated. */
   void stop() {
+    effects.end();
     Leaderships.get(context.getSystem()).ended(incarnation);
     sleep.stop();
     logReaders.stop();

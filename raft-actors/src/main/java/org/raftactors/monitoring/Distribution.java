@@ -14,7 +14,10 @@ public enum Distribution {
   /** Nanoseconds by which a leader's periodic heartbeats were late. */
   HEARTBEAT_DELAY,
   /** Entries in one write of a replica to its journal. */
-  WRITE_ENTRIES;
+  WRITE_ENTRIES,
+
+  /** Nanoseconds for which the node held back acknowledgements for a restore point. */
+  ARCHIVE_PAUSE;
 
   Histogram newHistogram() {
     return new Histogram(

@@ -26,6 +26,7 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.cluster.archive.ArchiveAgent;
 import org.raftactors.cluster.backup.NodeRestoration;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.balance.LeaderBalancing;
@@ -351,6 +352,7 @@ final class NodeLifecycle {
       system.systemActorOf(MoveController.create(settings, polls), "raft-moves", Props.empty());
       balancing.start(system, state, addresses, opened);
       backups.lend();
+      ArchiveAgent.start(system, state);
     }
     var unused = state.stopped().thenAccept(done -> onStopped());
     return state.started();

@@ -12,7 +12,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.core.membership.Fence;
 
 /**
@@ -89,16 +88,6 @@ final class Coverage {
     return new BackupLayout(
         map.initialPartitions(),
         map.lastPartition(),
-        Stream.concat(ranges.stream(), named.stream()).map(Coverage::member).toList());
-  }
-
-  private static BackupLayout.Member member(MappedPartition partition) {
-    PositionRange range = partition.range().orElse(new PositionRange(0, 0));
-    return new BackupLayout.Member(
-        partition.id(),
-        partition.generation(),
-        range.first(),
-        range.last(),
-        partition.name().orElse(""));
+        Stream.concat(ranges.stream(), named.stream()).map(NodeBackup::member).toList());
   }
 }

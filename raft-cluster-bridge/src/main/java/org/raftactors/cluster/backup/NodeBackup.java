@@ -26,6 +26,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.process.ProcessEnvironment;
@@ -141,6 +142,17 @@ public final class NodeBackup implements BackupSelection {
     this.reshaped =
         level >= FIRST_RECORDED_LEVEL
             || !cluster.map().get().partitions().all().stream().allMatch(NodeBackup::isInitial);
+  }
+
+  /** Describes a partition for the layout of a backup. */
+  public static BackupLayout.Member member(MappedPartition partition) {
+    PositionRange range = partition.range().orElse(new PositionRange(0, 0));
+    return new BackupLayout.Member(
+        partition.id(),
+        partition.generation(),
+        range.first(),
+        range.last(),
+        partition.name().orElse(""));
   }
 
   private static boolean isInitial(MappedPartition partition) {

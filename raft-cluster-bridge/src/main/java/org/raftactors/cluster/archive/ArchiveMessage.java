@@ -1,0 +1,52 @@
+package org.raftactors.cluster.archive;
+
+import java.nio.LongBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.PartitionId;
+import org.raftactors.archive.LogEnd;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.membership.ReplicaId;
+
+/** Messages between the archiver and the nodes. They are sent only from format level 5 on. */
+public sealed interface ArchiveMessage {
+
+  /** A message that the agent of a node takes. */
+  sealed interface Request extends ArchiveMessage {}
+
+  /** Asks a node to close its gate, for at most the given time. */
+  record Pause(long longestMillis, ActorRef<Paused> replyTo) implements Request {}
+
+  /** Names the node's pause, or {@link WriteGate#NO_PAUSE}. */
+  record Paused(long number) implements ArchiveMessage {}
+
+  /** Asks a node to open its gate, and whether the pause with this number has lasted. */
+  record Resume(long number, ActorRef<Ends> replyTo) implements Request {}
+
+  /** The log ends of a node. Each is five numbers, because a node may have 10,000 replicas. */
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  record Ends(boolean unbroken, long[] numbers) implements ArchiveMessage {
+    private static final int WIDTH = 5;
+
+    static Ends of(boolean unbroken, List<LogEnd> ends) {
+      LongBuffer out = LongBuffer.allocate(WIDTH * ends.size());
+      for (LogEnd each : ends) {
+        out.put(each.partition().value()).put(each.replica().value());
+        out.put(each.position().index()).put(each.position().term()).put(each.isSure() ? 1 : 0);
+      }
+      return new Ends(unbroken, out.array());
+    }
+
+    List<LogEnd> decode() {
+      List<LogEnd> ends = new ArrayList<>();
+      for (LongBuffer in = LongBuffer.wrap(numbers); in.remaining() >= WIDTH; ) {
+        PartitionId partition = new PartitionId(in.get());
+        ReplicaId replica = new ReplicaId(in.get());
+        ends.add(
+            new LogEnd(partition, replica, new LogPosition(in.get(), in.get()), in.get() == 1));
+      }
+      return ends;
+    }
+  }
+}
