@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
  * A place for backups away from the cluster: a directory, or a bucket of an object store. Holds
@@ -35,7 +36,7 @@ public interface BackupStore {
    */
   static BackupStore at(String location) {
     if (!location.contains("://")) {
-      return inDirectory(Path.of(location));
+      return inDirectory(ProcessEnvironment.ofCaller().path(location));
     }
     try {
       return StoreProvider.of(location.strip());
