@@ -25,6 +25,7 @@
     <module>raft-cluster-bridge/admin</module>
     <module>raft-cluster-bridge/metrics</module>
     <module>raft-cluster-bridge/persistence</module>
+    <module>raft-cluster-bridge/s3</module>
     <module>examples</module>
     <module>examples/tools</module>
   </modules>
@@ -62,6 +63,7 @@
     <postgresql.version>42.7.13</postgresql.version>
     <sqlite-jdbc.version>3.55.0.0</sqlite-jdbc.version>
     <netty.version>4.2.22.Final</netty.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <micrometer.version>1.18.0</micrometer.version>
@@ -147,6 +149,11 @@
       <dependency>
         <groupId>org.raftactors</groupId>
         <artifactId>raft-cluster-metrics</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.raftactors</groupId>
+        <artifactId>raft-cluster-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -492,7 +499,6 @@
               <sourceFileInclude>org/raftactors/admin/auth/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/admin/cli/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/admin/http/*.java</sourceFileInclude>
-              <sourceFileInclude>org/raftactors/backup/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/recovery/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/cluster/testkit/*.java</sourceFileInclude>
@@ -514,6 +520,21 @@
               <sourceFileInclude>org/raftactors/testkit/linearizability/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/testkit/simulation/*.java</sourceFileInclude>
               <!-- Single types of packages that are otherwise internal. -->
+              <sourceFileInclude>org/raftactors/backup/package-info.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/BackupArchive.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/BackupContents.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/BackupFile.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/BackupLabel.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/BackupLayout.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/BackupName.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/BackupRefusedException.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/BackupSelection.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/BackupSnapshots.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/BackupSource.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/BackupStore.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/BackupStream.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/PeriodicBackups.java</sourceFileInclude>
+              <sourceFileInclude>org/raftactors/backup/UnusableBackupException.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/core/package-info.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/core/CoreSettings.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/core/Role.java</sourceFileInclude>

@@ -30,7 +30,7 @@ public interface BackupStore {
    * Makes the store at a location, as settings and commands name it.
    *
    * @param location a directory, or {@code s3://bucket/prefix} if {@code raft-cluster-s3} is on the
-   *     class path
+   *     class path; the manual's page on backups lists the options that may follow the prefix
    * @return the store, which has not been contacted yet
    * @throws IllegalArgumentException if the location names no store
    */
@@ -61,7 +61,8 @@ public interface BackupStore {
    *
    * @param name of the object
    * @return its bytes, to be closed
-   * @throws IOException if there is none, or it cannot be read
+   * @throws IOException if there is none, or it cannot be read; the stores of {@link #at} throw a
+   *     {@link java.nio.file.NoSuchFileException} if there is none
    */
   InputStream get(String name) throws IOException;
 

@@ -59,13 +59,7 @@ record DirectoryStore(Path directory) implements BackupStore {
   }
 
   private Path file(String name) {
-    if (!name.matches("\\w[\\w.-]*")) {
-      throw new IllegalArgumentException(
-          "'"
-              + name
-              + "' is no name of an object, which consists of letters, digits, '.', '-' and '_'");
-    }
-    return directory.resolve(name);
+    return directory.resolve(StoreProvider.checkName(name));
   }
 
   @Override

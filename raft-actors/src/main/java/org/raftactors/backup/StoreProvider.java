@@ -21,6 +21,22 @@ public interface StoreProvider {
    */
   BackupStore open(String url);
 
+  /** Tells whether every kind of store can hold an object of this name. */
+  static boolean isName(String name) {
+    return name.matches("\\w[\\w.-]*");
+  }
+
+  /** Returns the name of an object, or refuses it. */
+  static String checkName(String name) {
+    if (!isName(name)) {
+      throw new IllegalArgumentException(
+          "'"
+              + name
+              + "' is no name of an object, which consists of letters, digits, '.', '-' and '_'");
+    }
+    return name;
+  }
+
   /** Makes the store of a URL with the provider of its scheme. */
   static BackupStore of(String url) {
     String scheme = url.substring(0, url.indexOf("://"));

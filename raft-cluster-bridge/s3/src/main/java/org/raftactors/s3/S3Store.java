@@ -1,0 +1,90 @@
+package org.raftactors.s3;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import org.raftactors.backup.BackupStore;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+
+/**
+ * The objects directly below a prefix of a bucket. Objects below a longer prefix belong to another
+ * store, like the files of a subdirectory.
+ */
+final class S3Store implements BackupStore {
+
+  private final Bucket bucket;
+  private final Location location;
+
+  S3Store(Bucket bucket) {
+    this.bucket = bucket;
+    this.location = bucket.location();
+  }
+
+  @Override
+  public void put(String name, InputStream content, long size) throws IOException {
+    String key = location.key(name);
+    Upload upload = new Upload(bucket, key, content, size);
+    Encryption encryption = Encryption.choose(bucket, key);
+    if (!encryption.isConfirmed(bucket, key, upload.send(encryption))) {
+      String problem = "the server does not confirm that it has encrypted the object as required";
+      IOException failure = Failures.of(location, Action.PUT, key, problem, Failures.NO_ENCRYPTION);
+      try {
+        delete(name);
+      } catch (IOException e) {
+        failure.addSuppressed(e);
+      }
+      throw failure;
+    }
+  }
+
+  @Override
+  public InputStream get(String name) throws IOException {
+    return new Download(bucket, location.key(name));
+  }
+
+  /** The SDK's paginator would take a truncated page without a token for the last page. */
+  @Override
+  public List<String> list() throws IOException {
+    String prefix = location.prefix();
+    List<String> names = new ArrayList<>();
+    ListObjectsV2Request.Builder next =
+        ListObjectsV2Request.builder().bucket(location.bucket()).prefix(prefix).delimiter("/");
+    while (true) {
+      ListObjectsV2Request request = next.build();
+      ListObjectsV2Response page =
+          bucket.call(Action.LIST, prefix, s3 -> s3.listObjectsV2(request));
+      page.contents().stream()
+          .map(object -> object.key().substring(prefix.length()))
+          .filter(name -> !name.isEmpty()) // A web console makes such an object for a folder.
+          .forEach(names::add);
+      if (Boolean.FALSE.equals(page.isTruncated())) {
+        return names;
+      }
+      String token = page.nextContinuationToken();
+      if (token == null || token.equals(request.continuationToken())) {
+        String problem = "the answer is not the last page, but names no further page";
+        throw Failures.of(location, Action.LIST, prefix, problem, Failures.NOT_S3);
+      }
+      next.continuationToken(token);
+    }
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    String key = location.key(name);
+    try {
+      bucket.call(
+          Action.DELETE, key, s3 -> s3.deleteObject(it -> it.bucket(location.bucket()).key(key)));
+    } catch (NoSuchFileException e) {
+      // Amazon reports success for a missing object, but some other servers do not.
+    }
+  }
+
+  @Override
+  public String toString() {
+    return location.url(location.prefix());
+  }
+}
