@@ -36,6 +36,18 @@
       <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-state</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-s3</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- The tests of the API and the reference pages load the types of every module. -->
     <dependency>
       <groupId>org.raftactors</groupId>

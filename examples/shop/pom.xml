@@ -42,6 +42,11 @@
       <artifactId>pekko-projection-jdbc_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-s3</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>

@@ -24,6 +24,9 @@
   <logger name="org.raftactors.actor.DurableLog" level="OFF"/>
   <!-- It warns on machines without a network, of ids that nobody reads. -->
   <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
+  <!-- At DEBUG, the client for buckets logs session tokens and every byte of a backup. -->
+  <logger name="org.apache.hc" level="WARN"/>
+  <logger name="software.amazon.awssdk" level="WARN"/>
   <root level="${KV_LOG_LEVEL:-INFO}">
     <appender-ref ref="stderr"/>
   </root>

@@ -122,20 +122,14 @@ public final class BackupArchive {
             .orElse(Instant.EPOCH);
     Path file = process.createTempFile(workDirectory, "backup", BackupFile.UNFINISHED);
     BackupName name;
-    // On Unix the file loses its name at once, so a crash leaves nothing of it.
-    try (FileChannel copy =
-        FileChannel.open(
-            file,
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE)) {
+    try (FileChannel copy = openUntilClosed(file)) {
       UnfinishedBackup backup = new UnfinishedBackup(file, copy);
       try (InputStream stream = source.open()) {
         backup.fill(stream);
       }
       name = BackupName.of(backup.verify().label(), notBefore, process.randomUuid());
       refuseOtherCluster(name, list(store));
-      upload(name, copy);
+      upload(store, name.toString(), copy);
     }
     store.put(name + MARK, InputStream.nullInputStream(), 0);
     prune(name);
@@ -156,10 +150,20 @@ public final class BackupArchive {
     }
   }
 
-  private void upload(BackupName name, FileChannel copy) throws IOException {
+  /** On Unix the file loses its name at once, so a crash leaves nothing of it. */
+  static FileChannel openUntilClosed(Path file) throws IOException {
+    return FileChannel.open(
+        file,
+        StandardOpenOption.READ,
+        StandardOpenOption.WRITE,
+        StandardOpenOption.DELETE_ON_CLOSE);
+  }
+
+  /** Stores a file and reads it back. After a failure, it tries to delete the object. */
+  static void upload(BackupStore store, String name, FileChannel copy) throws IOException {
     try {
-      store.put(name.toString(), fromStart(copy), copy.size());
-      try (InputStream stored = store.get(name.toString())) {
+      store.put(name, fromStart(copy), copy.size());
+      try (InputStream stored = store.get(name)) {
         if (!isSame(fromStart(copy), stored)) {
           throw new BackupRefusedException(
               "%s gives back other bytes than it got for %s".formatted(store, name));
@@ -167,7 +171,7 @@ public final class BackupArchive {
       }
     } catch (IOException | RuntimeException e) {
       try {
-        store.delete(name.toString());
+        store.delete(name);
       } catch (IOException | RuntimeException deletion) {
         e.addSuppressed(deletion);
       }

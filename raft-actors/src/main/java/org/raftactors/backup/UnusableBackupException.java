@@ -17,4 +17,8 @@ public final class UnusableBackupException extends IOException {
       Path file, String part, long at, String problem, @Nullable Throwable cause) {
     super("backup " + file + " is unusable: " + part + ", byte " + at + ": " + problem, cause);
   }
+
+  UnusableBackupException(String message, Throwable cause) {
+    super(message, cause);
+  }
 }

@@ -129,7 +129,7 @@ class ReleasedDataCommandsTest {
         "inspect ~/n1 --partition 1 --entries 5-2",
         "archive --to ~ --keep 0",
         "standby",
-        "standby follow ~/s --from s3://bucket",
+        "standby follow ~/s --from ftp://bucket",
         "standby status ~/s --max-age 10"
       })
   void badCommandLine_isRefused(String line) throws Exception {

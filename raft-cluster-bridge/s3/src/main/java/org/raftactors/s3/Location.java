@@ -63,7 +63,8 @@ record Location(String bucket, String prefix, Map<String, String> options) {
       }
     }
     if (options.containsKey("kms-key") && options.containsKey("encryption")) {
-      throw new IllegalArgumentException("must have only one of the options encryption and kms-key");
+      throw new IllegalArgumentException(
+          "must have only one of the options encryption and kms-key");
     }
     return Map.copyOf(options);
   }

@@ -3,7 +3,6 @@ package org.raftactors.admin.cli;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,25 +16,24 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code archive}: backups into a directory, once or periodically, with retention. */
+/** The command {@code archive}: backups into a store, once or periodically, with retention. */
 final class ArchiveCommand {
 
   private ArchiveCommand() {}
 
   @Command(name = "archive")
   static boolean archive(
-      @Option(names = "--to", paramLabel = "DIR", required = true) BackupStore store,
+      @Option(names = "--to", paramLabel = "ARCHIVE", required = true) BackupStore store,
       @Option(names = "--keep", paramLabel = "N", defaultValue = "24") long keep,
       @Option(names = "--every", paramLabel = "TIME") Optional<Duration> every,
-      @Option(names = "--work-dir", paramLabel = "DIR") Optional<Path> workDir,
+      @Mixin WorkDirectory work,
       @Mixin Target target)
       throws IOException, InterruptedException {
     if (keep < 1 || keep > Integer.MAX_VALUE) {
       throw new BadArgumentException(
           "--keep is '" + keep + "', but must be from 1 to " + Integer.MAX_VALUE);
     }
-    Path work = workDir.orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
-    BackupArchive archive = new BackupArchive(store, (int) keep, work);
+    BackupArchive archive = new BackupArchive(store, (int) keep, work.path());
     Attempts attempts = new Attempts(target.nodes(), target.output());
     if (every.isEmpty()) {
       return attempts.once(archive);

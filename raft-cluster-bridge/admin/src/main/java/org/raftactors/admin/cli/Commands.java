@@ -8,8 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupContents;
-import org.raftactors.backup.BackupFile;
-import org.raftactors.cluster.Restore;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,10 +38,11 @@ final class Commands {
 
   @Command(name = "backup")
   static boolean makeBackup(
-      @Option(names = "--out", paramLabel = "FILE", required = true) Path file,
+      @Option(names = "--out", paramLabel = "FILE", required = true) BackupPlace place,
+      @Mixin WorkDirectory work,
       @Mixin Target target)
       throws IOException, InterruptedException {
-    return new Commands(target.output()).backup(file, target.nodes());
+    return new Commands(target.output()).backup(place, work.path(), target.nodes());
   }
 
   boolean status(List<String> nodes) throws InterruptedException {
@@ -86,12 +85,13 @@ final class Commands {
     return done && without.size() < nodes.size();
   }
 
-  boolean backup(Path file, List<String> nodes) throws IOException, InterruptedException {
+  boolean backup(BackupPlace place, Path work, List<String> nodes)
+      throws IOException, InterruptedException {
     for (String node : nodes) {
       try (NodeClient.Answer answer = client.get(node, "/raft/backup")) {
         if (answer.status() == 200) {
-          BackupContents contents = BackupFile.write(answer.body(), file);
-          output.say("backed up from " + node + " to " + file);
+          BackupContents contents = place.write(answer.body(), work);
+          output.say("backed up from " + node + " to " + place);
           output.print(contents);
           return true;
         }
@@ -102,17 +102,18 @@ final class Commands {
         output.complain(node, e);
       }
     }
-    output.complain("no node has given a whole backup; there is no file " + file);
+    output.complain("no node has given a whole backup; there is no file " + place);
     return false;
   }
 
   @Command(name = "restore")
   static boolean restore(
-      @Option(names = "--from", paramLabel = "FILE", required = true) Path file,
+      @Option(names = "--from", paramLabel = "FILE", required = true) BackupPlace place,
       @Option(names = "--data-dir", paramLabel = "DIR", required = true) Path dataDir,
+      @Mixin WorkDirectory work,
       @Mixin TextOutput output)
       throws IOException {
-    BackupContents contents = Restore.restore(file, dataDir);
+    BackupContents contents = place.restore(dataDir, work.path());
     output.say("restored for the first start of the node that keeps its data in " + dataDir);
     output.say("once this is done for every initial node, start them all");
     output.print(contents);

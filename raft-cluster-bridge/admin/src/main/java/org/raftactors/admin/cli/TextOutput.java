@@ -103,7 +103,7 @@ final class TextOutput {
     if (e instanceof ConnectException || e instanceof HttpConnectTimeoutException) {
       return "cannot be reached";
     }
-    if (e instanceof NoSuchFileException missing) {
+    if (e instanceof NoSuchFileException missing && missing.getReason() == null) {
       Path directory = missing.getFile() == null ? null : Path.of(missing.getFile()).getParent();
       return e.getMessage()
           + ": there is no such file"

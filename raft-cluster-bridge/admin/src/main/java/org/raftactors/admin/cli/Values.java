@@ -25,6 +25,7 @@ final class Values {
         .registerConverter(PartitionId.class, text -> partition("", text))
         .registerConverter(Duration.class, text -> duration("", text))
         .registerConverter(Path.class, Values::file)
+        .registerConverter(BackupPlace.class, Values::backup)
         .registerConverter(BackupStore.class, Values::archive);
   }
 
@@ -48,7 +49,18 @@ final class Values {
     return Duration.parse((value.endsWith("d") ? "P" : "PT") + parts.group(1) + parts.group(2));
   }
 
+  static boolean isUrl(String value) {
+    return value.strip().matches("(?s)[a-zA-Z][a-zA-Z0-9]*://.*");
+  }
+
   static Path path(String name, String value) {
+    if (value.strip().matches("(?is)s3://.*")) {
+      throw new BadArgumentException(
+          name
+              + " is '"
+              + value
+              + "', but must be a local path: a bucket holds only backups and archives");
+    }
     try {
       if (!value.isBlank()) {
         return Path.of(CommandLines.withoutLineEnd(value)).toAbsolutePath().normalize();
@@ -66,6 +78,10 @@ final class Values {
               + " Write ./- for a file of that name");
     }
     return path("", value);
+  }
+
+  private static BackupPlace backup(String value) {
+    return isUrl(value) ? BackupPlace.ofUrl("", value) : new BackupPlace.InFile(file(value));
   }
 
   private static BackupStore archive(String value) {

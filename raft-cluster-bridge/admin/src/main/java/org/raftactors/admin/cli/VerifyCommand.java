@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.raftactors.backup.BackupContents;
-import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.UnusableBackupException;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.inspect.Finding;
@@ -26,35 +25,49 @@ final class VerifyCommand {
   static boolean verify(
       @Parameters(paramLabel = "FILE|DIR") String name,
       @Mixin StoppedNodes places,
+      @Mixin WorkDirectory work,
       @Option(names = "--json") boolean json,
       @Mixin TextOutput output)
       throws IOException {
-    Path path = Values.path("FILE", name);
-    return Files.isDirectory(path) ? node(path, places, json, output) : backup(path, json, output);
+    BackupPlace place =
+        Values.isUrl(name)
+            ? BackupPlace.ofUrl("FILE", name)
+            : new BackupPlace.InFile(Values.path("FILE", name));
+    return (place instanceof BackupPlace.InFile local && Files.isDirectory(local.file()))
+        ? node(local.file(), places, json, output)
+        : backup(place, work.path(), json, output);
   }
 
   /** A lone argument is a file, also if it begins with a hyphen. */
   static List<String> withFileAsPath(List<String> arguments) {
-    return arguments.size() == 1 && !arguments.contains("--json")
+    return arguments.size() == 1 && !arguments.contains("--json") && !Values.isUrl(arguments.get(0))
         ? List.of(Values.path("FILE", arguments.get(0)).toString())
         : arguments;
   }
 
-  private static boolean backup(Path file, boolean json, TextOutput output) throws IOException {
+  private static boolean backup(BackupPlace place, Path work, boolean json, TextOutput output)
+      throws IOException {
     BackupContents contents;
     try {
-      contents = BackupFile.verify(file);
+      contents = place.verify(work);
     } catch (UnusableBackupException e) {
       if (json) {
-        output.say(report(file, List.of(Finding.damage(file, TextOutput.reason(e)))).toString());
+        Path file =
+            place instanceof BackupPlace.InStore stored
+                ? Path.of(stored.backup().name())
+                : Path.of(place.toString());
+        Finding damage = Finding.damage(file, TextOutput.reason(e));
+        output.say(report(place.toString(), List.of(damage)).toString());
       }
       throw e;
     }
     if (json) {
       output.say(
-          report(file, List.of()).set("backup", TextOutput.json(contents.label())).toString());
+          report(place.toString(), List.of())
+              .set("backup", TextOutput.json(contents.label()))
+              .toString());
     } else {
-      output.say(file + " is whole and undamaged");
+      output.say(place + " is whole and undamaged");
       output.print(contents);
     }
     return true;
@@ -70,7 +83,7 @@ final class VerifyCommand {
     }
     boolean sound = findings.stream().noneMatch(Finding::isDamage);
     if (json) {
-      output.say(report(directory, findings).toString());
+      output.say(report(directory.toString(), findings).toString());
     } else {
       findings.forEach(each -> output.say(StoppedNodes.text(each)));
       if (sound) {
@@ -83,10 +96,10 @@ final class VerifyCommand {
     return sound;
   }
 
-  private static ObjectNode report(Path path, List<Finding> findings) {
+  private static ObjectNode report(String path, List<Finding> findings) {
     return JsonNodeFactory.instance
         .objectNode()
-        .put("path", path.toString())
+        .put("path", path)
         .put("sound", findings.stream().noneMatch(Finding::isDamage))
         .set("findings", StoppedNodes.json(findings));
   }
