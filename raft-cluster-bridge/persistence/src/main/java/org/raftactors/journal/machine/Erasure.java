@@ -28,7 +28,7 @@ record Erasure(long highest, long revision) {
     if (last.highest > erase.highest() || last.revision > erase.revision()) {
       return Answer.Plain.DONE;
     }
-    long revision = StateRows.erase(id, rows, stamper);
+    long revision = StateRows.erase(id, rows);
     // An entity that has only a durable state must not appear among the ids of events.
     boolean hasOnlyAState = revision > 0 && EventRows.highest(id, rows) == 0;
     long highest = hasOnlyAState ? 0 : EventRows.erase(id, rows, stamper);

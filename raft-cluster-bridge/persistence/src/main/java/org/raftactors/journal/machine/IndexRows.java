@@ -19,7 +19,7 @@ final class IndexRows {
   private static final int MOST_IN_A_PAGE = 10_000;
   private static final Codec<Long> STAMP =
       In.codec("the newest stamp of a slice", (stamp, out) -> out.number(stamp), In::number);
-  private static final Change NOTHING = new Change(0, List.of(), ByteString.emptyByteString());
+  static final Change NOTHING = new Change(0, List.of(), ByteString.emptyByteString());
 
   private record Pointer(String id, long number, long stamp) {
     static final Codec<Pointer> CODEC =

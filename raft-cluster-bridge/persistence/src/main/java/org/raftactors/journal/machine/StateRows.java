@@ -36,29 +36,25 @@ final class StateRows {
     Stored state =
         new Stored(
             put.id(), put.revision(), stamp, put.writeId(), put.deletes(), stamper.timed(change));
-    store(state, rows, stamper);
+    rows.put(Names.state(put.id()), Stored.CODEC, state);
+    IndexRows.add(rows, Index.STATES_BY_TYPE, Index.STATES_BY_TAG, state);
+    stamper.finish();
     return Answer.Plain.DONE;
   }
 
-  /** Deletes a state with its tags, and gives the new revision, or zero if there is no state. */
-  static long erase(String id, Rows rows, Stamper stamper) {
+  /**
+   * Deletes a state with its tags, and gives the new revision, or zero if there is no state. No
+   * query emits this deletion, because Pekko's projections by slices cannot pass a deletion.
+   */
+  static long erase(String id, Rows rows) {
     Stored old = get(id, rows).orElse(null);
     if (old == null) {
       return 0;
     }
     IndexRows.remove(rows, Index.STATES_BY_TYPE, Index.STATES_BY_TAG, old);
-    Change nothing =
-        stamper.timed(new Change(Change.LOG_TIME, List.of(), ByteString.emptyByteString()));
-    store(
-        new Stored(id, old.number() + 1, stamper.next(), new UUID(0, 0), true, nothing),
-        rows,
-        stamper);
-    return old.number() + 1;
-  }
-
-  private static void store(Stored state, Rows rows, Stamper stamper) {
-    rows.put(Names.state(state.id()), Stored.CODEC, state);
-    IndexRows.add(rows, Index.STATES_BY_TYPE, Index.STATES_BY_TAG, state);
-    stamper.finish();
+    var erased =
+        new Stored(id, old.number() + 1, old.stamp(), new UUID(0, 0), true, IndexRows.NOTHING);
+    rows.put(Names.state(id), Stored.CODEC, erased);
+    return erased.number();
   }
 }

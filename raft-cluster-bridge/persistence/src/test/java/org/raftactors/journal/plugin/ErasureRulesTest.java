@@ -80,18 +80,18 @@ class ErasureRulesTest {
   }
 
   @Test
-  void state_losesItsTagAndQueriesByTypeSeeItsDeletion() {
+  void state_losesItsTagAndLeavesTheQueries() {
     await(states.upsert(ID, 1, "personal", "red"));
     await(states.delete(ID, 2));
 
     await(deletions.erase(ID));
 
-    assertThat(cluster.rowsBeside(ID)).isEqualTo("NYcdz");
-    assertThat(page(Index.STATES_BY_TYPE, "T"))
-        .singleElement()
+    assertThat(cluster.rowsBeside(ID)).isEqualTo("Ncdz");
+    assertThat(((Answer.State) cluster.ask(new Query.GetState(ID))).stored())
         .matches(state -> state.deleted() && state.change().tags().isEmpty());
     assertFailure(states.upsert(ID, 3, "stale", "")).isInstanceOf(StaleWriterException.class);
     await(states.upsert(ID, 4, "new", ""));
+    assertThat(page(Index.STATES_BY_TYPE, "T")).map(Stored::number).containsExactly(4L);
   }
 
   @Test

@@ -93,7 +93,6 @@ final class ModelWriter {
     }
     if (revision > 0) {
       revisions.put(id, revision + 1);
-      written.add(new Written(written.size(), id, revision + 1, true, false));
     }
     if (number % 2 == 0) {
       propose(new Command.Sweep(id, 1000));
