@@ -2,11 +2,13 @@ package org.raftactors.snapshot;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.raftactors.monitoring.SnapshotEffort;
 import org.raftactors.util.Hashes;
@@ -222,6 +224,18 @@ final class FrameReader {
     effort.begin();
     while (next()) {
       effort.advance();
+    }
+  }
+
+  /** Reads back what was just written with a hash, and asks after each part whether to give up. */
+  void readBack(String written, BooleanSupplier cancelled) throws IOException {
+    while (next()) {
+      if (cancelled.getAsBoolean()) {
+        throw new InterruptedIOException("reading " + name + " back was cancelled");
+      }
+    }
+    if (!hash().equals(written)) {
+      throw unusable("it is not what was written");
     }
   }
 }

@@ -66,7 +66,8 @@ final class SnapshotWork {
 
   private Written writeNow(SnapshotHeader header, SnapshotView view) {
     try {
-      SnapshotInfo info = snapshots.write(header, view, this::isCancelled);
+      // With one kept snapshot, there is no older one to fall back on.
+      SnapshotInfo info = snapshots.write(header, view, this::isCancelled, keep == 1);
       return new Written(info, snapshots.oldestKept(keep, info.position().index()));
     } catch (IOException e) {
       throw new CompletionException(e);

@@ -294,6 +294,16 @@ public final class Snapshots implements Closeable {
    */
   public SnapshotInfo write(SnapshotHeader header, SnapshotView view, BooleanSupplier cancelled)
       throws IOException {
+    return write(header, view, cancelled, false);
+  }
+
+  /**
+   * The same, and on demand checks the draft. That happens before the snapshot gets its name, from
+   * when on a pruning or the next start could delete an older snapshot for it.
+   */
+  SnapshotInfo write(
+      SnapshotHeader header, SnapshotView view, BooleanSupplier cancelled, boolean readsBack)
+      throws IOException {
     try (view) {
       checkOwner("to be written", header);
       String name = nameOf(header.base().position());
@@ -311,6 +321,10 @@ public final class Snapshots implements Closeable {
         SnapshotOutput out = new SnapshotOutput(draft, header, whole.writes(), hosted, eachPart);
         view.writeTo(out);
         String hash = out.finish();
+        if (readsBack) {
+          draft.sync();
+          new FrameReader(name, draft).readBack(hash, eachPart);
+        }
         draft.publish(name);
         foundDamaged.remove(name);
         return new SnapshotInfo(name, header, out.sizeBytes(), hash, hosted != null);

@@ -8,11 +8,15 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -438,6 +442,27 @@ class SnapshotTakerTest {
         };
     assertThat(work.write(Fixtures.header(10), slow)).isCompleted();
     assertThat(usable()).isEqualTo(1);
+  }
+
+  @Test
+  void onlyKeptSnapshot_isNotReplaced_byOneThatTheDiskHasChanged() throws IOException {
+    SnapshotWork work = new SnapshotWork(snapshots, Runnable::run, "p7/r1", 1);
+    assertThat(work.write(Fixtures.header(10), out -> out.write(1))).isCompleted();
+    SnapshotView damaged =
+        out -> {
+          out.write(new byte[3 << 20]);
+          try (Stream<Path> files =
+                  Files.find(root, 5, (file, any) -> file.toString().endsWith(".draft"));
+              var draft =
+                  FileChannel.open(files.findAny().orElseThrow(), StandardOpenOption.WRITE)) {
+            draft.write(ByteBuffer.wrap(new byte[] {1}), 1000);
+          }
+        };
+
+    assertThat(work.write(Fixtures.header(20), damaged)).isCompletedExceptionally();
+    work.prune(20);
+
+    assertThat(snapshots.list().usable()).map(info -> info.position().index()).containsExactly(10L);
   }
 
   @Test
