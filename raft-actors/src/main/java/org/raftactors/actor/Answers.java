@@ -32,6 +32,7 @@ import org.raftactors.core.Refusal;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.Uncertainty;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.snapshot.PurgeLog;
 import org.raftactors.stream.FollowLog;
 
 /** Turns what the core says about a request into the answer that its sender gets. */
@@ -109,6 +110,8 @@ final class Answers {
               ? SnapshotResult.Reason.RESTORING
               : SnapshotResult.Reason.UNAVAILABLE;
       notTaken(request, why, detail.get());
+    } else if (message instanceof PurgeLog request) {
+      request.replyTo().tell("the replica does not run: " + detail.get());
     } else if (message instanceof FollowLog follow) {
       follow.refuse();
     } else if (message instanceof ReadLog readLog) {

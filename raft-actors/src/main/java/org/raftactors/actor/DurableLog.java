@@ -61,14 +61,6 @@ final class DurableLog {
     void removed();
 
     /**
-     * A start will not read events from before this one any more.
-     *
-     * @param sequenceNumber of the last event that is in the saved state
-     * @param durable state of the log that is durable now
-     */
-    void stateSaved(long sequenceNumber, DurableState durable);
-
-    /**
      * The state could not be saved: nothing is lost, but nothing can be deleted either.
      *
      * @param cause failure of the snapshot store
@@ -93,6 +85,7 @@ final class DurableLog {
   private final StartLimiter.Start start;
   private final TailBudget tails;
   private final Listener listener;
+  private final LogDeletion deletion;
   private final boolean hadJournal;
   private @Nullable RaftLog replayed;
   private boolean recovering = true;
@@ -106,8 +99,9 @@ final class DurableLog {
       ActorContext<RaftPartition.Command> context,
       ReplicaBlueprint<?, ?, ?> blueprint,
       StartLimiter.Start start,
-      Listener listener) {
-
+      Listener listener,
+      LogDeletion deletion) {
+    this.deletion = deletion;
     this.context = context.asScala();
     this.tails = TailBudget.get(context.getSystem());
     this.logStore = blueprint.logStore();
@@ -130,14 +124,15 @@ final class DurableLog {
       ActorContext<RaftPartition.Command> context,
       ReplicaBlueprint<?, ?, ?> blueprint,
       StartLimiter.Start start,
-      Listener listener) {
+      Listener listener,
+      LogDeletion deletion) {
     PartitionSettings settings = blueprint.settings();
-    DurableLog log = new DurableLog(context, blueprint, start, listener);
+    DurableLog log = new DurableLog(context, blueprint, start, listener, deletion);
     Object behavior =
         EventSourcedBehavior.<Persist, Written, DurableState>apply(
                 PersistenceId.ofUniqueId(blueprint.spec().persistenceId()),
                 log.initial,
-                (state, command) -> persist(command),
+                (state, command) -> log.persist(command),
                 log::onEvent)
             .withTagger(log::tagsOf)
             .withEventPublishing(false)
@@ -192,10 +187,11 @@ final class DurableLog {
     return false;
   }
 
-  private static Effect<Written, DurableState> persist(Persist command) {
+  private Effect<Written, DurableState> persist(Persist command) {
     return Effect.<Written, DurableState>persist(command.event())
         .thenRun(
             state -> {
+              deletion.reached(EventSourcedBehavior.lastSequenceNumber(context), state);
               command.onDurable().accept(state);
               return BoxedUnit.UNIT;
             });
@@ -239,7 +235,8 @@ final class DurableLog {
     DurableState previous = before;
     long interval = settings.snapshotEveryBytes();
     return previous != null
-        && (state.writtenBytes() / interval != previous.writtenBytes() / interval
+        && (deletion.takeWish()
+            || state.writtenBytes() / interval != previous.writtenBytes() / interval
             || !state.base().equals(previous.base()));
   }
 
@@ -254,7 +251,7 @@ final class DurableLog {
           }
         } else if (signal instanceof SnapshotCompleted completed) {
           if (!isCheck) {
-            listener.stateSaved(completed.getSnapshotMetadata().sequenceNr(), pair._1());
+            deletion.stateSaved(completed.getSnapshotMetadata().sequenceNr(), pair._1());
           }
         } else if (signal instanceof SnapshotFailed failed) {
           if (!isCheck) {
@@ -291,6 +288,7 @@ final class DurableLog {
     RaftLog log = logInto(state);
     replayed = null; // the core owns it now
     start.recovered();
+    deletion.reached(events, state);
     listener.recovered(state, log);
   }
 }

@@ -19,11 +19,17 @@ import org.raftactors.monitoring.ReplicaMonitor;
  */
 final class LogDeletion {
 
+  /** An event, and the last index of the log after it. */
+  private record End(long sequenceNumber, long index) {}
+
   private final ReplicaMonitor monitor;
   private final ActorContext<RaftPartition.Command> context;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private long deletedTo;
   private boolean deleting;
+  private End end = new End(0, 0);
+  private End mark = end;
+  private boolean wantsSavedState;
 
   LogDeletion(
       ActorContext<RaftPartition.Command> context,
@@ -32,6 +38,36 @@ final class LogDeletion {
     this.monitor = monitor;
     this.context = context;
     this.blueprint = blueprint;
+  }
+
+  /** Notes the last durable event. */
+  void reached(long sequenceNumber, DurableState durable) {
+    end = new End(sequenceNumber, durable.last().index());
+  }
+
+  /** Lets all events that are durable now go as soon as the base has passed their entries. */
+  void mark() {
+    mark = end;
+  }
+
+  /** Gives the last index of the log at the mark, or 0 without a mark. */
+  long markedIndex() {
+    return mark.index;
+  }
+
+  boolean hasPassedMark() {
+    return deletedTo >= mark.sequenceNumber;
+  }
+
+  void wantSavedState() {
+    wantsSavedState = true;
+  }
+
+  /** Tells once that the state is to be saved with the next event. */
+  boolean takeWish() {
+    boolean wanted = wantsSavedState;
+    wantsSavedState = false;
+    return wanted;
   }
 
   /**
@@ -44,6 +80,9 @@ final class LogDeletion {
     long base = durable.base().position().index();
     boolean hasEntries = durable.last().index() > base;
     long firstNeeded = hasEntries ? durable.sequence().startFor(base + 1) : savedAt;
+    if (base >= mark.index) { // The sparse index would keep up to 64 events more.
+      firstNeeded = Math.max(firstNeeded, mark.sequenceNumber + 1);
+    }
     long to = Math.min(firstNeeded, savedAt) - 1;
     if (deleting || to <= deletedTo) {
       return;

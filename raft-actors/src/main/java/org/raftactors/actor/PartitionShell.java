@@ -89,7 +89,8 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
         context -> {
           PartitionShell<C, Q, R> shell = new PartitionShell<>(context, incarnation);
           Behavior<DurableLog.Persist> inside =
-              DurableLog.create(context, incarnation.blueprint(), incarnation.start(), shell);
+              DurableLog.create(
+                  context, incarnation.blueprint(), incarnation.start(), shell, shell.logDeletion);
           return Behaviors.intercept(() -> shell, inside).narrow();
         });
   }
@@ -168,7 +169,7 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
 
   private void begin(ShellMessage.Recovered recovered) {
     RunningReplica<C, Q, R> replica =
-        new RunningReplica<>(context, incarnation, answers, peers, tails, recovered);
+        new RunningReplica<>(context, incarnation, answers, peers, tails, logDeletion, recovered);
     running = replica; // before it does anything: it may fail in that, and has to be stopped then
     replica.begin();
   }
@@ -219,11 +220,6 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
   @Override
   public void removed() {
     context.getSelf().tell(ShellMessage.Removed.INSTANCE);
-  }
-
-  @Override
-  public void stateSaved(long sequenceNumber, DurableState durable) {
-    logDeletion.stateSaved(sequenceNumber, durable);
   }
 
   @Override

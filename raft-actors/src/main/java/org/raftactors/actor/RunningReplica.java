@@ -33,6 +33,7 @@ import org.raftactors.core.write.PendingWrite;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.reshape.SourceStaged;
+import org.raftactors.snapshot.PurgeLog;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.TimerLimit;
 import org.raftactors.stream.FollowLog;
@@ -69,6 +70,7 @@ final class RunningReplica<C, Q, R> {
   private final ReadIntake readIntake;
   private final MemberChanges memberChanges;
   private final LogReaders logReaders;
+  private final LogPurge purge;
   private final MachineWatch machineWatch;
   private final FirstElection firstElection;
   private final StateMachineRecovery<C, Q, R> recovery;
@@ -90,6 +92,7 @@ final class RunningReplica<C, Q, R> {
       Answers answers,
       Peers peers,
       TailBudget tails,
+      LogDeletion deletion,
       ShellMessage.Recovered recovered) {
     ReplicaBlueprint<C, Q, R> blueprint = incarnation.blueprint();
     this.context = context;
@@ -123,6 +126,7 @@ final class RunningReplica<C, Q, R> {
         new Digests(blueprint, peers, AlarmCounters.get(context.getSystem()), monitor.failures());
     this.writeChecks = new WriteChecks(context, incarnation, core, peers);
     this.snapshots = new SnapshotCoordinator(context, incarnation, core, peers, logReaders);
+    this.purge = new LogPurge(core, deletion, snapshots);
     this.effects =
         new Effects(
             context,
@@ -242,6 +246,8 @@ final class RunningReplica<C, Q, R> {
       memberChanges.reshape(core, reshape, now);
     } else if (message instanceof TakeSnapshot request) {
       snapshots.asked(request, now);
+    } else if (message instanceof PurgeLog request) {
+      purge.receive(request, durable(), now);
     } else if (message instanceof ReadLog readLog) {
       core.wake(WakeCause.REQUEST, now);
       logReaders.read(readLog, now);
@@ -375,6 +381,7 @@ final class RunningReplica<C, Q, R> {
     effects.execute(now);
     writeChecks.stepEnded(now);
     logReaders.wake();
+    purge.stepEnded();
     core.expectReaders(logReaders.areThere());
     core.limitTail(tails.share());
     // A sleeper has no later step that would publish this one.

@@ -47,6 +47,7 @@ final class SnapshotCoordinator {
   private final ActorRef<HostMessage> host;
   private final Map<Long, TakeSnapshot> asked = new LinkedHashMap<>();
   private SnapshotEvent.@Nullable Receiving progress;
+  private @Nullable SnapshotInfo newest;
   private long lastAsked;
   private long savedGeneration;
   private volatile boolean leading;
@@ -275,13 +276,7 @@ final class SnapshotCoordinator {
    * @param now monotonic nanoseconds
    */
   void saved(SnapshotInfo info, long oldestRetained, DurableState durable, long now) {
-    SavedSnapshot.Retention retention = blueprint.settings().logRetention();
-    long heldFrom = Math.max(readers.heldFrom(now), retention.readersFrom(durable));
-    core.snapshotSaved(
-        retention
-            .afterSaving(info.header().base(), info.sizeBytes(), oldestRetained, durable)
-            .keepingFrom(heldFrom),
-        now);
+    compact(blueprint.settings().logRetention(), info, oldestRetained, durable, now);
     Fence fence = info.header().base().configuration().fence();
     if (fence.generation() >= savedGeneration) {
       savedGeneration = fence.generation();
@@ -289,6 +284,35 @@ final class SnapshotCoordinator {
     }
     // Also while the base stays: it never passes the oldest of those that are kept.
     children().prune(core.appliedIndex());
+  }
+
+  /** Cuts the log up to the oldest snapshot. It keeps no tail, but followers and readers count. */
+  void cutTo(SnapshotInfo oldest, DurableState durable, long now) {
+    SavedSnapshot.Retention usual = blueprint.settings().logRetention();
+    var withoutTail =
+        new SavedSnapshot.Retention(0, 0, usual.followersBytes(), usual.readersBytes());
+    long index = oldest.position().index();
+    compact(
+        withoutTail,
+        newest != null && newest.position().index() > index ? newest : oldest,
+        index,
+        durable,
+        now);
+  }
+
+  private void compact(
+      SavedSnapshot.Retention retention,
+      SnapshotInfo info,
+      long oldestRetained,
+      DurableState durable,
+      long now) {
+    newest = info;
+    long heldFrom = Math.max(readers.heldFrom(now), retention.readersFrom(durable));
+    core.snapshotSaved(
+        retention
+            .afterSaving(info.header().base(), info.sizeBytes(), oldestRetained, durable)
+            .keepingFrom(heldFrom),
+        now);
   }
 
   /** The state machine has begun, perhaps with a snapshot: does what a crash cut short. */

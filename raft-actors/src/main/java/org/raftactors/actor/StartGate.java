@@ -15,6 +15,7 @@ import org.raftactors.TakeSnapshot;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.snapshot.PurgeLog;
 import org.raftactors.stream.FollowLog;
 
 /**
@@ -108,6 +109,7 @@ final class StartGate {
         || message instanceof ReadLog
         || message instanceof FollowLog
         || message instanceof TakeSnapshot
+        || message instanceof PurgeLog
         || message instanceof Reshape
         || message instanceof ChangeMembers;
   }

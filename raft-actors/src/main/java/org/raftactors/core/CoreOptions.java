@@ -17,6 +17,11 @@ public abstract class CoreOptions extends CoreQueries {
     state.caution.begin();
   }
 
+  /** Makes the next write due, even if its event only says again what is durable. */
+  public void writeAgain() {
+    state.pipeline.writeAgain();
+  }
+
   /**
    * Sets the observer.
    *

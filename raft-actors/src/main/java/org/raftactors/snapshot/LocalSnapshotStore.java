@@ -243,6 +243,16 @@ public final class LocalSnapshotStore implements SnapshotStore {
     }
   }
 
+  /** Makes the deletions so far durable, and fails if somebody has set a snapshot aside here. */
+  void confirmDeletions() throws IOException {
+    files.syncDirectory(directory);
+    for (String file : list()) {
+      if (file.contains(SNAPSHOT + ".")) {
+        throw new IOException("delete " + directory.resolve(file) + ", which no replica uses");
+      }
+    }
+  }
+
   /** Durably removes the directories of the replica and its partition, if they are empty. */
   void deleteDirectories() throws IOException {
     if (mayLackDirectory && Files.notExists(directory)) {

@@ -133,6 +133,39 @@ public final class Snapshots implements Closeable {
   }
 
   /**
+   * Reads a snapshot of a replica that may be running to its end, and only then deletes all older
+   * snapshots and drafts.
+   *
+   * @throws IOException if that snapshot is damaged or gone, or if the store fails
+   */
+  public static SnapshotInfo deleteOlder(
+      ActorSystem<?> system, PartitionSettings settings, ReplicaSpec spec, String name)
+      throws IOException {
+    try (SnapshotStore store =
+            StoreFactories.create(settings.snapshots().store()).open(system, settings, spec);
+        SnapshotStore.Content content = store.open(name)) {
+      Snapshots snapshots = new Snapshots(spec, store);
+      SnapshotInfo info = snapshots.look(name, content);
+      snapshots.verify(info);
+      // The drafts go first, because one of them may be published meanwhile.
+      for (String draft : store.drafts()) {
+        if (draft.compareTo(name) < 0) {
+          store.deleteDraft(draft);
+        }
+      }
+      for (String older : store.names()) {
+        if (older.compareTo(name) < 0) {
+          store.delete(older);
+        }
+      }
+      if (store instanceof LocalSnapshotStore local) {
+        local.confirmDeletions();
+      }
+      return info;
+    }
+  }
+
+  /**
    * Durably stores that a replica is outvoted. May be retried.
    *
    * @throws IOException if the store fails

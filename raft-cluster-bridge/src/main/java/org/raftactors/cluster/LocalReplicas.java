@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
@@ -14,6 +15,7 @@ import org.raftactors.StartProgress;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.moves.NodePlacement;
+import org.raftactors.cluster.purge.NodePurge;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.status.ApplicationHealth;
@@ -30,7 +32,8 @@ record LocalReplicas(
     NodeSettings settings,
     NodeState state,
     NodePlacement placement,
-    NodeLifecycle lifecycle) {
+    NodeLifecycle lifecycle,
+    AtomicReference<NodePurge> lastPurge) {
 
   /** See {@link RaftNode#takeSnapshot}. */
   CompletionStage<SnapshotResult> takeSnapshot(PartitionId partition, Duration within) {
@@ -50,6 +53,28 @@ record LocalReplicas(
         ? CompletableFuture.failedStage(
             new IllegalStateException("node " + settings.self() + " has not been started"))
         : store.scrub();
+  }
+
+  /** See {@link RaftNode#purge}. */
+  synchronized NodePurge purge(Duration grace) {
+    RocksDbStore store = lifecycle.store();
+    NodePurge last = lastPurge.get();
+    if (store == null || !state.started().isDone() || state.stopped().isDone()) {
+      throw new IllegalStateException("node " + settings.self() + " does not run");
+    } else if (last != null && !last.status().step().isEmpty()) {
+      throw new IllegalStateException("an earlier purge is still " + last.status().step());
+    }
+    var parts =
+        new NodePurge.Node(
+            settings.self(),
+            state,
+            lifecycle.changes().orElseThrow(),
+            store,
+            lifecycle.partitionSettings());
+    NodePurge purge = new NodePurge(system, parts);
+    purge.begin(grace);
+    lastPurge.set(purge);
+    return purge;
   }
 
   /** See {@link RaftNode#health}. */

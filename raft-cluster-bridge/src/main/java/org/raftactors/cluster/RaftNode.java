@@ -7,12 +7,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.Alarms;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
@@ -26,6 +28,7 @@ import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.formation.PekkoCluster;
 import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.moves.ReportPolls;
+import org.raftactors.cluster.purge.NodePurge;
 import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RemoteSettings;
@@ -175,7 +178,8 @@ public final class RaftNode implements Extension {
         new NodeRoutes(settings.self(), state, new ReplicaRefs(settings.self(), addresses, state));
     this.lifecycle =
         new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes, polls);
-    this.local = new LocalReplicas(system, settings, state, placement, lifecycle);
+    this.local =
+        new LocalReplicas(system, settings, state, placement, lifecycle, new AtomicReference<>());
     ReplicaFinder replicas = new ReplicaFinder(state, routes, lifecycle::changes);
     NodeHost host = new NodeHost(state, replicas, settings, config);
     this.clients = new NodeClients(system, settings, host, routes, lifecycle);
@@ -450,6 +454,18 @@ public final class RaftNode implements Extension {
    */
   public CompletionStage<ScrubReport> scrub() {
     return local.scrub();
+  }
+
+  /**
+   * Begins to remove deleted values from the files of this node, for the route of operators.
+   *
+   * @param grace the time that followers and readers get before the logs are cut
+   * @return the running purge
+   * @throws IllegalStateException if the node does not run, or an earlier purge has not ended
+   */
+  @InternalApi
+  public NodePurge purge(Duration grace) {
+    return local.purge(grace);
   }
 
   /**

@@ -34,6 +34,7 @@ public final class WritePipeline {
   private long inFlightIndex;
 
   private long lastNumber;
+  private boolean writesAgain;
 
   /**
    * The pipeline of a replica that has just recovered: everything is durable.
@@ -85,6 +86,11 @@ public final class WritePipeline {
     return inFlight == null ? -1 : inFlight.startedAt();
   }
 
+  /** Makes the next write due, even if nothing has changed. */
+  public void writeAgain() {
+    writesAgain = true;
+  }
+
   /**
    * Returns whether there is anything to write.
    *
@@ -93,7 +99,8 @@ public final class WritePipeline {
    * @return true if memory is ahead of what was started
    */
   public boolean hasWork(HardState hardState, RaftLog log) {
-    return !hardState.equals(startedState)
+    return writesAgain
+        || !hardState.equals(startedState)
         || log.lastIndex() > startedIndex
         || !log.base().equals(startedBase);
   }
@@ -121,6 +128,7 @@ public final class WritePipeline {
     startedIndex += entries.size();
     startedState = hardState;
     startedBase = log.base();
+    writesAgain = false;
     inFlightIndex = startedIndex;
     inFlight = new InFlight(++lastNumber, now);
     long commitHint = Math.min(commitIndex, startedIndex);

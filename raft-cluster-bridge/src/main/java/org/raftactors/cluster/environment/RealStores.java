@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
@@ -54,6 +55,11 @@ final class RealStores implements NodeStores {
     @Override
     public CompletionStage<Optional<Instant>> forgotten(String persistenceId) {
       return real.forgotten(persistenceId);
+    }
+
+    @Override
+    public Supplier<String> purge() {
+      return real.purge();
     }
   }
 }

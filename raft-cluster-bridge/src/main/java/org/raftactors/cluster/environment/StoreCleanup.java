@@ -3,6 +3,7 @@ package org.raftactors.cluster.environment;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 
@@ -42,4 +43,11 @@ public interface StoreCleanup {
    * @return the time; empty if it was never forgotten
    */
   CompletionStage<Optional<Instant>> forgotten(String persistenceId);
+
+  /**
+   * Makes a purge of the files, as {@link RocksDbCleanup#purge} does.
+   *
+   * @return blocks, and gives what it still waits for
+   */
+  Supplier<String> purge();
 }

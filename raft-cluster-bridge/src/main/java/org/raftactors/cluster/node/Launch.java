@@ -103,6 +103,7 @@ final class Launch {
       setup.state().markUneven();
     }
     setup.state().belongsTo(cluster.clusterId());
+    cluster.recoveredFrom().ifPresent(setup.state()::supersedes);
     setup.state().follow(initial);
     MappedReplica first = initial.partitions().at(0).replicaOn(settings.self());
     if (isInitial(cluster) && first != null && !cluster.wasRecovered() && !awaitsMap) {

@@ -89,6 +89,7 @@ public final class NodeState {
   private volatile Optional<Whereabouts> whereabouts = Optional.empty();
   private final Standstill standstill;
   private volatile String clusterId = "";
+  private volatile List<String> earlierClusters = List.of();
   private volatile boolean uneven;
   private volatile boolean passing;
   private volatile boolean removed;
@@ -201,6 +202,15 @@ public final class NodeState {
   /** The node belongs to a cluster. */
   public void belongsTo(String cluster) {
     clusterId = cluster;
+  }
+
+  /** The ids of the clusters whose place this one has taken by recoveries. */
+  public List<String> earlierClusters() {
+    return earlierClusters;
+  }
+
+  public void supersedes(List<String> clusters) {
+    earlierClusters = clusters;
   }
 
   /** Tells whether a restore or a recovery has begun the partitions at different moments. */

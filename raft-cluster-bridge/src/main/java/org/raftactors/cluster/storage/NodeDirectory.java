@@ -66,6 +66,11 @@ public record NodeDirectory(Path store) {
     return store.getFileSystem().getPath(store + EARLIER_SNAPSHOTS);
   }
 
+  /** The state on disk. */
+  public Path state() {
+    return store.resolve(STATE);
+  }
+
   /** The place of a restored backup. */
   public RestoreArea restored() {
     return new RestoreArea(store.resolve(RESTORED));

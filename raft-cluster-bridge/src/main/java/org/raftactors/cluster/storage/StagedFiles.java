@@ -51,6 +51,10 @@ public final class StagedFiles {
     return new StagedFiles(ProcessEnvironment.ofCaller(), snapshots, storeId, 0);
   }
 
+  public Path directory() {
+    return directory;
+  }
+
   private SnapshotStore store() throws IOException {
     return LocalSnapshotStore.in(process, directory, minFreeDisk);
   }

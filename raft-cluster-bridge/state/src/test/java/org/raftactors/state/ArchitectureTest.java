@@ -20,6 +20,8 @@ import org.raftactors.actor.BatchContext;
 import org.raftactors.actor.FinalResults;
 import org.raftactors.monitoring.EndedIds;
 import org.raftactors.monitoring.StuckReplicas;
+import org.raftactors.persistence.rocksdb.internal.FullCompaction;
+import org.raftactors.snapshot.StateStorePurges;
 
 @AnalyzeClasses(
     packages = "org.raftactors.state",
@@ -37,6 +39,8 @@ class ArchitectureTest {
           BatchContext.class.getName(),
           FinalResults.class.getName(),
           EndedIds.class.getName(),
+          FullCompaction.class.getName(),
+          StateStorePurges.class.getName(),
           StuckReplicas.class.getName());
 
   @ArchTest

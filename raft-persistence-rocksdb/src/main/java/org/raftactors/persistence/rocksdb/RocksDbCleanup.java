@@ -4,8 +4,10 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.persistence.rocksdb.internal.CleanupOperations;
 import org.raftactors.persistence.rocksdb.internal.StoreRegistry;
 
@@ -134,5 +136,15 @@ public final class RocksDbCleanup {
    */
   public CompletionStage<Optional<Instant>> forgotten(String persistenceId) {
     return deletions.forgotten(persistenceId);
+  }
+
+  /**
+   * Makes a purge, which removes all that is deleted by its first call from the store's files.
+   *
+   * @return each call blocks, and gives what the purge still waits for, or an empty text at the end
+   */
+  @InternalApi
+  public Supplier<String> purge() {
+    return deletions.purge();
   }
 }

@@ -44,6 +44,7 @@ public final class AdminTool {
           MessageCommands.class,
           PartitionsCommand.class,
           PlanCommand.class,
+          PurgeCommand.class,
           ReadinessWait.class,
           TransferCommand.class,
           VerifyCommand.class);

@@ -73,6 +73,33 @@ class PartitionCommandsTest {
     return text;
   }
 
+  private static String purged(String node, int lastPlan, String left) {
+    return "{'node':'%s','cluster':'c','step':'','lastPlan':%d,'nodes':['n1','n2'],'left':[%s]}"
+        .formatted(node, lastPlan, left);
+  }
+
+  @Test
+  void purge_succeedsOnlyIfAllNodesEndCleanWithOnePlan() throws Exception {
+    String first = "200 " + purged("n1", 4, "");
+    String busy = "200 {'node':'n2','step':'compacting','left':[]}\n";
+    node(first, first, first, first, first, first);
+    node(
+        busy + purged("n2", 4, ""),
+        busy + purged("n2", 5, ""),
+        busy + purged("n2", 4, "'a staged copy'"),
+        busy,
+        first,
+        "404 older release");
+
+    assertThat(admin(0, "purge")).contains("n2: compacting", "all nodes are purged");
+    assertThat(admin(1, "purge")).contains("a partition was changed");
+    assertThat(admin(1, "purge")).contains("n2: a staged copy");
+    assertThat(admin(1, "purge")).contains("has ended before its purge", "n2 was not purged");
+    assertThat(admin(1, "purge")).contains("n2 was not purged");
+    assertThat(admin(1, "purge")).contains("needs release 0.4.0");
+    assertThat(requests).containsOnly("POST /raft/purge?grace=60");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

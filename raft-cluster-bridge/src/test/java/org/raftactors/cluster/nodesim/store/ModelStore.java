@@ -252,6 +252,12 @@ final class ModelStore implements RocksDbStore, StoreCleanup {
     return locked(writer::counters);
   }
 
+  /** The model keeps nothing of what is deleted. */
+  @Override
+  public Supplier<String> purge() {
+    return () -> "";
+  }
+
   @Override
   public CompletionStage<Done> deleteEventsTo(String persistenceId, long toSequenceNr) {
     return submit(Operation.write(0, session -> session.deleteEvents(persistenceId, toSequenceNr)));

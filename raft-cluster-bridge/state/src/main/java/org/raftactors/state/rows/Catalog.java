@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaSpec;
@@ -97,7 +98,24 @@ public final class Catalog {
 
   /** Deletes the detached rows that no partition has taken over in time. Call it each minute. */
   public void tidy() {
-    long now = nanoTime.getAsLong();
+    tidy(nanoTime.getAsLong());
+  }
+
+  /**
+   * Deletes the detached rows at once, so a late child copies its seed instead.
+   *
+   * @return the owners of rows that no running state machine keeps up to date
+   */
+  public List<String> tidyForPurge() {
+    tidy(nanoTime.getAsLong() + Detached.PATIENCE.toNanos());
+    synchronized (this) {
+      var ofSplits = detached.keySet().stream().map(seed -> "a split");
+      return Stream.concat(recorded.stream().filter(each -> !inUse.contains(each)), ofSplits)
+          .toList();
+    }
+  }
+
+  private void tidy(long now) {
     List<Detached> overdue;
     synchronized (this) {
       overdue = detached.values().stream().filter(rows -> rows.isOverdue(now)).toList();

@@ -35,7 +35,7 @@ record Folders(Path root) {
     return root.resolve("loads");
   }
 
-  private Path trash() {
+  Path trash() {
     return root.resolve("trash");
   }
 

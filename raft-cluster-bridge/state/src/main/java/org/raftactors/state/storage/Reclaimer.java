@@ -61,6 +61,10 @@ final class Reclaimer {
     views.remove(number);
   }
 
+  synchronized boolean hasViewBefore(long number) {
+    return views.lower(number) != null;
+  }
+
   synchronized void request(byte[] start, byte[] end) {
     if (requests.size() < MOST_REQUESTS) {
       requests.add(new Request(++lastNumber, start, end));

@@ -5,7 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.persistence.rocksdb.internal.FullCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
@@ -178,6 +180,24 @@ final class RocksDatabase implements Database {
     opening.run(
         "give back disk space",
         rocks -> rocks.deleteFilesInRanges(rocks.getDefaultColumnFamily(), bounds, false));
+  }
+
+  /** See {@link Storage#purge}. A compaction keeps the rows that an open view can read. */
+  Supplier<String> purge() {
+    long now = reclaimer.beginView();
+    reclaimer.endView(now);
+    FullCompaction compaction = new FullCompaction();
+    return () -> {
+      if (reclaimer.hasViewBefore(now)) {
+        return "a snapshot that began earlier is still being written";
+      }
+      synchronized (reclaiming) {
+        flush();
+        return opening.call(
+            "compact its rows",
+            rocks -> compaction.proceed(rocks, List.of(rocks.getDefaultColumnFamily())));
+      }
+    };
   }
 
   /** Gives back the space that was asked for. */

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
@@ -188,6 +191,20 @@ public final class RocksStorage implements Storage {
     if (current != null) {
       current.reclaimNow();
     }
+  }
+
+  @Override
+  public Supplier<String> purge() {
+    Supplier<String> rows = Objects.requireNonNull(database).purge();
+    return () -> {
+      String waitsFor = rows.get();
+      for (Path kept : List.of(folders.damaged(), folders.trash())) {
+        if (waitsFor.isEmpty() && Files.exists(kept)) {
+          throw Fault.OTHER.failure("The state store keeps a damaged database in " + kept, null);
+        }
+      }
+      return waitsFor;
+    };
   }
 
   @Override

@@ -1,5 +1,6 @@
 package org.raftactors.state.storage;
 
+import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -56,6 +57,15 @@ public interface Storage extends AutoCloseable {
    * returns early when the database is closed.
    */
   default void reclaim() {}
+
+  /**
+   * Makes a purge of the open database, which removes the rows that are deleted by now from all
+   * files. Each of its calls may take minutes, and gives what it still waits for, or an empty text
+   * at the end. It throws if files stay that it cannot delete.
+   */
+  default Supplier<String> purge() {
+    return () -> "";
+  }
 
   /** Gives the present figures on any thread, also after the closing. Does not block. */
   default Figures figures() {

@@ -401,6 +401,36 @@ public final class SharedDatabase implements Leases {
     }
   }
 
+  /**
+   * Makes a purge, as {@link Storage#purge} does, which first deletes the rows that no replica
+   * needs. It holds no lease while it compacts, since the closing interrupts that.
+   */
+  Supplier<String> purge() {
+    return new Supplier<>() {
+      private @Nullable Supplier<String> files;
+
+      @Override
+      public String get() {
+        String own = cluster;
+        if (own == null) {
+          return "the state store does not know its cluster yet";
+        } else if (files == null && storage.exists()) {
+          try (Holder holder = lease(null)) {
+            holder.catalog().keepOnly(own);
+            holder.catalog().deleteEnded(ended);
+            List<String> idle = holder.catalog().tidyForPurge();
+            if (!idle.isEmpty()) {
+              throw new StorageFailure(
+                  "The state store has rows that no running replica uses, of " + idle.get(0));
+            }
+            files = storage.purge();
+          }
+        }
+        return files == null ? "" : files.get();
+      }
+    };
+  }
+
   private void inBackground(Use use, Runnable work) {
     try {
       work.run();

@@ -18,6 +18,7 @@ import org.apache.pekko.dispatch.MessageDispatcher;
 import org.raftactors.monitoring.EndedIds;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbMemorySetup;
+import org.raftactors.snapshot.StateStorePurges;
 import org.raftactors.state.storage.RocksStorage;
 import org.raftactors.state.storage.Storage;
 import org.slf4j.Logger;
@@ -80,6 +81,7 @@ public final class Stores {
     repeat(system, SharedDatabase.MAINTENANCE_INTERVAL, maintain, blocking);
     repeat(system, RECLAIM_INTERVAL, database::reclaim, blocking);
     monitor.watchStateStore(database::sample);
+    StateStorePurges.get(Adapter.toTyped(system)).beginner().set(database::purge);
     return database;
   }
 

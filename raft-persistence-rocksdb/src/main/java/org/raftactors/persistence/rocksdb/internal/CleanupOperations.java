@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
@@ -85,6 +86,11 @@ public final class CleanupOperations {
                     "whether persistence id " + persistenceId + " was forgotten",
                     db -> Optional.ofNullable(MetaTable.forgotten(db, persistenceId))),
             engine.readDispatcher());
+  }
+
+  /** Makes a purge of the files. */
+  public Supplier<String> purge() {
+    return new StorePurge(engine);
   }
 
   private CompletionStage<Done> submit(StoreTask<Void> task) {

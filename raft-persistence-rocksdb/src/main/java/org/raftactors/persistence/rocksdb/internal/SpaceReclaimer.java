@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
@@ -101,6 +102,11 @@ final class SpaceReclaimer {
   /** For tests: done when everything deleted so far was taken into account. */
   CompletableFuture<Void> settled() {
     return CompletableFuture.runAsync(() -> {}, thread);
+  }
+
+  /** Blocks for work during which no file is dropped. */
+  <T> T exclusively(Supplier<T> work) {
+    return CompletableFuture.supplyAsync(work, thread).join();
   }
 
   void close() {
@@ -257,8 +263,8 @@ final class SpaceReclaimer {
   /**
    * Files with nothing but deleted events of one persistence id. With such a file may go the marker
    * that hides older records in another one: they are deleted events as well, which nobody reads,
-   * and they go with the compaction. Snapshots are looked for by their keys alone, so that does not
-   * hold for them.
+   * and a {@link StorePurge} deletes them again. Snapshots are looked for by their keys alone, so
+   * that does not hold for them.
    */
   private static boolean dropFiles(Database db, RangeReader.Range range) throws RocksDBException {
     boolean oneJournal = StoreKeys.id(range.from()) == StoreKeys.id(range.until());
