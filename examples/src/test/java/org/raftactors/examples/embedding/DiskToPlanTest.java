@@ -1,12 +1,16 @@
 package org.raftactors.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import java.io.File;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
@@ -23,17 +27,44 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
 /**
- * Measures the peak of a node's directory, and holds it against the manual's factor. The factor
- * applies to states that are larger than the default intervals of snapshots, so the test needs
- * several gibibytes of disk and runs only on request: {@code -Ddisk.mebibytes=512}.
+ * Fills one node with random values, overwrites them as fast as it can, and holds the peak of the
+ * node's directory against the manual's factor. The factors apply to states that are much larger
+ * than the buffers of RocksDB and the intervals of snapshots. So the test needs gibibytes of disk
+ * in {@code java.io.tmpdir}, and runs only on request. A heap of 512 MiB is enough for any size.
+ *
+ * <ul>
+ *   <li>{@code disk.mebibytes} is the size of the data, and switches the test on.
+ *   <li>{@code disk.partitions} is the number of partitions, 1 by default.
+ *   <li>{@code disk.overwrites} is the amount that is written to random keys after the fill, as a
+ *       multiple of the data. The default is 4.
+ *   <li>{@code disk.settings} is {@code default}, or {@code large} for the manual's settings for
+ *       large states. Properties that begin with {@code raft-actors} override single settings.
+ * </ul>
  */
-@EnabledIfSystemProperty(named = "disk.mebibytes", matches = "\\d+")
+@EnabledIfSystemProperty(named = "disk.mebibytes", matches = "[1-9]\\d*")
 class DiskToPlanTest {
   private static final int VALUE_BYTES = 64 << 10;
+  private static final int IN_FLIGHT = 64;
+  private static final Duration SAMPLE_EVERY = Duration.ofMillis(200);
 
   private final long dataBytes = Long.getLong("disk.mebibytes", 0) << 20;
+  private final int partitions = Integer.parseInt(System.getProperty("disk.partitions", "1"));
+  private final int overwrites = Integer.parseInt(System.getProperty("disk.overwrites", "4"));
   private final int keys = (int) (dataBytes / VALUE_BYTES);
   private final SplittableRandom random = new SplittableRandom(1);
+
+  /** Settings, and the multiple of the data that the manual plans for them. */
+  private record Plan(Config settings, double factor) {
+    static Plan named(String name) {
+      return switch (name) {
+        case "default" -> new Plan(ConfigFactory.empty(), 13);
+        case "large" -> new Plan(ConfigFactory.parseResources("large-state.conf"), 4);
+        default ->
+            throw new IllegalArgumentException(
+                "disk.settings is " + name + ", but must be default or large");
+      };
+    }
+  }
 
   private static final class Values implements DiskMachine<byte[], String, String> {
     @Override
@@ -49,32 +80,47 @@ class DiskToPlanTest {
   }
 
   @Test
-  void overwrittenData_needsAtMostThirteenTimesItsSize() {
+  void overwrittenData_needsAtMostTheDiskThatTheManualPlans() {
+    Plan plan = Plan.named(System.getProperty("disk.settings", "default"));
     try (TestCluster cluster =
         TestCluster.builderPerSystem(DiskToPlanTest::application)
             .nodes(1)
-            .settings("raft-actors.node.partitions = 1")
-            .timeout(Duration.ofMinutes(30))
+            .settings(plan.settings())
+            .settings("raft-actors.node.partitions = " + partitions)
+            .settings(ConfigFactory.systemProperties().withOnlyPath("raft-actors"))
             .start()) {
       NodeId node = cluster.nodes().get(0);
-      File directory = cluster.directory(node).toFile();
-      var client = cluster.client(node, application(cluster.system(node)));
-      long peak =
-          cluster.await(
-              Source.range(0, 5 * keys - 1)
-                  .map(this::command)
-                  .via(
-                      RaftFlow.of(client)
-                          .withMaxInFlight(16)
-                          .withDeadline(Duration.ofMinutes(2))
-                          .commands())
-                  .grouped(256)
-                  .runFold(
-                      0L, (most, any) -> Math.max(most, size(directory)), cluster.system(node)));
-      double factor = (double) peak / dataBytes;
-      System.out.printf("The directory peaked at %.1f times the data.%n", factor);
-      assertThat(factor).isBetween(1.0, 13.0);
+      DiskWatch watch = new DiskWatch(cluster.directory(node), dataBytes);
+      AtomicLong acknowledged = new AtomicLong();
+      CompletableFuture<Done> load = write(cluster, node, acknowledged);
+      // Each command has a deadline, so the load ends. Snapshots and compactions go on after it.
+      await()
+          .pollInSameThread()
+          .pollInterval(SAMPLE_EVERY)
+          .forever()
+          .until(
+              () -> {
+                watch.sample(acknowledged.get());
+                return load.isDone() && (load.isCompletedExceptionally() || watch.isAtRest());
+              });
+      watch.printResult();
+      cluster.await(load);
+      assertThat(watch.rowsFactor()).as("the rows, which cannot be compressed").isGreaterThan(0.9);
+      assertThat(watch.peakFactor()).as("the peak").isLessThanOrEqualTo(plan.factor());
     }
+  }
+
+  private CompletableFuture<Done> write(TestCluster cluster, NodeId node, AtomicLong acknowledged) {
+    ActorSystem<?> system = cluster.system(node);
+    return Source.range(0, Math.multiplyExact(1 + overwrites, keys) - 1)
+        .map(this::command)
+        .via(
+            RaftFlow.of(cluster.client(node, application(system)))
+                .withMaxInFlight(IN_FLIGHT)
+                .withDeadline(Duration.ofMinutes(5))
+                .commands())
+        .runForeach(committed -> acknowledged.addAndGet(VALUE_BYTES), system)
+        .toCompletableFuture();
   }
 
   /** The first commands fill all keys, and the later commands overwrite random keys. */
@@ -94,12 +140,5 @@ class DiskToPlanTest {
         new Codecs<>(PlainCodecs.BYTES, PlainCodecs.TEXT, PlainCodecs.TEXT)
             .withKeys(DiskToPlanTest::keyOf),
         StateStore.get(system).factory(new Values()));
-  }
-
-  private static long size(File file) {
-    File[] children = file.listFiles();
-    return children == null
-        ? file.length()
-        : Arrays.stream(children).mapToLong(DiskToPlanTest::size).sum();
   }
 }
