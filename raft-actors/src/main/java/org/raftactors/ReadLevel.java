@@ -27,7 +27,8 @@ public sealed interface ReadLevel {
    * of its leader about once in a heartbeat: less than that can hardly be met. At the leader the
    * time counts from when it sent the last heartbeat that a majority has answered. At a follower it
    * counts from when the follower handled the leader's message; by how much a slow network or a
-   * pause of its process made that message older, it cannot know.
+   * pause of its process made that message older, it cannot know. Nor can it know that this leader
+   * has been replaced, until the leader steps down.
    *
    * @param maxLag maximum age of the state, at least zero
    * @return the level

@@ -23,6 +23,7 @@ final class ReadIntake {
   private final ReplicaMonitor monitor;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final ActorSystem<?> system;
+  private final MissedTime missed = new MissedTime();
 
   ReadIntake(
       UnansweredRequests unanswered,
@@ -54,7 +55,7 @@ final class ReadIntake {
       // The clock may have stood still with the process: nobody knows how old the state is.
       if (blueprint.logStore().mayPromise(system)
           && answersSoon(core, now)
-          && core.stalenessNanos(now) <= ReplicaClock.nanosOf(stale.maxLag())) {
+          && isRecent(core, stale, now)) {
         effects.serve(read);
       } else if (core.isStaleFromRest(now)
           && core.machineCondition(now) == MachineCondition.SERVING
@@ -78,6 +79,17 @@ final class ReadIntake {
     } else {
       core.read(read, now);
     }
+  }
+
+  /** Compares the two clocks, so that a suspension of the machine counts for the state's age. */
+  void readClocks(long now) {
+    missed.look(now, blueprint.environment().clock().wallClockMillis());
+  }
+
+  private boolean isRecent(RaftCore core, ReadLevel.Stale stale, long now) {
+    readClocks(now);
+    long age = core.stalenessNanos(now);
+    return age <= ReplicaClock.nanosOf(stale.maxLag()) - missed.since(now - age);
   }
 
   /**

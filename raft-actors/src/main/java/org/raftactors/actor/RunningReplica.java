@@ -270,6 +270,7 @@ final class RunningReplica<C, Q, R> {
       timerAt = NEVER;
       core.avoidLeading(incarnation.blueprint().environment().lookup().isDrained());
       core.tick(now, clock.wallClockMillis());
+      readIntake.readClocks(now);
       peers.membersAre(core.members());
       AlarmCounters.get(context.getSystem()).ticked(incarnation.blueprint(), core, now);
     } else if (message instanceof WakeUp wakeUp) {
