@@ -31,6 +31,7 @@ import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.losses.LossFault;
 import org.raftactors.cluster.nodesim.losses.Losses;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.mail.WithOutbox;
 import org.raftactors.cluster.nodesim.operator.Operator;
 import org.raftactors.cluster.nodesim.process.Trace;
 import org.raftactors.cluster.nodesim.process.Violation;
@@ -91,7 +92,8 @@ final class Run {
   /** Draws the schedule of a seed, with its faults and with the calls of the operator. */
   static Schedule draw(long seed) {
     Schedule ordinary = Aftermath.addTo(Operator.addTo(Schedule.draw(seed, ACTIONS)));
-    return Guests.addTo(Rush.sometimesInsteadOf(Volleys.addTo(ordinary, ACTIONS)));
+    return WithOutbox.addTo(
+        Guests.addTo(Rush.sometimesInsteadOf(Volleys.addTo(ordinary, ACTIONS))));
   }
 
   static Outcome of(Schedule schedule) {

@@ -35,6 +35,14 @@ final class ByMessage {
         : client.propose(key, command, Calls.DEADLINE);
   }
 
+  CompletionStage<ProposalResult<String>> writeInOrder(
+      ActorSystem<?> system,
+      RaftClient<String, String, String> client,
+      String key,
+      String command) {
+    return ask(system, client, replyTo -> RaftRequest.writeInOrder(key, command, replyTo));
+  }
+
   CompletionStage<ReadResult<String>> read(
       ActorSystem<?> system,
       RaftClient<String, String, String> client,

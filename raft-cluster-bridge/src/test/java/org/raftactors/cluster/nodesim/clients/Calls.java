@@ -16,6 +16,7 @@ import org.raftactors.cluster.SessionExpiredException;
 import org.raftactors.cluster.UpgradeRequiredException;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
+import org.raftactors.cluster.nodesim.judges.StaleReads;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -35,6 +36,7 @@ final class Calls {
   final Linearizability linearizability;
   final RandomGenerator random;
   final Remotes remotes;
+  final StaleReads staleReads;
   private final Supplier<List<Machine>> nodes;
   private int entries;
 
@@ -49,6 +51,7 @@ final class Calls {
     this.linearizability = linearizability;
     this.random = world.random("clients of " + chronicle.cluster());
     this.remotes = new Remotes(site, chronicle.cluster(), nodes);
+    this.staleReads = StaleReads.of(site);
   }
 
   /** Returns an entry that no command has had yet. */
@@ -63,14 +66,22 @@ final class Calls {
 
   /** Draws one of the nodes that serve, or returns null if no node serves. */
   @Nullable NodeProcess anyNode() {
+    return anyNode(random);
+  }
+
+  private @Nullable NodeProcess anyNode(RandomGenerator by) {
     List<Machine> serving = nodes.get();
-    return serving.isEmpty() ? null : serving.get(random.nextInt(serving.size())).process();
+    return serving.isEmpty() ? null : serving.get(by.nextInt(serving.size())).process();
   }
 
   /** Draws a node that serves, or as often a client without a replica. It is null without both. */
   @Nullable Caller anyCaller() {
+    return anyCaller(random);
+  }
+
+  @Nullable Caller anyCaller(RandomGenerator by) {
     List<RemoteProcess> up = remotes.up();
-    return up.isEmpty() || random.nextBoolean() ? anyNode() : up.get(random.nextInt(up.size()));
+    return up.isEmpty() || by.nextBoolean() ? anyNode(by) : up.get(by.nextInt(up.size()));
   }
 
   /** Does something through any caller after a random time, unless none serves then. */

@@ -23,15 +23,18 @@ import org.raftactors.RejectCause;
 import org.raftactors.Token;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.nodesim.judges.CallOrder;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.Linearizability;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
+import org.raftactors.cluster.nodesim.judges.StaleReads;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.mail.WithOutbox;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
@@ -42,6 +45,9 @@ import org.raftactors.testkit.linearizability.History;
 public final class Clients {
 
   public static final List<String> KEYS = IntStream.range(0, 16).mapToObj(i -> "k" + i).toList();
+
+  private static final List<ReadLevel> STALE =
+      List.of(ReadLevel.stale(Duration.ofSeconds(2)), ReadLevel.stale(Duration.ofMillis(300)));
 
   /** The last acknowledged write of a key. */
   private record Written(Token token, String value) {}
@@ -63,6 +69,10 @@ public final class Clients {
   private final PartitionReads partitions;
   private final Backups backups;
   private final Optional<Payments> payments;
+  private final Optional<Letters> letters;
+  private final Optional<Flows> flows;
+  private final Bursts bursts;
+  private final RandomGenerator bounds;
   private final List<Projection> projections = new ArrayList<>();
   private boolean loading;
 
@@ -90,6 +100,21 @@ public final class Clients {
         site.shape().settings().containsKey(Bank.SETTING)
             ? Optional.of(new Payments(site, calls, backups))
             : Optional.empty();
+    Map<String, Object> settings = site.shape().settings();
+    this.letters = WithOutbox.isIn(settings) ? Optional.of(new Letters(calls)) : Optional.empty();
+    boolean drawsFlows = hosted && world.random("use of flows").nextBoolean();
+    this.flows =
+        (boolean) settings.getOrDefault(Flows.SETTING, drawsFlows)
+            ? Optional.of(new Flows(calls, this::write))
+            : Optional.empty();
+    this.bursts =
+        new Bursts(
+            calls,
+            keys,
+            hosted
+                ? List.of(this::write, this::write, this::writeInSession, this::writeInOrder)
+                : List.of(this::write));
+    this.bounds = world.random("bounds of stale reads in " + chronicle.cluster());
     for (int left = random.nextInt(3); left > 0; left--) {
       projections.add(new Projection(calls, partitions, anyKey()));
     }
@@ -112,15 +137,19 @@ public final class Clients {
   public void finish() {
     payments.ifPresent(Payments::finish);
     calls.remotes.finish(this::writeAndRead);
+    letters.ifPresent(Letters::finish);
+    flows.ifPresent(each -> each.demandProgress(false));
     timers.finish();
     projections.forEach(Projection::finish);
     backups.finish();
     copy.finish();
   }
 
-  /** Demands that the messages between accounts arrive. No fault may last. */
+  /** Demands that messages between keys arrive, and that flows go on. No fault may last. */
   public void demandArrivals() {
     payments.ifPresent(Payments::demandArrivals);
+    letters.ifPresent(Letters::demandArrivals);
+    flows.ifPresent(each -> each.demandProgress(true));
   }
 
   Optional<Payments> payments() {
@@ -142,6 +171,9 @@ public final class Clients {
   public void load(boolean on) {
     loading = on;
     payments.ifPresent(each -> each.load(on));
+    letters.ifPresent(each -> each.load(on));
+    flows.ifPresent(each -> each.load(on));
+    bursts.load(on);
     calls.remotes.storm(on);
   }
 
@@ -169,7 +201,7 @@ public final class Clients {
       stray(at, key, calls.newEntry() + Ledger.STRAYS);
       return;
     }
-    ReadLevel stale = ReadLevel.stale(Duration.ofSeconds(2));
+    ReadLevel stale = STALE.get(bounds.nextInt(STALE.size()));
     switch (random.nextInt(hosted ? 12 : 7)) {
       case 0, 1 -> calls.watch(write(at, key));
       case 2 -> calls.watch(read(at, key, ReadLevel.LINEARIZABLE));
@@ -179,7 +211,7 @@ public final class Clients {
       case 6 ->
           calls.watch(
               partitions.read(at, key, random.nextInt(4) == 0 ? stale : ReadLevel.LINEARIZABLE));
-      case 7, 8 -> calls.watch(write(at, key, command -> inSession(at, key, command)));
+      case 7, 8 -> calls.watch(writeInSession(at, key));
       case 9 -> writeWithId(at, key, calls.newEntry());
       case 10 -> tickets.prepare(at, key);
       default -> timers.set(at, key);
@@ -219,7 +251,31 @@ public final class Clients {
 
   /** Makes a write in a session, and tells whether it was acknowledged. */
   public CompletableFuture<Boolean> writeInSession(Caller at, String key) {
-    return write(at, key, command -> session(at, key).propose(key, command));
+    String entry = calls.newEntry();
+    return write(
+        at,
+        key,
+        entry,
+        command -> {
+          RaftSession<String, String> session = session(at, key);
+          chronicle.order().called(CallOrder.Promise.SESSION, session, key, entry);
+          return session
+              .propose(key, command)
+              .whenComplete((result, failure) -> calls.demandKeptResult(entry, result));
+        });
+  }
+
+  /** Sends the message {@code writeInOrder}, for which the client keeps a session of its own. */
+  private CompletableFuture<Boolean> writeInOrder(Caller at, String key) {
+    String entry = calls.newEntry();
+    return write(
+        at,
+        key,
+        entry,
+        command -> {
+          chronicle.order().called(CallOrder.Promise.SESSION, at.client(key), key, entry);
+          return messages.writeInOrder(at.system(), at.client(key), key, command);
+        });
   }
 
   /** Writes and then reads a key, and tells whether both succeeded. */
@@ -234,12 +290,17 @@ public final class Clients {
 
   /** Makes a plain write, and tells whether it was acknowledged. */
   public CompletableFuture<Boolean> write(Caller at, String key) {
-    return write(at, key, command -> messages.write(at.system(), at.client(key), key, command));
-  }
-
-  private CompletableFuture<Boolean> write(
-      Caller at, String key, Function<String, CompletionStage<ProposalResult<String>>> send) {
-    return write(at, key, calls.newEntry(), send);
+    String entry = calls.newEntry();
+    return write(
+        at,
+        key,
+        entry,
+        command -> {
+          CallOrder.Call call = chronicle.order().proposed(at, key, entry);
+          return messages
+              .write(at.system(), at.client(key), key, command)
+              .whenComplete((result, failure) -> call.ended(result));
+        });
   }
 
   private CompletableFuture<Boolean> write(
@@ -302,24 +363,20 @@ public final class Clients {
     return sessions.size() % 2 == 0 ? at.client(key).renewingSession() : at.client(key).session();
   }
 
-  private CompletionStage<ProposalResult<String>> inSession(Caller at, String key, String command) {
-    return session(at, key)
-        .propose(key, command)
-        .whenComplete((result, failure) -> calls.demandKeptResult(command, result));
-  }
-
   /** Reads a key, and tells whether the read was answered. */
   public CompletableFuture<Boolean> read(Caller at, String key, ReadLevel level) {
     var call =
         level instanceof ReadLevel.Linearizable
             ? linearizability.invoke(new Request(key, null))
             : null;
+    StaleReads.Read bounded = calls.staleReads.begin(chronicle, at, level);
     return calls
         .call(at, "read of " + key, () -> messages.read(at.system(), at.client(key), key, level))
         .thenApply(
             result -> {
               if (result instanceof ReadResult.Answered<String> answer) {
                 chronicle.seen("a read through " + at.process(), key, answer.result());
+                bounded.answered(answer.token(), key, answer.result());
                 if (call != null) {
                   call.complete(world.now(), answer.result());
                 }

@@ -11,6 +11,7 @@ import org.raftactors.ReadResult;
 import org.raftactors.Token;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
+import org.raftactors.cluster.nodesim.judges.StaleReads;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
@@ -49,11 +50,13 @@ final class PartitionReads {
     private final Caller at;
     private final ReadLevel level;
     private final Map<String, History.Call<Request, String>> reads = new TreeMap<>();
+    private final StaleReads.Read bounded;
     private List<String> keys = List.of();
 
     Read(Caller at, ReadLevel level) {
       this.at = at;
       this.level = level;
+      this.bounded = calls.staleReads.begin(calls.chronicle, at, level);
     }
 
     /** Lists and reads in one task, so that the node's map cannot change in between. */
@@ -84,6 +87,7 @@ final class PartitionReads {
         }
         calls.chronicle.seen(what, pair[0], pair[1]);
       }
+      values.forEach((key, value) -> bounded.answered(answer.token(), key, value));
       reads.forEach((key, read) -> read.complete(calls.world.now(), values.get(key)));
       return new State(answer.token(), values);
     }

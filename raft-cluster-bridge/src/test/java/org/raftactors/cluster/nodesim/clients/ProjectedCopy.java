@@ -14,6 +14,7 @@ import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.mail.Mailroom;
 import org.raftactors.cluster.nodesim.money.Bank;
 
 /**
@@ -93,6 +94,8 @@ final class ProjectedCopy
         calls.world.count("projected command");
         if (Bank.has(command)) {
           calls.chronicle.money().streamed(entry.token().index(), command);
+          continue;
+        } else if (Mailroom.has(command)) {
           continue;
         }
         String[] words = command.split(" ", 2);

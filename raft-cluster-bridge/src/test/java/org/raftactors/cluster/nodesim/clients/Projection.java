@@ -16,6 +16,7 @@ import org.raftactors.Token;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Ledger;
+import org.raftactors.cluster.nodesim.mail.Mailroom;
 import org.raftactors.cluster.nodesim.money.Bank;
 
 /**
@@ -150,6 +151,8 @@ final class Projection {
     calls.world.count("streamed command");
     if (Bank.has(command)) {
       calls.chronicle.money().streamed(element.token().index(), command);
+      return;
+    } else if (Mailroom.has(command)) {
       return;
     }
     String[] words = command.split(" ", 2);

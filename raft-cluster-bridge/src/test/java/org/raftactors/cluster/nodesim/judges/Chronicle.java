@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.machine.Ledger;
+import org.raftactors.cluster.nodesim.mail.Mail;
 import org.raftactors.cluster.nodesim.money.Money;
 import org.raftactors.cluster.nodesim.process.World;
 
@@ -21,6 +22,9 @@ import org.raftactors.cluster.nodesim.process.World;
  */
 public final class Chronicle {
 
+  /** The virtual time at which any replica has first applied an entry, and the entry's term. */
+  record Application(long at, long term) {}
+
   private final World world;
   private final String cluster;
   private final Map<String, String> values = new TreeMap<>();
@@ -29,10 +33,15 @@ public final class Chronicle {
   private final Set<String> acknowledged = new LinkedHashSet<>();
   private final Map<String, String> forbidden = new HashMap<>();
   private final Map<String, Instant> times = new HashMap<>();
+  private final Map<String, Application> applications = new HashMap<>();
   private final Money money;
+  private final Mail mail;
+  private final CallOrder order;
 
   public Chronicle(World world, String cluster) {
     this.money = new Money(world, cluster);
+    this.mail = new Mail(world);
+    this.order = new CallOrder(world);
     this.world = world;
     this.cluster = cluster;
   }
@@ -47,12 +56,22 @@ public final class Chronicle {
     return money;
   }
 
+  /** Returns the history of the mailboxes, which are not among the keys of this class either. */
+  public Mail mail() {
+    return mail;
+  }
+
+  public CallOrder order() {
+    return order;
+  }
+
   /** Gives a key the value that a recovery or a backup begins with. */
   void inherit(String key, String value) {
     for (String entry : value.strip().split(" ", -1)) {
       values.put(key, Ledger.append(value(key), entry));
       results.put(entry, value(key));
       acknowledged.add(entry);
+      applications.put(entry, new Application(0, 0));
     }
   }
 
@@ -66,7 +85,11 @@ public final class Chronicle {
       @Override
       public void applied(PartitionId partition, ApplyContext context, String key, String value) {
         Chronicle.this.applied(machine + " in " + partition + " at " + context.index(), key, value);
-        times.putIfAbsent(lastEntry(value), context.timestamp());
+        String entry = lastEntry(value);
+        if (times.putIfAbsent(entry, context.timestamp()) == null) {
+          applications.putIfAbsent(entry, new Application(world.now(), context.term()));
+          order.applied(entry, context.generation());
+        }
       }
 
       @Override
@@ -147,6 +170,10 @@ public final class Chronicle {
   /** Returns the time of the log at which an entry was applied, or null if it has not been. */
   public Instant timeOf(String entry) {
     return times.get(entry);
+  }
+
+  Application applicationOf(String entry) {
+    return applications.get(entry);
   }
 
   /** Returns the time of the log at the last write of a key, or the epoch before the first. */

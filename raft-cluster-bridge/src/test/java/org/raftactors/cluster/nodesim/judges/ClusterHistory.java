@@ -78,6 +78,7 @@ public final class ClusterHistory {
   /** Sets the first state, which counts as written and acknowledged. */
   public void beginWith(Map<String, String> values, Books books) {
     chronicle.money().beginWith(books, parent.chronicle.money());
+    chronicle.mail().inherit();
     values.forEach(
         (key, value) -> {
           chronicle.inherit(key, value);

@@ -55,6 +55,11 @@ public final class Clusters {
       public void booked(PartitionId partition, ApplyContext context, Booking booking) {
         of(machine).chronicle().money().booked(machine, context, booking);
       }
+
+      @Override
+      public void mailed(String mailbox, List<String> journal) {
+        of(machine).chronicle().mail().noted(machine, mailbox, journal);
+      }
     };
   }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -19,6 +20,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.cluster.nodesim.mail.Mailroom;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Booking;
 import org.raftactors.cluster.nodesim.state.DiskLedger;
@@ -44,6 +46,9 @@ public final class Ledger implements StateMachine<String, String, String> {
 
     /** An entry has been applied, and one of its commands has made this booking. */
     default void booked(PartitionId partition, ApplyContext context, Booking booking) {}
+
+    /** A command has added the last line to the journal of a mailbox. */
+    default void mailed(String mailbox, List<String> journal) {}
   }
 
   public static final String ALL = "*";
@@ -84,8 +89,8 @@ public final class Ledger implements StateMachine<String, String, String> {
 
   @Override
   public String apply(ApplyContext context, String command) {
-    if (Bank.has(command)) {
-      return ""; // A judge replays the log of a state on disk, and reads the accounts separately.
+    if (Bank.has(command) || Mailroom.has(command)) {
+      return ""; // A judge replays a log with accounts or mailboxes, which have their own judges.
     } else if (command.endsWith(STRAYS) && !context.owns(STRAY_KEY)) {
       throw new KeyNotOwnedException(STRAY_KEY);
     }

@@ -27,6 +27,8 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Started;
 import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.nodesim.mail.Mailroom;
+import org.raftactors.cluster.nodesim.mail.WithOutbox;
 import org.raftactors.cluster.nodesim.network.Endpoint;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
@@ -109,6 +111,9 @@ public final class NodeProcess implements Caller {
 
   private StateMachineFactory<String, String, String> ledgers(boolean second) {
     Ledgers onHeap = new Ledgers(second);
+    if (!second && WithOutbox.isIn(machine.settings())) {
+      return Mailroom.around(onHeap, machine.observer());
+    }
     return machine.state().isUsed()
         ? new DiskLedgers(machine, this::system, onHeap.observer)
         : onHeap;
@@ -141,6 +146,9 @@ public final class NodeProcess implements Caller {
         node.start(application, config.hasPath(SecondLedger.SETTING) ? List.of(second) : List.of())
             .thenAccept(this::hasStarted);
     client = node.client(application);
+    if (WithOutbox.isIn(machine.settings())) {
+      var unusedRelay = Mailroom.RELAY.run(node, "relay", application);
+    }
   }
 
   private ReplicaEnvironment replicaEnvironment() {

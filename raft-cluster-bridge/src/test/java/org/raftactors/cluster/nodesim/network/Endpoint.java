@@ -150,7 +150,8 @@ public final class Endpoint implements Remoting {
     if (world.trace().isDetailed()) {
       world.trace().remark(process.name(), "-> " + recipient + " " + message);
     }
-    connection(address).send(envelope.bytes.length, to -> to.deliver(envelope));
+    connection(address)
+        .send(envelope.bytes.length, network.watched(message, to -> to.deliver(envelope)));
   }
 
   /**

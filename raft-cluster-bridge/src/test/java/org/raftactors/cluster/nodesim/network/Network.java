@@ -6,6 +6,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
@@ -73,6 +75,8 @@ public final class Network {
   private final Set<UniqueAddress> downedByJoins = new HashSet<>();
   private final Map<String, Line> lines = new HashMap<>();
   private long lastRepair;
+  private BiFunction<Object, Consumer<Endpoint>, Consumer<Endpoint>> watcher =
+      (message, delivery) -> delivery;
 
   /** Creates a network without faults, in which a message takes at most the given time. */
   public Network(World world, long usualDelayNanos) {
@@ -108,6 +112,15 @@ public final class Network {
     line.busyUntil =
         Math.max(line.busyUntil, world.now()) + bytes * 1_000_000_000L / line.bytesPerSecond;
     return line.busyUntil - world.now();
+  }
+
+  /** Shows each message to a judge when it is sent. The judge may add a step to its delivery. */
+  public void watch(BiFunction<Object, Consumer<Endpoint>, Consumer<Endpoint>> judge) {
+    watcher = judge;
+  }
+
+  Consumer<Endpoint> watched(Object message, Consumer<Endpoint> delivery) {
+    return watcher.apply(message, delivery);
   }
 
   public void add(Fault fault) {

@@ -83,7 +83,10 @@ public final class SimulatedLinks implements ReplicaLinks {
       if (world.trace().isDetailed()) {
         world.trace().remark(endpoint.process().name(), "=> " + to + " " + message);
       }
-      open.send(receiver -> receiver.links().deliver(PeerFrames.decode(bytes)));
+      open.send(
+          endpoint
+              .network()
+              .watched(message, receiver -> receiver.links().deliver(PeerFrames.decode(bytes))));
       return true;
     }
 

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -75,6 +76,10 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
   private final List<Runnable> held = new ArrayList<>();
   private final List<Runnable> onEnd = new ArrayList<>();
   private final List<Setup> setups = new ArrayList<>(List.of(asSetup()));
+
+  /** The end of each pause, by its beginning. A kill begins a pause without an end. */
+  private final TreeMap<Long, Long> stops = new TreeMap<>();
+
   private @Nullable Queue<Runnable> starting;
   private Consumer<Runnable> beforeTask = task -> {};
   private ToLongFunction<Runnable> delays = task -> 0;
@@ -126,16 +131,34 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
   public void kill() {
     if (alive) {
       alive = false;
+      stops.put(world.now(), Long.MAX_VALUE);
       held.clear();
       onEnd.forEach(Runnable::run);
     }
   }
 
+  /** Returns the virtual time between two moments in which the process was not paused or dead. */
+  public long nanosRun(long from, long to) {
+    long run = 0;
+    long since = from;
+    for (var stop : stops.headMap(to).entrySet()) {
+      run += Math.max(0, stop.getKey() - since);
+      since = Math.max(since, stop.getValue());
+    }
+    return run + Math.max(0, to - since);
+  }
+
   public void pause() {
+    if (isRunning()) {
+      stops.put(world.now(), Long.MAX_VALUE);
+    }
     paused = true;
   }
 
   public void resume() {
+    if (alive && paused) {
+      stops.put(stops.lastKey(), world.now());
+    }
     paused = false;
     List<Runnable> waiting = List.copyOf(held);
     held.clear();

@@ -1,0 +1,163 @@
+package org.raftactors.cluster.nodesim.judges;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.ProposalResult;
+import org.raftactors.cluster.nodesim.machine.Caller;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.process.World;
+
+/** Judges that the commands of one caller are applied in the order of their calls. */
+public final class CallOrder {
+
+  public static final String JUDGE = "order";
+
+  /** The default of {@code suspect-after}, on the fastest clock that a schedule has. */
+  private static final long SUSPECT_AFTER = 950_000_000;
+
+  /** What the manual promises for the commands that go one way. */
+  public enum Promise {
+    /**
+     * requests.md, "Order": the commands for one partition keep their order, unless the earlier
+     * command was rejected or has an unknown outcome. A caller does not see the rejections that its
+     * client retries. But the client retries only when all commands in flight have their outcomes,
+     * so the caller then has the outcome of the later command before the earlier is applied.
+     */
+    PLAIN,
+    /** sessions.md: a command is never applied after a later command for its key. */
+    SESSION,
+    /** messages.md: a command is sent only after all earlier commands for its key are applied. */
+    FLOW
+  }
+
+  private record Way(Promise promise, Object sender) {}
+
+  /** The partition of a key, as a caller knows it at its call. */
+  private record Home(@Nullable PartitionId partition, long generation) {
+    static final Home UNKNOWN = new Home(null, -1);
+  }
+
+  /** One command, from its call to its outcome. */
+  public final class Call {
+    private final Promise promise;
+    private final List<Call> all;
+    private final int place;
+    private final String key;
+    private final String entry;
+    private final Home home;
+    private final long calledAt = world.now();
+    private boolean isAnswered;
+    private boolean isApplied;
+    private boolean isAppliedAtHome;
+    private @Nullable Call overtaker;
+
+    private Call(Way way, String key, String entry, Home home) {
+      this.promise = way.promise;
+      this.all = ways.computeIfAbsent(way, any -> new ArrayList<>());
+      this.place = all.size();
+      this.key = key;
+      this.entry = entry;
+      this.home = home;
+      all.add(this);
+      unapplied.put(entry, this);
+    }
+
+    private void applied(long generation) {
+      isApplied = true;
+      isAppliedAtHome = generation == home.generation;
+      if (promise == Promise.FLOW) {
+        demandNoGap();
+        return;
+      }
+      for (Call later : all.subList(place + 1, all.size())) {
+        if (later.key.equals(key) || hasOnePartitionWith(later)) {
+          compareWith(later);
+        }
+      }
+    }
+
+    private void demandNoGap() {
+      all.subList(0, place).stream()
+          .filter(earlier -> earlier.key.equals(key) && !earlier.isApplied)
+          .forEach(earlier -> earlier.fail(this));
+    }
+
+    private boolean hasOnePartitionWith(Call other) {
+      return isAppliedAtHome && other.isAppliedAtHome && home.equals(other.home);
+    }
+
+    private void compareWith(Call later) {
+      if (!later.isApplied) {
+        world.count("order: " + promise + " calls overlap");
+      } else if (promise == Promise.SESSION) {
+        fail(later);
+      } else if (later.isAnswered) {
+        world.count("order: plain call overtaken");
+      } else if (isAppliedAtHome || world.now() - calledAt < SUSPECT_AFTER) {
+        overtaker = later; // requests.md, "Splits and merges", allows the other case.
+      }
+    }
+
+    /** Takes the outcome, in the task in which the client gives it. */
+    public void ended(@Nullable ProposalResult<?> outcome) {
+      isAnswered = true;
+      if (overtaker != null && outcome instanceof ProposalResult.Committed<?>) {
+        fail(overtaker);
+      }
+    }
+
+    private void fail(Call later) {
+      world.fail(JUDGE, "of one " + promise + " caller, " + later + " has overtaken " + this);
+    }
+
+    @Override
+    public String toString() {
+      return "%s for %s (called at %d ms%s)"
+          .formatted(entry, key, calledAt / 1_000_000, home.partition == null ? "" : ", " + home);
+    }
+  }
+
+  private final World world;
+  private final Map<Way, List<Call>> ways = new HashMap<>();
+  private final Map<String, Call> unapplied = new HashMap<>();
+
+  CallOrder(World world) {
+    this.world = world;
+  }
+
+  /** Notes a plain proposal, in the task that hands it to the client. */
+  public Call proposed(Caller at, String key, String entry) {
+    Home home =
+        at.partitions().stream()
+            .filter(partition -> SecondLedger.holds(partition, key))
+            .map(partition -> new Home(partition.id(), partition.generation()))
+            .findFirst()
+            .orElse(Home.UNKNOWN);
+    return new Call(new Way(Promise.PLAIN, at.client(key)), key, entry, home);
+  }
+
+  /** Notes the next command of a session or a flow, which the sender identifies. */
+  public void called(Promise promise, Object sender, String key, String entry) {
+    var unused = new Call(new Way(promise, sender), key, entry, Home.UNKNOWN);
+  }
+
+  /** Judges an entry that a flow hands to its client. */
+  public void sentByAFlow(String entry) {
+    Call call = unapplied.get(entry);
+    if (call != null) {
+      call.demandNoGap();
+    }
+  }
+
+  /** Judges an entry that a state machine has applied, in a range generation of its key. */
+  void applied(String entry, long generation) {
+    Call call = unapplied.remove(entry);
+    if (call != null) {
+      call.applied(generation);
+    }
+  }
+}

@@ -1,0 +1,2 @@
+/** Mailboxes that write to each other through an outbox, and the judge of their messages. */
+package org.raftactors.cluster.nodesim.mail;
