@@ -56,6 +56,10 @@ public final class ClusterRecovery {
           pekko.coordinated-shutdown.run-by-jvm-shutdown-hook = off
           """);
 
+  /** With this setting, the actor system of the recovery would start a node of the journal. */
+  private static final String START_OF_THE_JOURNAL =
+      "raft-actors.persistence.replicated.start-with-actor-system";
+
   private final Path directory;
   private final Config config;
   private final Optional<Path> snapshots;
@@ -65,7 +69,10 @@ public final class ClusterRecovery {
     this.directory = directory.toAbsolutePath().normalize();
     Config given =
         WITHOUT_NETWORK
-            .withFallback(ConfigFactory.load(settings).withOnlyPath("raft-actors"))
+            .withFallback(
+                ConfigFactory.load(settings)
+                    .withOnlyPath("raft-actors")
+                    .withoutPath(START_OF_THE_JOURNAL))
             .withFallback(RaftNode.defaults())
             .withFallback(ConfigFactory.defaultReference())
             .resolve();
