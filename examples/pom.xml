@@ -63,10 +63,6 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-    </dependency>
     <!-- Makes the throw-away certificates of kv-cluster. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>

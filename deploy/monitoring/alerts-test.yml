@@ -364,6 +364,18 @@ tests:
         exp_samples:
           - {labels: '{alertname="RaftNodeNotScraped"}', value: 1}
 
+  # One node cannot reach the backups, later no node can, and one node has no periodic backups.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_backup_overdue_seconds{node="n1"}', values: 0+60x150}
+      - {series: 'raft_backup_overdue_seconds{node="n2"}', values: 0x70 0+60x80}
+      - {series: 'raft_backup_overdue_seconds{node="n3"}', values: _x138 NaN NaN NaN}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 100m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 140m
+        exp_samples: [{labels: '{alertname="RaftBackupOverdue"}', value: 1}]
+
   # Only the scrape of the leader fails.
   - interval: 1m
     input_series:

@@ -282,6 +282,15 @@ groups:
             Snapshots on {{ $labels.node }} keep failing and the Raft log cannot shrink, so look for "could not take
             a snapshot" in its log.
 
+      # Raise the limit if a backup takes longer than an hour.
+      - alert: RaftBackupOverdue
+        expr: min by (job) (raft_backup_overdue_seconds) > 3600
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A periodic backup of {{ $labels.job }} has been due for an hour, so look for "A periodic backup has
+            failed" in the logs.
+
       - alert: RaftMovesLast
         expr: min by (job) (raft_moving_partitions) > 0
         for: 30m

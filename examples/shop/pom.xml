@@ -20,6 +20,17 @@
       <artifactId>raft-cluster-persistence</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- These add the server for operators, the command line and the metrics. -->
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-admin</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-metrics</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId>
@@ -63,6 +74,11 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

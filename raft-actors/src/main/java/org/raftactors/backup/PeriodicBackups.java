@@ -2,10 +2,14 @@ package org.raftactors.backup;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
@@ -15,6 +19,8 @@ import org.slf4j.LoggerFactory;
  * Adds a backup to an archive whenever its newest one has reached an age, on a thread of its own.
  * The archive is the only state. So a restart keeps the rhythm, and every node may run this: the
  * first one to look makes the backup, now and then two of them.
+ *
+ * <p>The settings in {@code raft-actors.periodic-backups} run this on a node without any code.
  */
 public final class PeriodicBackups implements AutoCloseable {
 
@@ -57,18 +63,27 @@ public final class PeriodicBackups implements AutoCloseable {
   private final Listener listener;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread = new Thread(this::run, "raft-periodic-backups");
+  private final BooleanSupplier isInCharge;
   private BackOff retry;
 
+  /** The first look since which this process has seen no backup that is young enough. */
+  private volatile @Nullable Instant dueSince;
+
   PeriodicBackups(
-      BackupArchive archive, BackupArchive.Source source, Duration every, Listener listener) {
+      BackupArchive archive,
+      BackupArchive.Source source,
+      Duration every,
+      Listener listener,
+      BooleanSupplier isInCharge) {
     if (every.toMillis() < 1) {
       throw new IllegalArgumentException("every = " + every + ": must be at least 1 ms");
     }
     this.archive = archive;
     this.source = source;
     this.every = every;
-    this.retry = BackOff.of(every.compareTo(FIRST_RETRY) < 0 ? every : FIRST_RETRY, every);
+    this.retry = BackOff.of(shortPause(), every);
     this.listener = listener;
+    this.isInCharge = isInCharge;
   }
 
   /**
@@ -95,10 +110,46 @@ public final class PeriodicBackups implements AutoCloseable {
    */
   public static PeriodicBackups start(
       BackupArchive archive, BackupArchive.Source source, Duration every, Listener listener) {
-    PeriodicBackups backups = new PeriodicBackups(archive, source, every, listener);
-    backups.thread.setDaemon(true);
-    backups.thread.start();
-    return backups;
+    return new PeriodicBackups(archive, source, every, listener, () -> true).started();
+  }
+
+  /**
+   * Starts on one of several nodes. A node that is not in charge takes a backup only after it has
+   * waited a whole further interval for the backup, since the other node may lack the store.
+   *
+   * @param archive gets the backups
+   * @param source of each backup
+   * @param every time between two backups
+   * @param isInCharge tells whether this node is in charge now
+   * @return the running schedule, which logs each attempt
+   */
+  @InternalApi
+  public static PeriodicBackups startOnNode(
+      BackupArchive archive,
+      BackupArchive.Source source,
+      Duration every,
+      BooleanSupplier isInCharge) {
+    return new PeriodicBackups(archive, source, every, new Logging(), isInCharge).started();
+  }
+
+  private PeriodicBackups started() {
+    thread.setDaemon(true);
+    thread.start();
+    return this;
+  }
+
+  private Duration shortPause() {
+    return every.compareTo(FIRST_RETRY) < 0 ? every : FIRST_RETRY;
+  }
+
+  /** {@return the time for which a backup has been due and missing, as this process sees it} */
+  @InternalApi
+  public Duration overdue() {
+    return overdue(Instant.now());
+  }
+
+  Duration overdue(Instant now) {
+    return Duration.between(Objects.requireNonNullElse(dueSince, now), now);
   }
 
   private void run() {
@@ -128,14 +179,19 @@ public final class PeriodicBackups implements AutoCloseable {
 
   /** Makes a backup if one is due, and returns the time until the next look. */
   Duration step(Instant now) {
+    dueSince = Objects.requireNonNullElse(dueSince, now);
     try {
       Duration age =
           archive.newest().map(newest -> Duration.between(newest.time(), now)).orElse(every);
       // A backup from the future, made by a wrong clock, must not hold up the next ones.
       if (!age.isNegative() && age.compareTo(every) < 0) {
+        dueSince = null;
         return every.minus(age);
+      } else if (!isInCharge.getAsBoolean() && overdue(now).compareTo(every) < 0) {
+        return shortPause();
       }
       BackupName added = archive.add(source);
+      dueSince = null;
       tell(() -> listener.added(added));
       retry = retry.reset();
       return every;

@@ -1,5 +1,6 @@
 package org.raftactors.monitoring;
 
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -67,6 +68,7 @@ public final class Monitor implements Extension {
   private volatile @Nullable String cluster;
   private volatile @Nullable Supplier<StateStoreSample> stateStore;
   private volatile @Nullable Supplier<JournalSample> journal;
+  private volatile @Nullable Supplier<Duration> backupOverdue;
 
   Monitor(String node, ProcessEnvironment process) {
     this.process = process;
@@ -145,6 +147,22 @@ public final class Monitor implements Extension {
   /** {@return the figures of the replicated journal, or empty if it is not in use here} */
   public Optional<JournalSample> journal() {
     return Optional.ofNullable(journal).map(Supplier::get);
+  }
+
+  /**
+   * Makes the node's periodic backups known to the metrics.
+   *
+   * @param overdue gives the time for which a backup has been due, without I/O
+   */
+  @InternalApi
+  public void watchBackups(Supplier<Duration> overdue) {
+    backupOverdue = overdue;
+  }
+
+  /** {@return the time for which a backup has been due, or empty without periodic backups} */
+  @InternalApi
+  public Optional<Duration> backupOverdue() {
+    return Optional.ofNullable(backupOverdue).map(Supplier::get);
   }
 
   /** {@return the last sample of each replica, by partition} */

@@ -202,7 +202,8 @@ class BackupArchiveTest {
   void schedule_goesByTheNewestBackupOfAnyWriter() throws IOException {
     archive(9).add(backup("c", 10));
     PeriodicBackups backups =
-        new PeriodicBackups(archive(9), backup("c", 13), HOUR.multipliedBy(3), listener);
+        new PeriodicBackups(
+            archive(9), backup("c", 13), HOUR.multipliedBy(3), listener, () -> true);
     assertThat(backups.step(at(12))).isEqualTo(HOUR);
     assertThat(told).isEmpty();
     assertThat(backups.step(at(13))).hasHours(3);
@@ -219,10 +220,32 @@ class BackupArchiveTest {
               throw new IllegalStateException("not started");
             },
             Duration.ofSeconds(30),
-            listener);
+            listener,
+            () -> true);
     assertThat(Stream.generate(() -> backups.step(at(1)).toSeconds()).limit(4))
         .containsExactly(10L, 20L, 30L, 30L);
     assertThat(told).hasSize(4);
+    assertThat(backups.overdue(at(3))).hasHours(2);
+  }
+
+  @Test
+  void schedule_stepsIn_whenTheNodeInChargeIsAnIntervalLate() throws IOException {
+    PeriodicBackups backups =
+        new PeriodicBackups(
+            archive(9), backup("c", 9), HOUR.multipliedBy(2), listener, () -> false);
+    assertThat(backups.step(at(1))).hasSeconds(10);
+    backups.step(at(2));
+    assertThat(backups.overdue(at(2))).isEqualTo(HOUR);
+    archive(9).add(backup("c", 2));
+    backups.step(at(3));
+    assertThat(backups.overdue(at(3))).as("after the other node's backup").isZero();
+
+    backups.step(at(7));
+    backups.step(at(8));
+    assertThat(told).isEmpty();
+    assertThat(backups.step(at(9))).hasHours(2);
+    assertThat(told).hasSize(1).hasOnlyElementsOfType(BackupName.class);
+    assertThat(backups.overdue(at(10))).isZero();
   }
 
   @Test

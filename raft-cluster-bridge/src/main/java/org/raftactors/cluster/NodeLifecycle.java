@@ -43,6 +43,7 @@ import org.raftactors.cluster.moves.MoveController;
 import org.raftactors.cluster.moves.ReportPolls;
 import org.raftactors.cluster.node.NodeActor;
 import org.raftactors.cluster.node.NodeSetup;
+import org.raftactors.cluster.node.OperatorServer;
 import org.raftactors.cluster.node.Preconditions;
 import org.raftactors.cluster.node.RemotingGate;
 import org.raftactors.cluster.reshape.Reshaping;
@@ -214,6 +215,8 @@ final class NodeLifecycle {
 
   private RocksDbStore openStore() {
     Preconditions.check(system, settings);
+    ScheduledBackups.planIfSet(system, state, backups);
+    OperatorServer.startIfSet(system, null, state.stopped()); // before anything that may wait
     NodeStores stores = NodeEnvironment.of(system).stores();
     String path = StorageSettings.storePath(system.settings().config());
     Path directory = process.path(StorageSettings.storeDirectory(system.settings().config()));

@@ -17,6 +17,7 @@ import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftStreams;
 import org.raftactors.cluster.client.ApplicationRoutes;
+import org.raftactors.cluster.node.OperatorServer;
 import org.raftactors.cluster.node.RemotePreconditions;
 import org.raftactors.cluster.partitions.PartitionViews;
 import org.raftactors.cluster.remote.MainRoutes;
@@ -67,7 +68,15 @@ public final class RaftRemote implements Extension {
 
     @Override
     public RaftRemote createExtension(ActorSystem<?> system) {
-      return new RaftRemote(system);
+      RaftRemote remote = new RaftRemote(system);
+      try {
+        // A client runs as long as its actor system.
+        OperatorServer.startIfSet(system, remote, new CompletableFuture<>());
+      } catch (RuntimeException e) {
+        remote.cluster.close();
+        throw e;
+      }
+      return remote;
     }
   }
 

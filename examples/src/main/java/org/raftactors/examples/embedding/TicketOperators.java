@@ -7,7 +7,7 @@ import org.apache.pekko.http.javadsl.ServerBinding;
 import org.raftactors.admin.auth.BrowserGuard;
 import org.raftactors.admin.http.AdminRoutes;
 
-/** Lets operators ask a node over HTTP. */
+/** Serves the routes for operators on a server of the application. */
 public final class TicketOperators {
 
   private TicketOperators() {}

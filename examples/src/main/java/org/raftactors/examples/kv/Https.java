@@ -1,7 +1,5 @@
 package org.raftactors.examples.kv;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -10,7 +8,6 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -18,16 +15,13 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.raftactors.admin.server.HttpsSettings;
 import org.raftactors.security.RefusalReason;
 import org.raftactors.security.Security;
 
 /** TLS on the connections of clients, by {@code kv.https}. Reports those that fail. */
 @ChannelHandler.Sharable
 final class Https extends ChannelInboundHandlerAdapter {
-
-  private static final String ENABLED = "kv.https.enabled";
-  private static final String CERTIFICATE = "kv.https.certificate";
-  private static final String KEY = "kv.https.key";
 
   private final Security security;
   private final Supplier<SSLEngine> engines;
@@ -41,32 +35,7 @@ final class Https extends ChannelInboundHandlerAdapter {
 
   /** Returns nothing if clients are to speak plain HTTP. */
   static Optional<Https> of(ActorSystem<?> system) {
-    // A file that replaces application.conf need not have the section.
-    Config config =
-        system
-            .settings()
-            .config()
-            .withFallback(
-                ConfigFactory.parseMap(Map.of(ENABLED, "auto", CERTIFICATE, "", KEY, "")));
-    if (config.getObject("kv.https").size() > 3) {
-      throw new IllegalArgumentException(
-          "kv.https has "
-              + config.getObject("kv.https").keySet()
-              + ", but its settings are certificate, enabled and key");
-    }
-    Security security = Security.get(system);
-    boolean hasOwn = !config.getString(CERTIFICATE).isEmpty() || !config.getString(KEY).isEmpty();
-    String enabled = config.getString(ENABLED);
-    if (!enabled.equals("auto") && !config.getBoolean(ENABLED)) {
-      return Optional.empty();
-    }
-    Optional<Supplier<SSLEngine>> engines =
-        hasOwn ? Optional.of(security.httpsEngines(CERTIFICATE, KEY)) : security.httpsEngines();
-    if (engines.isEmpty() && !enabled.equals("auto")) {
-      throw new IllegalArgumentException(
-          ENABLED + " = " + enabled + " needs raft-actors.security.tls or " + CERTIFICATE);
-    }
-    return engines.map(made -> new Https(system, made));
+    return HttpsSettings.engines(system, "kv.https").map(made -> new Https(system, made));
   }
 
   void secure(Channel client) {

@@ -15,6 +15,7 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.raftactors.admin.server.PortCheck;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;

@@ -21,7 +21,6 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
-import org.raftactors.examples.metrics.MetricsRoute;
 
 /** A real node behind the routes. */
 class RaftBackend implements KvBackend {
@@ -109,6 +108,6 @@ class RaftBackend implements KvBackend {
 
   @Override
   public Route adminRoutes() {
-    return AdminRoutes.of(system).orElse(MetricsRoute.of(system));
+    return AdminRoutes.of(system).orElse(AdminRoutes.metrics(system));
   }
 }

@@ -40,7 +40,6 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Started;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.examples.ThrowAwayCa;
-import org.raftactors.examples.embedding.SecuredOperators;
 import org.raftactors.examples.process.FreePorts;
 import org.raftactors.security.NodeDirectory;
 import org.raftactors.security.PeerEngine;
@@ -52,6 +51,7 @@ class SecuredClusterTest {
   private static final Duration CEILING = Duration.ofSeconds(60);
   private static final String HOST = "127.0.0.1";
   private static final List<String> ROLES = List.of("", "monitor", "read", "write", "admin");
+  private static final String OPERATORS = "raft-actors.admin.server.port";
   private static final String QUICK =
       """
       raft-actors.security.reload-interval = 200ms
@@ -183,7 +183,9 @@ class SecuredClusterTest {
   @Tag("long")
   void cluster_admitsOnlyCertifiedNodesAndClientsWithTokens() throws Exception {
     String[] founding = {"--partitions", "1", "--seeds", seed(1) + "," + seed(2) + "," + seed(3)};
+    settings = OPERATORS + " = " + FreePorts.find(1).get(0);
     Node n1 = start("n1", 1, founding);
+    settings = "";
     Node n2 = start("n2", 2, founding);
     Node n3 = start("n3", 3, founding);
     awaitStatus(n3, "write", "PUT /kv/a first", 200);
@@ -287,12 +289,7 @@ class SecuredClusterTest {
   }
 
   private void checkRoles(Node node) throws Exception {
-    int embedded =
-        SecuredOperators.serve(node.system(), HOST, 0)
-            .toCompletableFuture()
-            .join()
-            .localAddress()
-            .getPort();
+    int embedded = node.system().settings().config().getInt(OPERATORS);
     for (int port : List.of(node.port(), embedded)) {
       assertNeeds(port, "", "GET /health/live", "GET /");
       assertNeeds(port, "monitor", "GET /raft/partitions", "GET /cluster/members");

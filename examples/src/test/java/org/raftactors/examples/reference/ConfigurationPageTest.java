@@ -90,6 +90,11 @@ class ConfigurationPageTest {
               "Moving, splitting and merging partitions",
               "See [placement](placement.md) and [elastic partitions](elastic.md).",
               "placement|reshaping"),
+          new Job(
+              "The server for operators, and backups",
+              "See [HTTP for operators](operating.md#http-for-operators) and [periodic"
+                  + " backups](backup.md#periodic-backups).",
+              "admin\\.server|periodic-backups"),
           new Job("Security", "See [security](security.md).", "security|admin"),
           new Job("The store on disk", "See [disks](disks.md).", "persistence\\.rocksdb\\.store"),
           new Job("State on disk", "See [the state store](disks.md#the-state-store).", "state\\."),

@@ -39,8 +39,8 @@ class RoutesPageTest {
       Use this page to look up an HTTP route, its parameters, the access token that it needs, and the statuses of its answers.
       The page is generated, and a test compares its routes and roles with the source code.
 
-      The key-value service serves all of these routes. Your own service gets the routes for operators from `AdminRoutes.of`,
-      and the status page from `AdminRoutes.page`. [HTTP for operators](operating.md#http-for-operators) shows how to serve them.
+      The key-value service serves all of these routes. In your own service, one setting starts the
+      [server for operators](operating.md#http-for-operators), which has all routes except those for keys and values.
 
       ## Rules for all routes
 
@@ -49,7 +49,8 @@ class RoutesPageTest {
 
       The column *Role* names the lowest role that an [access token](security.md#tokens) must have. The roles are `monitor`,
       `read`, `write` and `admin`, and each role includes the roles before it. Send the token as `Authorization: Bearer TOKEN`.
-      **A server without tokens lets every caller use every route.**
+      **A server without tokens lets every caller use every route**, except that the server for operators then serves only
+      health checks and metrics [beyond loopback](security.md#browsers-and-servers-without-tokens).
 
       These statuses have the same meaning on all routes. The tables do not repeat 400, 401 and 403.
 
@@ -83,6 +84,7 @@ class RoutesPageTest {
       ## The data of one node
 
       HEADER
+      GET /metrics | | Returns the [metrics](metrics.md) in the text format of Prometheus. | 200; 404 without `raft-cluster-metrics`
       GET /raft/partitions | | Lists the replicas on this node. | 200; 503 if the replicas do not answer
       GET /raft/storage | | Reports the known damage of this node's data, and the progress of a scrub. | 200; 503 before the node has a store
       POST /raft/scrub | | Starts a scrub, which reads all data of this node to look for damage. | 202; 503 before the node has a store
@@ -173,7 +175,6 @@ class RoutesPageTest {
       POST /kv/{key}/cas | | Compares and sets the value. The body is `{"expect": string or null, "update": string}`. The answer has `swapped` and `actual`. | 200; 409 if the stored value is not UTF-8; and those of a write
       POST /kv/{key}/add | | Adds to a decimal value. The body is `{"by": whole number}`. The answer has `value` and `version`. | 200; 409 `not-a-number` or `overflow`; and those of a write
       GET /kv-digest | `partition` | Returns a hash of one replica's state. | 200, 503
-      GET /metrics | | Returns the [metrics](metrics.md) in the text format of Prometheus. | 200
 
       Any request can get 413 or 431 if it exceeds a [limit](limits.md#the-key-value-service). A write can also get these statuses:
 
@@ -190,7 +191,7 @@ class RoutesPageTest {
   void page_describesEveryRoute() throws Exception {
     List<String> declared = new ArrayList<>();
     StringBuilder sources = new StringBuilder();
-    for (Path file : Sources.matching("(admin/http|examples/(kv|metrics))/(?!Chaos)\\w+\\.java")) {
+    for (Path file : Sources.matching("(admin/http|examples/kv)/(?!Chaos)\\w+\\.java")) {
       String source = Files.readString(file);
       sources.append(source);
       if (source.contains("javadsl.server.")) {

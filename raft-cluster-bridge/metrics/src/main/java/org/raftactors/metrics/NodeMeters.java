@@ -39,11 +39,17 @@ final class NodeMeters {
     this.replicas = new ReplicaMeters(meters, node::nodeOf);
     this.stateStore = new StateStoreMeters(meters, Monitor.get(system));
     this.peers = new MeterFamily<>(meters, NodeMeters::registerPeer);
-    ClientMeters.register(meters, ClientCounters.get(system));
-    JournalMeters.register(meters, Monitor.get(system)::journal);
+    registerOfAnyProcess(meters, system);
     TableMeters.register(meters, system);
     MessageMeters.register(meters, system);
-    registerSecurity(Security.get(system));
+    meters.time(
+        "raft.backup.overdue",
+        "Time for which a periodic backup has been due and missing; NaN without periodic backups",
+        () ->
+            Monitor.get(system)
+                .backupOverdue()
+                .map(late -> late.toMillis() * 1e6)
+                .orElse(Double.NaN));
     meters.gauge(
         "raft.moving.partitions",
         "Partitions whose replicas are being moved",
@@ -62,7 +68,11 @@ final class NodeMeters {
         () -> node.alarms().clockDifferences());
   }
 
-  private void registerSecurity(Security security) {
+  /** Registers the meters that a client without a replica has, too. */
+  static void registerOfAnyProcess(Meters meters, ActorSystem<?> system) {
+    ClientMeters.register(meters, ClientCounters.get(system));
+    JournalMeters.register(meters, Monitor.get(system)::journal);
+    Security security = Security.get(system);
     meters.time(
         "raft.certificate.remaining",
         "Time until the node's certificate expires; NaN without TLS",

@@ -59,8 +59,8 @@ class ShopIT {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final int port =
-      IntStream.iterate(FIRST_PORT, first -> first < FIRST_PORT + 600, first -> first + 6)
-          .filter(first -> IntStream.range(first, first + 6).allMatch(ShopIT::isFree))
+      IntStream.iterate(FIRST_PORT, first -> first < FIRST_PORT + 900, first -> first + 9)
+          .filter(first -> IntStream.range(first, first + 9).allMatch(ShopIT::isFree))
           .findFirst()
           .orElseThrow();
 
@@ -95,6 +95,7 @@ class ShopIT {
     assertThat(outputOf(printed.next())).contains(alice);
     assertThat(outputOf(printed.next())).as("the output of kill -9").isEmpty();
     awaitOutput(printed.next(), alice);
+    awaitOutput(printed.next(), "node-unreachable");
     assertThat(outputOf(printed.next())).contains(alice);
     for (int cart = 1; cart < CARTS; cart++) {
       awaitAnswer(2, "GET /carts/c" + cart, "200 {\"fig\": 1}");
@@ -104,7 +105,10 @@ class ShopIT {
     assertThat(shop.output()).contains("Process 1 has ended");
     Run again = run(List.of("bash", "-c", "exec " + printed.next().replace(" &", "")));
     awaitOutput(printed.next(), sales(1));
+    awaitOutput(printed.next(), "raft_journal_events_written_total{node=\"n2\"}");
+    awaitOutput(printed.next(), ".backup.ok");
     assertThat(printed).isExhausted();
+    assertThat(outputOf("curl -s http://127.0.0.1:" + (port + 6) + "/")).contains("<html");
     awaitAnswer(1, "GET /carts/c1", "200 {}");
     assertThat(send(1, "POST /carts/c1/items/pear")).isEqualTo("200 {\"pear\": 1}");
 
@@ -144,6 +148,7 @@ class ShopIT {
       textBlock =
           """
           --port x         | a port is 'x'
+          --admin-port 0   | a port is '0'
           --only 4         | --only is '4'
           --only           | --only needs a value
           --only 1 --fresh | cannot be used with --only
@@ -188,7 +193,12 @@ class ShopIT {
     boolean isBench = line.contains("bench");
     line.addAll(isBench ? 2 : 1, List.of("--data-dir", directory.resolve("the data").toString()));
     line.addAll(isBench ? 2 : 1, List.of("--port", String.valueOf(port)));
-    line.addAll(1, isBench ? List.of() : List.of("--http-port", String.valueOf(port + 3)));
+    line.addAll(
+        1,
+        isBench
+            ? List.of()
+            : List.of(
+                "--http-port", String.valueOf(port + 3), "--admin-port", String.valueOf(port + 6)));
     return line;
   }
 
@@ -237,7 +247,7 @@ class ShopIT {
         .pollInSameThread();
   }
 
-  private static boolean isFree(int port) {
+  static boolean isFree(int port) {
     try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       return probe.isBound();
     } catch (IOException taken) {

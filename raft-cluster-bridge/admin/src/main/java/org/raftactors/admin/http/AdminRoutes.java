@@ -46,6 +46,9 @@ import org.slf4j.LoggerFactory;
  * reach them, or behind a {@link org.raftactors.admin.auth.TokenGuard}. They refuse changes that a
  * web page of another origin asks for; see {@link org.raftactors.admin.auth.BrowserGuard}.
  *
+ * <p>The setting {@code raft-actors.admin.server.port} serves these routes without any code. This
+ * class is for an application that wants them on a server of its own.
+ *
  * <p>Answers are JSON, but for the backup. Errors have the fields {@code error} and {@code message}
  * or {@code reason}; status 503 says that nothing was done, 504 that nobody knows.
  */
@@ -88,6 +91,18 @@ public final class AdminRoutes {
    */
   public static Route page() {
     return PageRoutes.create();
+  }
+
+  /**
+   * The metrics of this process in the text format of Prometheus. The route has a Micrometer
+   * registry of its own, which it fills at the first request. Make it once for an actor system.
+   *
+   * @param system the actor system of a node, or of a client without a replica
+   * @return {@code /metrics}, which answers 404 unless {@code raft-cluster-metrics} is on the class
+   *     path; rejects all other requests
+   */
+  public static Route metrics(ActorSystem<?> system) {
+    return new MetricsRoute(system).create();
   }
 
   static Route of(OperatedNode node) {
@@ -148,24 +163,28 @@ public final class AdminRoutes {
         pathPrefix(
             "cluster",
             () -> concat(path("members", () -> get(this::members)), new NodeRoutes(node).create())),
-        pathPrefix(
-            "health",
-            () ->
-                concat(
-                    path("live", () -> get(() -> health("live", NodeHealth::live))),
-                    path("ready", () -> get(() -> health("ready", NodeHealth::ready))))));
+        health(node::health));
   }
 
-  private Route health(String question, Predicate<NodeHealth> isGood) {
+  static Route health(Supplier<CompletionStage<NodeHealth>> source) {
+    return pathPrefix(
+        "health",
+        () ->
+            concat(
+                path("live", () -> get(() -> health(source.get(), "live", NodeHealth::live))),
+                path("ready", () -> get(() -> health(source.get(), "ready", NodeHealth::ready)))));
+  }
+
+  private static Route health(
+      CompletionStage<NodeHealth> found, String question, Predicate<NodeHealth> isGood) {
     return completeWithFuture(
-        node.health()
-            .thenApply(
-                health -> {
-                  boolean good = isGood.test(health);
-                  return json(
-                      good ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE,
-                      Reports.health(question, good, health));
-                }));
+        found.thenApply(
+            health -> {
+              boolean good = isGood.test(health);
+              return json(
+                  good ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE,
+                  Reports.health(question, good, health));
+            }));
   }
 
   private Route members() {

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,6 +61,17 @@ class AdminRoutesTest {
   void stop() throws Exception {
     system.terminate();
     system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void metrics_nameTheirArtifact_ifItIsMissing() throws Exception {
+    var binding = Http.get(system).newServerAt("127.0.0.1", 0).bind(AdminRoutes.metrics(system));
+    address = "http://127.0.0.1:" + binding.toCompletableFuture().join().localAddress().getPort();
+
+    HttpResponse<byte[]> answer = send("GET", "/metrics");
+
+    assertThat(answer.statusCode()).isEqualTo(404);
+    assertThat(answer.body()).asString().contains("the artifact raft-cluster-metrics");
   }
 
   private HttpResponse<byte[]> send(String method, String path, String... headers)

@@ -24,11 +24,15 @@ abstract class EntityCommand implements Callable<Boolean> {
   private static final String EXTENSIONS = "pekko.library-extensions";
   private static final String MODE = JournalSettings.PATH + ".mode";
 
-  /** Keeps the process from running a node, joining the application or choosing its exit status. */
+  /**
+   * Keeps the process from running a node or a server, joining the application or choosing its exit
+   * status.
+   */
   private static final String OF_A_CLIENT =
       """
       raft-actors.node { node-id = "", initial-nodes = [] }
       raft-actors.remote.shut-down-at-other-cluster = off
+      raft-actors.admin.server.port = off
       pekko { loglevel = WARNING, log-dead-letters = off, extensions = [] }
       pekko.actor { provider = remote, typed.extensions = [] }
       pekko.remote { warn-about-direct-use = off, warn-unsafe-watch-outside-cluster = off }

@@ -137,6 +137,7 @@ final class TestNode {
     // A restarted node does not greet a client, so the client's own handshakes must come often.
     own.put("pekko.remote.artery.advanced.inject-handshake-interval", "1s");
     own.put("raft-actors.node.node-id", "");
+    own.put("raft-actors.admin.server.port", "off");
     own.put("raft-actors.remote.nodes", config.getStringList("raft-actors.node.initial-nodes"));
     return ActorSystem.create(
         Behaviors.empty(), SYSTEM, ConfigFactory.parseMap(own).withFallback(config));

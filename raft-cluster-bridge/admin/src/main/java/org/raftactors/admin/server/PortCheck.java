@@ -1,4 +1,4 @@
-package org.raftactors.examples.kv;
+package org.raftactors.admin.server;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -7,23 +7,23 @@ import java.net.ServerSocket;
 import java.net.UnknownHostException;
 
 /**
- * A look at a port before anything starts: remoting tells of one that is in use with a page of
- * stack traces.
+ * Checks a port before a server binds it, because Pekko reports a port that is in use with a page
+ * of stack traces.
  */
-final class PortCheck {
+public final class PortCheck {
 
   private PortCheck() {}
 
   /**
    * Makes sure that this process can listen at a port.
    *
-   * @param argument that says which port
+   * @param argument the option or setting that names the port
    * @param host the name or address to bind, or what remoting takes for one, as {@code
    *     <getHostAddress>}, which is not looked at
    * @param port 0 for any
    * @throws IllegalArgumentException naming all of them, if it cannot
    */
-  static void require(String argument, String host, int port) {
+  public static void require(String argument, String host, int port) {
     if (host.isEmpty() || host.startsWith("<")) {
       return;
     }

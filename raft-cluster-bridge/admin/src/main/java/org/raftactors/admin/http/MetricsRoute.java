@@ -1,11 +1,13 @@
-package org.raftactors.examples.metrics;
+package org.raftactors.admin.http;
 
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Directives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /metrics}. Micrometer is loaded by the first scrape, so that a start does not pay for
  * it. One scrape runs at a time, and requests that come meanwhile share its answer.
  */
-public final class MetricsRoute {
+final class MetricsRoute {
 
   private static final String TEXT_FORMAT = "text/plain; version=0.0.4; charset=utf-8";
 
@@ -22,22 +24,15 @@ public final class MetricsRoute {
   private @Nullable CompletableFuture<HttpResponse> running;
 
   /** Used by one scrape after the other. */
-  private @Nullable Scraper scraper;
+  private @Nullable Supplier<?> scraper;
 
-  private MetricsRoute(ActorSystem<?> system) {
+  MetricsRoute(ActorSystem<?> system) {
     this.system = system;
   }
 
-  /**
-   * Makes the route. It checks no caller.
-   *
-   * @param system the actor system of the node
-   * @return to be made once for a node
-   */
-  public static Route of(ActorSystem<?> system) {
-    MetricsRoute route = new MetricsRoute(system);
+  Route create() {
     return Directives.path(
-        "metrics", () -> Directives.get(() -> Directives.completeWithFuture(route.answer())));
+        "metrics", () -> Directives.get(() -> Directives.completeWithFuture(answer())));
   }
 
   private synchronized CompletionStage<HttpResponse> answer() {
@@ -49,17 +44,31 @@ public final class MetricsRoute {
 
   /** The node's pools may be full of calls that hang, just when its metrics are needed. */
   private static void onOwnThread(Runnable scrape) {
-    Thread thread = new Thread(scrape, "metrics-scrape");
+    Thread thread = new Thread(scrape, "raft-metrics-scrape");
     thread.setDaemon(true);
     thread.start();
   }
 
   private HttpResponse scrape() {
-    if (scraper == null) {
-      scraper = new Scraper(system);
+    try {
+      if (scraper == null) {
+        var make =
+            Class.forName("org.raftactors.metrics.Scraper")
+                .getDeclaredConstructor(ActorSystem.class);
+        make.setAccessible(true);
+        scraper = (Supplier<?>) make.newInstance(system);
+      }
+    } catch (ClassNotFoundException | NoClassDefFoundError e) {
+      return AdminRoutes.error(
+          StatusCodes.NOT_FOUND,
+          "no-metrics",
+          "metrics need the artifact raft-cluster-metrics and its dependencies on the class path,"
+              + " but there is no class "
+              + e.getMessage());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("the metrics cannot be bound: " + e.getCause(), e);
     }
-    return HttpResponse.create()
-        .withEntity(
-            ContentTypes.parse(TEXT_FORMAT), scraper.scrape().getBytes(StandardCharsets.UTF_8));
+    byte[] text = scraper.get().toString().getBytes(StandardCharsets.UTF_8);
+    return HttpResponse.create().withEntity(ContentTypes.parse(TEXT_FORMAT), text);
   }
 }

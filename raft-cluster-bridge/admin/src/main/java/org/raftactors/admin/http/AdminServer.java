@@ -1,0 +1,181 @@
+package org.raftactors.admin.http;
+
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.extractUnmatchedPath;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLEngine;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.ConnectionContext;
+import org.apache.pekko.http.javadsl.Http;
+import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.http.javadsl.ServerBuilder;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.admin.auth.Access;
+import org.raftactors.admin.auth.BrowserGuard;
+import org.raftactors.admin.auth.TokenGuard;
+import org.raftactors.admin.server.HttpsSettings;
+import org.raftactors.admin.server.PortCheck;
+import org.raftactors.cluster.NodeHealth;
+import org.raftactors.cluster.RaftRemote;
+import org.raftactors.cluster.node.OperatorServer;
+import org.raftactors.security.Security;
+import org.raftactors.settings.SettingsReader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The server that {@code raft-actors.admin.server.port} starts. It shares only the actor system
+ * with the servers of the application, and does not follow their settings in {@code pekko.http}.
+ * {@link OperatorServer} finds this class by its name.
+ */
+final class AdminServer implements OperatorServer {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
+  private static final String INTERFACE = SECTION + ".interface";
+  private static final String PLAIN_TEXT = "raft-actors.security.plain-text";
+  private static final Pattern HEALTH = Pattern.compile("/health/\\w+");
+  private static final Pattern HEALTH_AND_METRICS = Pattern.compile("/health/\\w+|/metrics");
+  private static final Duration LAST_REQUESTS = Duration.ofSeconds(1);
+
+  private static final String RESTRICTION =
+      "a server beyond loopback serves only health checks and metrics until %s is set"
+          .formatted(TokenGuard.SETTING);
+  private static final String NO_NODE =
+      "a client without a replica serves only /health/live, /health/ready and /metrics: ask a node";
+
+  /**
+   * Pekko's own answer to a request that is still under way is 503, which would mean that nothing
+   * was done. Some load balancers send health checks without a Host header.
+   */
+  private static final String HTTP =
+      """
+      pekko.http.server {
+        request-timeout = infinite
+        termination-deadline-exceeded-response.status = 504
+        default-host-header = localhost
+        max-connections = 256
+      }
+      """;
+
+  @Override
+  public void serve(
+      ActorSystem<?> system, int port, @Nullable RaftRemote client, CompletionStage<?> stop) {
+    Config config = system.settings().config();
+    String host =
+        SettingsReader.of(config, SECTION)
+            .text("interface", text -> !text.isBlank(), "an address, such as 127.0.0.1");
+    InetAddress address = resolve(host);
+    Route routes = client == null ? ofNode(system) : ofClient(system, client);
+    boolean hasTokens = !config.getString(TokenGuard.SETTING).isEmpty();
+    Route guarded =
+        hasTokens
+            ? new TokenGuard(system, Access::ofAdminRoutes).guard(routes)
+            : withoutTokens(system, address, routes);
+    ServerBuilder server =
+        Http.get(system).newServerAt(address.getHostAddress(), port).withSettings(settings(config));
+    Optional<Supplier<SSLEngine>> https = HttpsSettings.engines(system, SECTION + ".https");
+    if (https.isPresent()) {
+      server = server.enableHttps(ConnectionContext.httpsServer(https.get()::get));
+    } else if (hasTokens || config.getString(PLAIN_TEXT).equals("refused")) {
+      // Without tokens, no data is served beyond loopback, so the usual warning would be untrue.
+      Security.get(system).checkPlainText("the server for operators", host);
+    }
+    PortCheck.require(SECTION + ".port", host, port);
+    ServerBinding binding = await(server.bind(guarded), host, port);
+    var unused = stop.thenRun(() -> terminate(binding));
+    LOG.info(
+        "The server for operators listens at {}://{}:{}{}",
+        https.isPresent() ? "https" : "http",
+        host,
+        port,
+        hasTokens || address.isLoopbackAddress() ? "" : ", but " + RESTRICTION);
+  }
+
+  private static InetAddress resolve(String host) {
+    try {
+      return InetAddress.getByName(host);
+    } catch (UnknownHostException e) {
+      throw new IllegalArgumentException(
+          INTERFACE + " = " + host + " must be an address or a known name of this machine", e);
+    }
+  }
+
+  private static ServerSettings settings(Config application) {
+    Config defaults =
+        ConfigFactory.parseResources(Http.class.getClassLoader(), "reference.conf")
+            .withOnlyPath("pekko.http")
+            .resolve();
+    return ServerSettings.create(
+        ConfigFactory.parseString(HTTP)
+            .withFallback(defaults)
+            .withFallback(application.withoutPath("pekko.http")));
+  }
+
+  private static Route ofNode(ActorSystem<?> system) {
+    return concat(AdminRoutes.of(system), AdminRoutes.page(), AdminRoutes.metrics(system));
+  }
+
+  private static Route ofClient(ActorSystem<?> system, RaftRemote client) {
+    CompletableFuture<String> replaced = client.whenReplaced().toCompletableFuture();
+    return concat(
+        AdminRoutes.health(() -> CompletableFuture.completedStage(health(client, replaced))),
+        AdminRoutes.metrics(system),
+        complete(AdminRoutes.error(StatusCodes.NOT_FOUND, "no-node", NO_NODE)));
+  }
+
+  private static NodeHealth health(RaftRemote client, CompletableFuture<String> replaced) {
+    if (replaced.isDone()) {
+      return new NodeHealth(false, false, List.of(replaced.join()));
+    }
+    return client.clusterId().isPresent()
+        ? new NodeHealth(true, true, List.of())
+        : new NodeHealth(true, false, List.of("no node has answered this client yet"));
+  }
+
+  /**
+   * The server's address decides, and not that of the caller, because a proxy on this machine makes
+   * every caller look local. Load balancers ask for the health under any host name.
+   */
+  private static Route withoutTokens(ActorSystem<?> system, InetAddress address, Route routes) {
+    Pattern open = address.isLoopbackAddress() ? HEALTH : HEALTH_AND_METRICS;
+    Route others =
+        address.isLoopbackAddress()
+            ? new BrowserGuard(system).guard(routes)
+            : complete(AdminRoutes.error(StatusCodes.FORBIDDEN, "forbidden", RESTRICTION));
+    return extractUnmatchedPath(path -> open.matcher(path).matches() ? routes : others);
+  }
+
+  private static ServerBinding await(
+      CompletionStage<ServerBinding> binding, String host, int port) {
+    try {
+      return binding.toCompletableFuture().copy().orTimeout(1, TimeUnit.MINUTES).join();
+    } catch (CompletionException e) {
+      var unused = binding.thenAccept(AdminServer::terminate);
+      throw new IllegalArgumentException(
+          "the server for operators cannot listen at %s:%d: %s".formatted(host, port, e.getCause()),
+          e);
+    }
+  }
+
+  private static void terminate(ServerBinding binding) {
+    var unused = binding.terminate(LAST_REQUESTS);
+  }
+}
