@@ -1,7 +1,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: kv
+  name: app
 spec:
   # One, however many pods there are: any two may hold two of a partition's three replicas.
   maxUnavailable: 1
@@ -9,4 +9,4 @@ spec:
   unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:
     matchLabels:
-      app.kubernetes.io/name: kv
+      app.kubernetes.io/name: app

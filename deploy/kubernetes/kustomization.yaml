@@ -1,4 +1,5 @@
-# The key-value service on three pods. src-docs/deploying.md has the secrets and the first start.
+# Your application on three pods, each with a node of the journal. src-docs/deploying.md has the
+# secrets and the first start. The comments that begin with "Yours" mark what you have to set.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -8,6 +9,7 @@ resources:
   - disruption-budget.yaml
   - network-policy.yaml
 images:
-  - name: raft-actors-kv
-    newName: registry.example/raft-actors-kv
-    newTag: 0.4.0-SNAPSHOT
+  # Yours: the image.
+  - name: app
+    newName: registry.example/shop
+    newTag: "1.0"

@@ -1,28 +1,30 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: kv
+  name: app
 spec:
   podSelector:
     matchLabels:
-      app.kubernetes.io/name: kv
+      app.kubernetes.io/name: app
   policyTypes: [Ingress]
   ingress:
+    # The pods, and members without a replica. All ports are open to them, because the nodes connect
+    # to a command such as "events" at any free port.
     - from:
         - podSelector:
             matchLabels:
-              app.kubernetes.io/name: kv
-      ports:
-        - port: 2551
-        - port: 2552
-        - port: 8081
-    # Clients and Prometheus: labelled pods of this namespace, and all pods of labelled namespaces.
+              app.kubernetes.io/name: app
+        - podSelector:
+            matchLabels:
+              app-member: "true"
+    # Callers and Prometheus: labelled pods of this namespace, and all pods of labelled namespaces.
     - from:
         - podSelector:
             matchLabels:
-              kv-client: "true"
+              app-client: "true"
         - namespaceSelector:
             matchLabels:
-              kv-client: "true"
+              app-client: "true"
       ports:
-        - port: 8081
+        - port: http
+        - port: admin

@@ -2,25 +2,25 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: kv-nodes
+  name: app-nodes
 spec:
   clusterIP: None
   # A node becomes ready only after the others have found it.
   publishNotReadyAddresses: true
   selector:
-    app.kubernetes.io/name: kv
+    app.kubernetes.io/name: app
   ports:
     - {name: remoting, port: 2551, targetPort: remoting}
     - {name: links, port: 2552, targetPort: links}
-    - {name: https, port: 8081, targetPort: https}
+    - {name: admin, port: 8558, targetPort: admin}
 ---
-# For clients. Any ready node passes a request on to the leader.
+# For the callers of your application.
 apiVersion: v1
 kind: Service
 metadata:
-  name: kv
+  name: app
 spec:
   selector:
-    app.kubernetes.io/name: kv
+    app.kubernetes.io/name: app
   ports:
-    - {name: https, port: 8081, targetPort: https}
+    - {name: http, port: 80, targetPort: http}

@@ -1,16 +1,73 @@
-# Read by kv-pod at each start of a container.
+# Each container reads the file with the name of its pod, instead of application.conf.
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: kv
+  name: app
 data:
-  # Number of pods that create the cluster, and of replicas of each partition at first. It never
-  # changes: further pods join.
-  KV_INITIAL_NODES: "3"
-  # Number of partitions, fixed at the first start.
-  KV_PARTITIONS: "16"
-  # Pods that are no longer on their first volume. With "kv-1=2 kv-4=3", pod kv-1 is on its second
-  # one and runs node kv-1-g2, which replaces node kv-1. Entries stay for good.
-  KV_GENERATIONS: ""
-  # Half of the memory is left to RocksDB, buffers and the JVM itself.
-  KV_NODE_JAVA_OPTS: -XX:MaxRAMPercentage=50 -XX:+UseParallelGC -XX:MetaspaceSize=160m -XX:+ExitOnOutOfMemoryError
+  # Each pod needs a file. The first three pods create the cluster, and any further pod joins it:
+  #
+  #   app-3.conf: include required("join.conf")
+  #
+  # A pod on a new volume needs a new node id. Keep its file like this for good:
+  #
+  #   app-1.conf: |
+  #     include required("join.conf")
+  #     raft-actors.node { node-id = app-1-g2, replaces = app-1 }
+  app-0.conf: include required("node.conf")
+  app-1.conf: include required("node.conf")
+  app-2.conf: include required("node.conf")
+
+  node.conf: |
+    include required(classpath("raft-guest-tls.conf"))
+    include required(classpath("application.conf"))
+
+    # Yours: the name of the actor system, instead of "shop".
+    pekko.cluster.seed-nodes = [
+      "pekko://shop@app-0."${POD_DOMAIN}":2551"
+      "pekko://shop@app-1."${POD_DOMAIN}":2551"
+      "pekko://shop@app-2."${POD_DOMAIN}":2551"
+    ]
+    pekko.remote.artery {
+      canonical { hostname = ${POD_NAME}"."${POD_DOMAIN}, port = 2551 }
+      bind { hostname = "0.0.0.0", port = 2551 }
+    }
+
+    raft-actors {
+      node {
+        node-id = ${POD_NAME}
+        # This list never changes.
+        initial-nodes = [
+          "app-0@app-0."${POD_DOMAIN}":2551"
+          "app-1@app-1."${POD_DOMAIN}":2551"
+          "app-2@app-2."${POD_DOMAIN}":2551"
+        ]
+        bootstrap = off
+        bootstrap = ${?RAFT_BOOTSTRAP}
+      }
+      replication-link.port = 2552
+      persistence.rocksdb.store.directory = "/var/lib/raft"
+      admin.server { interface = "0.0.0.0", port = 8558 }
+      security {
+        tokens = "/etc/raft/tokens/tokens"
+        tls.certificate = "/etc/raft/tls/tls.crt"
+        tls.key = "/etc/raft/tls/tls.key"
+        tls.ca = "/etc/raft/tls/ca.crt"
+        tls.crl = "/etc/raft/tls/ca.crl"
+      }
+
+      # Yours: s3://bucket/prefix, or a directory that all pods mount. Empty means no backups.
+      periodic-backups.location = ""
+    }
+
+  join.conf: |
+    include required("node.conf")
+
+    raft-actors.node {
+      join = on
+      # The present node ids of the first three pods.
+      initial-nodes = [
+        "app-0@app-0."${POD_DOMAIN}":2551"
+        "app-1@app-1."${POD_DOMAIN}":2551"
+        "app-2@app-2."${POD_DOMAIN}":2551"
+      ]
+    }

@@ -1,10 +1,10 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: kv
+  name: app
 spec:
   replicas: 3
-  serviceName: kv-nodes
+  serviceName: app-nodes
   # No node is ready before the others run.
   podManagementPolicy: Parallel
   # A rolling update ignores the disruption budget, and may stop a pod while another one is down.
@@ -13,13 +13,13 @@ spec:
     type: OnDelete
   selector:
     matchLabels:
-      app.kubernetes.io/name: kv
+      app.kubernetes.io/name: app
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: kv
+        app.kubernetes.io/name: app
     spec:
-      # A node hands over its leaderships at SIGTERM, and gives up a clean stop after 120 s.
+      # At SIGTERM, the node hands over its leaderships, serves while the shards move, and closes its store.
       terminationGracePeriodSeconds: 150
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -29,7 +29,7 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels:
-                  app.kubernetes.io/name: kv
+                  app.kubernetes.io/name: app
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
@@ -37,7 +37,7 @@ spec:
           whenUnsatisfiable: DoNotSchedule
           labelSelector:
             matchLabels:
-              app.kubernetes.io/name: kv
+              app.kubernetes.io/name: app
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -47,24 +47,13 @@ spec:
         seccompProfile:
           type: RuntimeDefault
       containers:
-        - name: kv
-          image: raft-actors-kv
-          command: [kv-pod, run]
-          args: [
-            --bind, 0.0.0.0,
-            --link-port, "2552",
-            --http-port, "8081",
-            --data-dir, /var/lib/kv,
-            --tls-cert, /etc/kv/tls/tls.crt,
-            --tls-key, /etc/kv/tls/tls.key,
-            --tls-ca, /etc/kv/tls/ca.crt,
-            --tls-crl, /etc/kv/tls/ca.crl,
-            --tokens, /etc/kv/tokens/tokens,
-          ]
+        - name: app
+          image: app
           envFrom:
-            - configMapRef: {name: kv}
-            # Exists during the first start only, with KV_BOOTSTRAP=on.
-            - configMapRef: {name: kv-first-start, optional: true}
+            # Exists during the first start only, with RAFT_BOOTSTRAP=on.
+            - configMapRef: {name: app-first-start, optional: true}
+            # The credentials for the bucket of the backups, such as AWS_ACCESS_KEY_ID.
+            - secretRef: {name: app-backups, optional: true}
           env:
             - name: POD_NAME
               valueFrom:
@@ -72,38 +61,46 @@ spec:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
-            - {name: KV_DOMAIN, value: kv-nodes.$(POD_NAMESPACE).svc.cluster.local}
-            - {name: KV_REMOTING_PORT, value: "2551"}
-            # For kv-admin within the pod.
-            - {name: KV_NODES, value: "https://$(POD_NAME).$(KV_DOMAIN):8081"}
-            - {name: RAFT_CA, value: /etc/kv/tls/ca.crt}
-            - {name: RAFT_TOKEN_FILE, value: /etc/kv/tokens/admin-token}
+            - {name: POD_DOMAIN, value: app-nodes.$(POD_NAMESPACE).svc.cluster.local}
+            # Every start of java reads this. Half of the memory is left to RocksDB, buffers and the JVM.
+            - name: JDK_JAVA_OPTIONS
+              value: >-
+                -Dconfig.file=/etc/raft/settings/$(POD_NAME).conf -Dsun.net.inetaddr.ttl=5
+                -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError
+            # RocksDB unpacks its library under a fixed name then, so killed containers leave no copies.
+            - {name: ROCKSDB_SHAREDLIB_DIR, value: /tmp}
+            # Yours: the jars in the image. This and the next variables are for commands within the pod.
+            - {name: CLASSPATH, value: "/app/lib/*"}
+            - {name: RAFT_NODES, value: "https://$(POD_NAME).$(POD_DOMAIN):8558"}
+            - {name: RAFT_CA, value: /etc/raft/tls/ca.crt}
+            - {name: RAFT_TOKEN_FILE, value: /etc/raft/tokens/admin-token}
           ports:
             - {name: remoting, containerPort: 2551}
             - {name: links, containerPort: 2552}
-            - {name: https, containerPort: 8081}
+            - {name: admin, containerPort: 8558}
+            # Yours: the port of the application.
+            - {name: http, containerPort: 8080}
           # A node that waits for others, or reads its log, is live: no probe restarts it for that.
           startupProbe:
-            httpGet: {path: /health/live, port: https, scheme: HTTPS}
+            httpGet: {path: /health/live, port: admin, scheme: HTTPS}
             periodSeconds: 2
             timeoutSeconds: 15
             failureThreshold: 150
           livenessProbe:
-            httpGet: {path: /health/live, port: https, scheme: HTTPS}
+            httpGet: {path: /health/live, port: admin, scheme: HTTPS}
             periodSeconds: 20
             timeoutSeconds: 15
             failureThreshold: 6
           # Three failures take longer than an election, during which no node is ready.
           readinessProbe:
-            httpGet: {path: /health/ready, port: https, scheme: HTTPS}
+            httpGet: {path: /health/ready, port: admin, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 3
           lifecycle:
-            # Time for the client service to stop sending new connections here.
+            # Time for the service to stop sending new connections here.
             preStop:
-              exec:
-                command: [sleep, "5"]
+              sleep: {seconds: 5}
           # No limit on the processor: a throttled leader misses heartbeats.
           resources:
             requests: {cpu: "1", memory: 2Gi}
@@ -115,17 +112,20 @@ spec:
             capabilities:
               drop: [ALL]
           volumeMounts:
-            - {name: data, mountPath: /var/lib/kv}
+            - {name: data, mountPath: /var/lib/raft}
             - {name: tmp, mountPath: /tmp}
-            - {name: tls, mountPath: /etc/kv/tls, readOnly: true}
-            - {name: tokens, mountPath: /etc/kv/tokens, readOnly: true}
+            - {name: settings, mountPath: /etc/raft/settings, readOnly: true}
+            - {name: tls, mountPath: /etc/raft/tls, readOnly: true}
+            - {name: tokens, mountPath: /etc/raft/tokens, readOnly: true}
       volumes:
         - name: tmp
           emptyDir: {}
+        - name: settings
+          configMap: {name: app}
         - name: tls
-          secret: {secretName: kv-tls, defaultMode: 0440}
+          secret: {secretName: app-tls, defaultMode: 0440}
         - name: tokens
-          secret: {secretName: kv-tokens, defaultMode: 0440}
+          secret: {secretName: app-tokens, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata:
         name: data

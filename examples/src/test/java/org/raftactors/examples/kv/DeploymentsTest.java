@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.examples.process.Programs;
 
-/** The files in {@code deploy} start nodes with command lines that {@code kv-node} takes. */
+/** The deployments of the key-value service use command lines that {@code kv-node} takes. */
 class DeploymentsTest {
 
-  private static final Path KUBERNETES = Path.of("..", "deploy", "kubernetes");
+  private static final Path KUBERNETES = Path.of("kubernetes").toAbsolutePath();
   private static final Path UNIT = Path.of("..", "deploy", "systemd", "kv-node.service");
   private static final String CONTAINER = "/spec/template/spec/containers/0";
 

@@ -1,10 +1,10 @@
 # The key-value service. From the root of the project:
 #   mvn -B -Dmaven.test.skip clean package
-#   docker build -f deploy/kubernetes/Dockerfile -t raft-actors-kv .
+#   docker build -f examples/kubernetes/Dockerfile -t raft-actors-kv .
 FROM eclipse-temurin:17-jre
 COPY examples/target/lib /opt/kv/examples/target/lib
 COPY examples/target/raft-actors-examples-*.jar /opt/kv/examples/target/
-COPY examples/bin deploy/kubernetes/kv-pod /opt/kv/examples/bin/
+COPY examples/bin examples/kubernetes/kv-pod /opt/kv/examples/bin/
 RUN install -d -o 10001 -g 10001 /var/lib/kv
 ENV PATH=/opt/kv/examples/bin:$PATH
 USER 10001:10001
