@@ -13,12 +13,20 @@
   <name>Raft Actors tools</name>
   <description>The benchmark and the chaos runner. A deployed service does not need them.</description>
 
-  <!-- The scripts add only this module's jar to examples/target/lib, so each library that it needs must be there. -->
+  <!-- The scripts add this module's jar to examples/target/lib. Only chaos-journal-node also gets this module's target/lib. -->
   <dependencies>
     <dependency>
       <groupId>org.raftactors</groupId>
       <artifactId>raft-actors-examples</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-persistence</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId>
     </dependency>
     <!-- Micrometer brings it into examples/target/lib. -->
     <dependency>
@@ -41,6 +49,44 @@
 
   <build>
     <plugins>
+      <!-- Jars that an earlier build has copied would stay on the class path of the script. -->
+      <plugin>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>jars-of-earlier-builds</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/lib</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>class-path-of-the-journal-node</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>raft-cluster-persistence,pekko-cluster-sharding_${scala.binary.version},pekko-cluster-sharding-typed_${scala.binary.version}</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- These tests keep two processors busy and judge how long answers take, so they run one at a time. -->
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>

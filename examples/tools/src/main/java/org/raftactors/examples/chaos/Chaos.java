@@ -49,13 +49,26 @@ public final class Chaos {
    * @param line the figures
    * @param findings violations and reasons for doubt, for people
    */
-  record Result(int status, ObjectNode line, List<String> findings) {}
+  record Result(int status, ObjectNode line, List<String> findings) {
+
+    static Result of(Findings findings, ObjectNode line) {
+      int status =
+          switch (findings.verdict()) {
+            case PASSED -> 0;
+            case VIOLATED -> 1;
+            case INCONCLUSIVE -> NOBODY_KNOWS;
+          };
+      List<String> texts = new ArrayList<>(findings.violations());
+      findings.doubts().forEach(text -> texts.add("inconclusive: " + text));
+      return new Result(status, line, texts);
+    }
+  }
 
   /** Before there was any load: nothing is known. */
-  private static final class NotStarted extends Exception {
+  static final class NotStarted extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private NotStarted() {
+    NotStarted() {
       super("the nodes did not become ready; see their logs");
     }
   }
@@ -106,7 +119,10 @@ public final class Chaos {
     Runtime.getRuntime().addShutdownHook(hook);
     Result result;
     try {
-      result = new Chaos(options, cluster).run();
+      result =
+          options.runsJournal()
+              ? new JournalChaos(options, cluster).run()
+              : new Chaos(options, cluster).run();
       if (result.status() != 0 || options.keep()) {
         for (ChaosNode node : cluster.nodes()) {
           node.keep();
@@ -360,14 +376,6 @@ public final class Chaos {
     if (!options.report().equals(ChaosOptions.NONE)) {
       Files.writeString(options.report(), new Report(run, findings, line).html());
     }
-    int status =
-        switch (verdict) {
-          case PASSED -> 0;
-          case VIOLATED -> 1;
-          case INCONCLUSIVE -> NOBODY_KNOWS;
-        };
-    List<String> texts = new ArrayList<>(findings.violations());
-    findings.doubts().forEach(text -> texts.add("inconclusive: " + text));
-    return new Result(status, line, texts);
+    return Result.of(findings, line);
   }
 }

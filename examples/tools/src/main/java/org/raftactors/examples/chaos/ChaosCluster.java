@@ -31,7 +31,7 @@ final class ChaosCluster implements AutoCloseable {
   private final List<ChaosNode> nodes = new ArrayList<>();
   private final Map<Fault.Direction, Link> links = new HashMap<>();
   private final List<Proxy> proxies = new ArrayList<>();
-  private final List<SmallDisk> disks = new ArrayList<>();
+  private final List<OwnDisk> disks = new ArrayList<>();
   private final NodeClient client = new NodeClient();
 
   ChaosCluster(ChaosOptions options, Path root) throws IOException {
@@ -57,7 +57,7 @@ final class ChaosCluster implements AutoCloseable {
                   name(place),
                   place.number() < options.nodes() ? initial : List.of("--join", seeds)),
               place.home(),
-              disk(place.home()),
+              mount(place.home()),
               place.number() >= options.firstNodes()));
       Map<InetAddress, Link> toThis = new HashMap<>();
       for (Place from : places) {
@@ -75,11 +75,13 @@ final class ChaosCluster implements AutoCloseable {
     return "n" + (place.number() + 1);
   }
 
-  private @Nullable SmallDisk disk(Path home) throws IOException {
-    if (!options.faults().contains(Fault.Kind.FULL)) {
+  private @Nullable OwnDisk mount(Path home) throws IOException {
+    boolean fills = options.faults().contains(Fault.Kind.FULL);
+    boolean hangs = options.faults().contains(Fault.Kind.HANG);
+    if (!fills && !hangs) {
       return null;
     }
-    SmallDisk disk = SmallDisk.mount(home);
+    OwnDisk disk = hangs ? OwnDisk.mountImage(home, fills) : OwnDisk.mount(home);
     disks.add(disk);
     return disk;
   }
@@ -106,6 +108,30 @@ final class ChaosCluster implements AutoCloseable {
 
   List<ChaosNode> nodes() {
     return nodes;
+  }
+
+  List<Place> places() {
+    return places;
+  }
+
+  /** The disk of a place, which exists if a fault of the run needs it. */
+  OwnDisk disk(int place) {
+    return disks.get(place);
+  }
+
+  /** True if one node at least knows that the cluster has let another node go. */
+  boolean isGone(String id) {
+    for (ChaosNode node : expected()) {
+      Reply reply = client.get(node.process(), "/cluster/nodes");
+      if (reply.status() == 200) {
+        for (JsonNode each : reply.json().get("nodes")) {
+          if (each.get("id").asText().equals(id) && each.get("state").asText().equals("gone")) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
   }
 
   Link link(Fault.Direction direction) {
@@ -267,6 +293,9 @@ final class ChaosCluster implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    for (OwnDisk disk : disks) {
+      disk.stopHanging();
+    }
     for (ChaosNode node : nodes) {
       try {
         var unused = node.kill(); // counts as struck for good, so nobody starts it again

@@ -26,7 +26,7 @@ final class ChaosNode {
 
   private final List<NodeProcess> processes = new CopyOnWriteArrayList<>();
   private final Path home;
-  private final @Nullable SmallDisk disk;
+  private final @Nullable OwnDisk disk;
   private int down;
   private int paused;
   private int soundLines = Integer.MAX_VALUE;
@@ -43,7 +43,7 @@ final class ChaosNode {
    * @param disk which that is on, null if it shares one
    * @param vacant true if the process is never to run
    */
-  ChaosNode(NodeProcess process, Path home, @Nullable SmallDisk disk, boolean vacant) {
+  ChaosNode(NodeProcess process, Path home, @Nullable OwnDisk disk, boolean vacant) {
     processes.add(process);
     this.home = home;
     this.disk = disk;
@@ -136,7 +136,7 @@ final class ChaosNode {
 
   /** Leaves hardly any room on its disk, or none. */
   synchronized Strike.Effect fill(long leave) throws IOException {
-    SmallDisk full = disk;
+    OwnDisk full = disk;
     if (full == null) {
       throw new IllegalStateException(process().id() + " has no disk of its own");
     }

@@ -14,6 +14,8 @@ import picocli.CommandLine.Option;
 /**
  * The command line.
  *
+ * @param workload what the nodes run
+ * @param journal the size of the journal's workload
  * @param nodes 3 or 5, in the beginning
  * @param seconds seconds of load and faults
  * @param faults kinds of faults that may strike the nodes
@@ -28,9 +30,11 @@ import picocli.CommandLine.Option;
  * @param dataDir directory of the nodes' data and logs; empty for a temporary one
  * @param patienceSeconds seconds within which all nodes must be back, once all is well
  * @param keep true if that directory stays even if all is well
- * @param script {@code chaos-node}
+ * @param script the program of a node
  */
 record ChaosOptions(
+    Workload workload,
+    Journal journal,
     int nodes,
     int seconds,
     Set<Fault.Kind> faults,
@@ -50,6 +54,18 @@ record ChaosOptions(
   static final Path NONE = Path.of("");
 
   private static final int MOST_NODES = 5;
+  private static final Set<String> ONLY_JOURNAL = Set.of("--entities", "--event-bytes", "--rate");
+  private static final Set<String> ONLY_KV =
+      Set.of("--state", "--load", "--increments", "--drift", "--sleep", "--report");
+
+  /** The application of the nodes. */
+  enum Workload {
+    KV,
+    JOURNAL
+  }
+
+  /** The number of accounts, the size of an event, and the requests a second. */
+  record Journal(int entities, int eventBytes, int rate) {}
 
   /** The option {@code --state} of the nodes. */
   enum State {
@@ -72,7 +88,10 @@ record ChaosOptions(
     USUAL,
 
     /** Each after a few seconds, and next to nothing kept of the log: who was away gets one. */
-    EAGER;
+    EAGER,
+
+    /** The settings for large states, which need less room on the disk. */
+    LEAN;
 
     private static final String PREFIX = "raft-actors.partition.";
 
@@ -80,6 +99,11 @@ record ChaosOptions(
     List<String> settings() {
       return switch (this) {
         case USUAL -> List.of();
+        case LEAN ->
+            List.of(
+                PREFIX + "snapshots-kept=1",
+                PREFIX + "snapshot-growth=0.25",
+                PREFIX + "snapshot-after-bytes=32MiB");
         case EAGER ->
             List.of(
                 PREFIX + "snapshot-after-entries=200",
@@ -95,6 +119,11 @@ record ChaosOptions(
 
   ChaosOptions {
     faults = Set.copyOf(faults);
+    if (workload == Workload.JOURNAL
+        && (faults.contains(Fault.Kind.DAMAGE) || faults.contains(Fault.Kind.FULL))) {
+      throw new IllegalArgumentException(
+          "--faults has damage or full, but --workload journal has only the other faults");
+    }
     if (faults.contains(Fault.Kind.RESHAPE) && nodes != 3) {
       throw new IllegalArgumentException(
           "--nodes is '" + nodes + "', but must be 3 if --faults has reshape");
@@ -108,6 +137,11 @@ record ChaosOptions(
             "--faults has damage and members, but each may cost a partition a replica: choose one");
       }
     }
+  }
+
+  /** True if the nodes run accounts on the journal, instead of the key-value service. */
+  boolean runsJournal() {
+    return workload == Workload.JOURNAL;
   }
 
   /** True if the nodes keep their state in rows on disk. */
@@ -142,21 +176,31 @@ record ChaosOptions(
 
   /** Number of nodes in the beginning, with one more to which replicas can move. */
   int firstNodes() {
-    return reshapes() ? nodes + 1 : nodes;
+    return reshapes() && !runsJournal() ? nodes + 1 : nodes;
   }
 
   /** Number of nodes that there may be at a time. */
   int places() {
-    return membersChange() ? MOST_NODES : firstNodes();
+    return membersChange() && !runsJournal() ? MOST_NODES : firstNodes();
   }
 
   static ChaosOptions parse(Path script, String... arguments) {
     Builder builder = new Builder();
     ProgramOptions.parse(builder, List.of(arguments));
+    boolean journal = builder.workload == Workload.JOURNAL;
+    for (String argument : arguments) {
+      String option = argument.replaceFirst("=.*", "");
+      if ((journal ? ONLY_KV : ONLY_JOURNAL).contains(option)) {
+        throw new IllegalArgumentException(
+            option + " belongs to --workload " + (journal ? "kv" : "journal"));
+      }
+    }
     if (builder.nodes == 4) {
       throw new IllegalArgumentException("--nodes is '4', but must be 3 or 5");
     }
     return new ChaosOptions(
+        builder.workload,
+        new Journal(builder.entities, builder.eventBytes, builder.rate),
         builder.nodes,
         builder.seconds,
         builder.faults == null ? Fault.Kind.usual() : Builder.faults(builder.faults),
@@ -171,7 +215,7 @@ record ChaosOptions(
         builder.dataDir == null ? NONE : builder.dataDir.toAbsolutePath(),
         builder.patienceSeconds,
         builder.keep,
-        script);
+        journal ? script.resolveSibling("chaos-journal-node") : script);
   }
 
   static String help() {
@@ -180,6 +224,9 @@ record ChaosOptions(
 
   @Command(name = "chaos")
   static final class Builder {
+    @Option(names = "--workload", paramLabel = "kv|journal")
+    Workload workload = Workload.KV;
+
     @Option(names = "--nodes", paramLabel = "3|5")
     @Range(min = 3, max = 5)
     int nodes = 3;
@@ -194,7 +241,7 @@ record ChaosOptions(
     @Option(names = "--state", paramLabel = "heap|disk")
     State state = State.HEAP;
 
-    @Option(names = "--snapshots", paramLabel = "usual|eager")
+    @Option(names = "--snapshots", paramLabel = "usual|eager|lean")
     Snapshots snapshots = Snapshots.USUAL;
 
     @Option(names = "--load", paramLabel = "light|full")
@@ -210,6 +257,18 @@ record ChaosOptions(
 
     @Option(names = "--sleep")
     boolean sleep;
+
+    @Option(names = "--entities", paramLabel = "N")
+    @Range(min = 100, max = 2_000_000)
+    int entities = 1_000;
+
+    @Option(names = "--event-bytes", paramLabel = "N")
+    @Range(min = 1, max = 262_144)
+    int eventBytes = 256;
+
+    @Option(names = "--rate", paramLabel = "N")
+    @Range(min = 1, max = 1_000)
+    int rate = 50;
 
     @Option(names = "--seed", paramLabel = "N")
     @Range(min = 0)
@@ -237,8 +296,8 @@ record ChaosOptions(
           throw new IllegalArgumentException(
               "--faults has '"
                   + name
-                  + "', but there are kill, terminate, pause, cut, slow, damage, full, members and"
-                  + " reshape",
+                  + "', but there are kill, terminate, pause, cut, slow, narrow, hang, damage,"
+                  + " full, members and reshape",
               e);
         }
       }

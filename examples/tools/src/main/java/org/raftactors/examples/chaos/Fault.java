@@ -15,7 +15,7 @@ import java.util.Set;
  * @param nodes places of the nodes that it strikes, from 0
  * @param links which connections, if it strikes connections
  * @param manner treatment of the bytes on these connections
- * @param delayMillis by how much they are late, if they are
+ * @param delayMillis by how much they are late, or the time that a narrow link takes for a MiB
  */
 record Fault(
     int number,
@@ -38,6 +38,10 @@ record Fault(
     CUT,
     /** Connections between nodes are slow. */
     SLOW,
+    /** Connections between nodes carry few bytes a second. */
+    NARROW,
+    /** A disk of its own that takes no write for a while. */
+    HANG,
     /** SIGKILL, then files are damaged, started again afterwards. */
     DAMAGE,
     /** A disk of its own that fills up, with room again afterwards. */
@@ -54,7 +58,7 @@ record Fault(
 
     /** Default kinds: those that any machine permits, and that leave no lasting damage. */
     static Set<Kind> usual() {
-      return EnumSet.complementOf(EnumSet.of(DAMAGE, FULL, MEMBERS, RESHAPE));
+      return EnumSet.of(KILL, TERMINATE, PAUSE, CUT, SLOW);
     }
   }
 
@@ -83,9 +87,11 @@ record Fault(
       return what + " " + String.join(" ", nodes.stream().map(n -> "n" + (n + 1)).toList());
     }
     String how =
-        kind == Kind.SLOW
-            ? " by " + delayMillis + " ms"
-            : " (" + manner.name().toLowerCase(Locale.ROOT).replace('_', ' ') + ")";
+        switch (kind) {
+          case SLOW -> " by " + delayMillis + " ms";
+          case NARROW -> " to " + 1_024_000 / delayMillis + " KiB/s";
+          default -> " (" + manner.name().toLowerCase(Locale.ROOT).replace('_', ' ') + ")";
+        };
     return what + " " + String.join(" ", links.stream().map(Direction::toString).toList()) + how;
   }
 }

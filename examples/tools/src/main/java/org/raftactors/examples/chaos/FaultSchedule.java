@@ -63,6 +63,17 @@ final class FaultSchedule {
     return faults;
   }
 
+  /** Draws a fault that begins at once, and strikes the process of at most one node. */
+  static Fault drawOne(Random random, int number, Fault.Kind kind, int nodes) {
+    while (true) {
+      Fault fault =
+          new FaultSchedule(random.nextLong(), nodes, Set.of(), 4_000).draw(number, kind, 0);
+      if (fault.nodes().size() <= 1) {
+        return fault;
+      }
+    }
+  }
+
   private void lane(List<Fault> faults, long from, long until, int minGap, int maxGap) {
     long now = from;
     for (int count = 1; ; count++) {
@@ -134,6 +145,17 @@ final class FaultSchedule {
               someLinks(),
               Link.Mode.SLOW,
               between(20, 400));
+      case NARROW ->
+          new Fault(
+              number,
+              kind,
+              at,
+              between(5_000, 15_000),
+              List.of(),
+              someLinks(),
+              Link.Mode.NARROW,
+              between(250, 2_000));
+      case HANG -> process(number, kind, at, between(3_000, 12_000), shuffledNodes().subList(0, 1));
       case DAMAGE -> process(number, kind, at, between(500, 2_000), List.of(toBeDamaged.get(0)));
       case FULL -> process(number, kind, at, between(4_000, 9_000), shuffledNodes().subList(0, 1));
       case MEMBERS, RESHAPE -> throw new IllegalStateException("not drawn here");

@@ -20,6 +20,8 @@ final class Link {
   enum Mode {
     PASS,
     SLOW,
+    /** The connections share a bandwidth. */
+    NARROW,
     /** No byte passes, connections stay open; afterwards everything arrives, late. */
     BLACK_HOLE,
     /** Connections are reset, and new ones as soon as they are made. */
@@ -32,6 +34,8 @@ final class Link {
   private final Set<Socket> sockets = new HashSet<>();
   private Mode mode = Mode.PASS;
   private long delayNanos;
+  private long nanosForAMebibyte;
+  private long busyUntil = System.nanoTime();
   private long affected;
 
   synchronized void impose(int fault, Mode worse, long delayMillis) {
@@ -53,9 +57,14 @@ final class Link {
   private void update() {
     mode = Mode.PASS;
     delayNanos = 0;
+    nanosForAMebibyte = 0;
     for (Imposed one : imposed.values()) {
       mode = one.mode().compareTo(mode) > 0 ? one.mode() : mode;
-      delayNanos = Math.max(delayNanos, one.delayNanos());
+      if (one.mode() == Mode.NARROW) {
+        nanosForAMebibyte = Math.max(nanosForAMebibyte, one.delayNanos());
+      } else {
+        delayNanos = Math.max(delayNanos, one.delayNanos());
+      }
     }
     notifyAll();
   }
@@ -82,6 +91,15 @@ final class Link {
 
   synchronized void forget(Socket socket) {
     sockets.remove(socket);
+  }
+
+  /** Waits for as long as a narrow link takes for these bytes, after those of other connections. */
+  synchronized void awaitBandwidth(int bytes) throws InterruptedException {
+    if (nanosForAMebibyte > 0) {
+      long now = System.nanoTime();
+      busyUntil = (busyUntil - now > 0 ? busyUntil : now) + nanosForAMebibyte * bytes / (1 << 20);
+      awaitPassage(busyUntil);
+    }
   }
 
   /** Waits until bytes may pass that are due at the given time. */

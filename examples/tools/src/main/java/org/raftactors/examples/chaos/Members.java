@@ -1,6 +1,5 @@
 package org.raftactors.examples.chaos;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +120,7 @@ final class Members implements AutoCloseable {
     NodeProcess next = cluster.joining(place, "n" + ++last, List.of("--replaces", old));
     underWay = next + " replaces " + old;
     node.renew(next);
-    await(() -> isReady(next) && isGone(old));
+    await(() -> isReady(next) && cluster.isGone(old));
     return next + " has replaced " + old + ", which lost its disk";
   }
 
@@ -143,21 +142,6 @@ final class Members implements AutoCloseable {
           return true;
         }
         underWay = about + " leaves; " + node + " says " + reply.status() + " " + reply.body();
-      }
-    }
-    return false;
-  }
-
-  /** True if one node at least knows that the cluster has let another one go. */
-  private boolean isGone(String id) {
-    for (ChaosNode node : cluster.expected()) {
-      Reply reply = client.get(node.process(), "/cluster/nodes");
-      if (reply.status() == 200) {
-        for (JsonNode each : reply.json().get("nodes")) {
-          if (each.get("id").asText().equals(id) && each.get("state").asText().equals("gone")) {
-            return true;
-          }
-        }
       }
     }
     return false;

@@ -30,6 +30,11 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     return "127.0.2." + (number + 1);
   }
 
+  /** The address of the journal's workload. Its port is that of the server for operators. */
+  String workload() {
+    return "127.0.3." + (number + 1);
+  }
+
   /** Directory of all files of the node here. */
   Path home() {
     return root.resolve("n" + (number + 1));
@@ -72,7 +77,13 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
       settings.add("raft-actors.persistence.rocksdb.store.mark-interval=0s");
     }
     if (options.faults().contains(Fault.Kind.FULL)) {
-      settings.addAll(SmallDisk.SETTINGS);
+      settings.addAll(OwnDisk.SMALL_SETTINGS);
+    }
+    settings.add("pekko.remote.artery.advanced.tcp.outbound-client-hostname=" + bound());
+    settings.add("raft-actors.replication-link.port=" + linkPort);
+    if (options.runsJournal()) {
+      settings.add("accounts.host=" + workload());
+      return settings;
     }
     if (options.reshapes()) {
       // A partition with a lost replica is neither split nor merged before its repair.
@@ -92,8 +103,6 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     if (number % 2 == 1) {
       settings.add("raftactors.test.clock-drift-ppm=" + -10_000 * options.driftPercent());
     }
-    settings.add("pekko.remote.artery.advanced.tcp.outbound-client-hostname=" + bound());
-    settings.add("raft-actors.replication-link.port=" + linkPort);
     return settings;
   }
 

@@ -107,6 +107,7 @@ final class ProxiedConnection {
       OutputStream out = to.getOutputStream();
       for (Chunk chunk = onTheWay.take(); chunk.bytes.length > 0; chunk = onTheWay.take()) {
         link.awaitPassage(chunk.due);
+        link.awaitBandwidth(chunk.bytes.length);
         out.write(chunk.bytes);
       }
       link.awaitPassage(System.nanoTime());

@@ -93,6 +93,7 @@ final class Strikes implements AutoCloseable {
                 case KILL -> node.kill();
                 case TERMINATE -> node.terminate();
                 case PAUSE -> node.pause();
+                case HANG -> hang(number);
                 case DAMAGE -> node.damage(random);
                 // Little is where writes are refused, none is where they fail.
                 case FULL -> node.fill(random.nextBoolean() ? LITTLE : 0);
@@ -105,6 +106,12 @@ final class Strikes implements AutoCloseable {
     }
     long reset = affected(fault) - before;
     return reset > 0 ? Strike.Effect.full(reset + " connections reset") : effect;
+  }
+
+  /** It does without the node's monitor, which a kill holds until the disk goes on. */
+  private Strike.Effect hang(int place) throws IOException {
+    cluster.disk(place).hang();
+    return Strike.Effect.full("the disk of " + cluster.nodes().get(place) + " hung");
   }
 
   private long affected(Fault fault) {
@@ -123,6 +130,8 @@ final class Strikes implements AutoCloseable {
                   all = all.and(node.goOn());
                 } else if (fault.kind() == Fault.Kind.FULL) {
                   node.free();
+                } else if (fault.kind() == Fault.Kind.HANG) {
+                  cluster.disk(number).goOn();
                 } else {
                   node.mayRun();
                 }

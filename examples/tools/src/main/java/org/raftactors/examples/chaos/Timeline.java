@@ -88,9 +88,9 @@ final class Timeline {
       case TERMINATE -> "#e07b00";
       case PAUSE -> "#7048b6";
       case CUT -> fault.manner() == Link.Mode.SEVER ? "#c2185b" : "#37474f";
-      case SLOW -> "#00838f";
+      case SLOW, NARROW -> "#00838f";
       case DAMAGE -> "#5d4037";
-      case FULL -> "#827717";
+      case FULL, HANG -> "#827717";
       case MEMBERS -> "#1b5e20";
       case RESHAPE -> "#1565c0";
     };

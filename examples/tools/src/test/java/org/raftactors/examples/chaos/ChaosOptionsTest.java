@@ -57,6 +57,9 @@ class ChaosOptionsTest {
     assertWrong("--nodes is '5'", "--nodes", "5", "--faults", "kill,members");
     assertWrong("damage and members", "--faults", "damage,members");
     assertWrong("'--spoon' is not an argument", "--spoon", "1");
+    assertWrong("--rate belongs to --workload journal", "--rate", "5");
+    assertWrong("--sleep belongs to --workload kv", "--workload", "journal", "--sleep");
+    assertWrong("damage or full", "--workload", "journal", "--faults", "full");
     assertWrong("needs a value", "--seed");
   }
 

@@ -48,7 +48,7 @@ class CommandsPageTest {
       | [`benchmark`](#benchmark) | measure speed on your machine |
       | [`beside-etcd`](#beside-etcd) | compare the service's speed with that of etcd |
       | [`chaos`](#chaos) | test real nodes under faults |
-      | [`chaos-node`](#chaos-node) | run a node for `chaos`, which does so itself |
+      | [`chaos-node`](#chaos-node), [`chaos-journal-node`](#chaos-journal-node) | run a node for `chaos`, which does so itself |
       | [`simulate`](#simulate) | test the protocol in a simulation |
 
       `kv-cluster`, `shop` and `demo` build the project if necessary. The other scripts need a finished build, and end with status 1
@@ -79,6 +79,10 @@ class CommandsPageTest {
         "## chaos-node",
         "This script is `kv-node` with further HTTP routes, which only `chaos` uses. It has the"
             + " same options and exit statuses.");
+    section(
+        "## chaos-journal-node",
+        "This script runs one member of the application of `chaos --workload journal`. Only `chaos`"
+            + " starts it.");
     section("## simulate", printed(() -> Simulate.main(HELP)));
     try (Stream<Path> files = Files.list(BIN)) {
       assertThat(files.filter(Files::isExecutable))

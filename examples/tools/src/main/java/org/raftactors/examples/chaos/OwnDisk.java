@@ -10,14 +10,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A small file system in memory, for one node alone, that can be full for a while. */
-final class SmallDisk implements AutoCloseable {
+/** A file system for one node alone, which can be full or can hang for a while. */
+final class OwnDisk implements AutoCloseable {
 
-  private static final int MEBIBYTES = 256;
+  private static final int SMALL_MEBIBYTES = 256;
+  private static final int LARGE_MEBIBYTES = 256 * 1024;
   private static final int BLOCK = 4096;
 
-  /** So that a node on such a disk has room enough, and notices in time that it has not. */
-  static final List<String> SETTINGS =
+  /** So that a node on a small disk has room enough, and notices in time that it has not. */
+  static final List<String> SMALL_SETTINGS =
       List.of(
           "raft-actors.persistence.rocksdb.store.min-free-disk=32MiB",
           "raft-actors.persistence.rocksdb.store.write-buffer-budget=8MiB",
@@ -28,26 +29,73 @@ final class SmallDisk implements AutoCloseable {
 
   private final Path root;
   private final Path ballast;
+  private int hangs;
 
-  private SmallDisk(Path root) {
+  private OwnDisk(Path root) {
     this.root = root;
     this.ballast = root.resolve("ballast");
   }
 
   /**
-   * Mounts one.
+   * Mounts a small file system in memory.
    *
    * @param at an empty directory, made if it is missing
    * @return to be closed
    * @throws IOException if that is not permitted
    */
-  static SmallDisk mount(Path at) throws IOException {
+  static OwnDisk mount(Path at) throws IOException {
     Files.createDirectories(at);
-    String size = "size=" + MEBIBYTES + "m";
+    String size = "size=" + SMALL_MEBIBYTES + "m";
     if (!run("mount", "-t", "tmpfs", "-o", size, "tmpfs", at.toString())) {
       throw new IOException("cannot mount a file system at " + at + ", which 'full' needs");
     }
-    return new SmallDisk(at);
+    return new OwnDisk(at);
+  }
+
+  /**
+   * Mounts a file system that can hang. It lives in a sparse file without a name, so it takes only
+   * the room of its files, and leaves nothing when it is unmounted.
+   *
+   * @param at an empty directory, made if it is missing
+   * @param small true if the disk is to be filled, too
+   * @return to be closed
+   * @throws IOException if that is not permitted
+   */
+  static OwnDisk mountImage(Path at, boolean small) throws IOException {
+    Files.createDirectories(at);
+    Path file = at.resolveSibling(at.getFileName() + ".image");
+    String image = file.toString();
+    try {
+      if (!run("truncate", "-s", (small ? SMALL_MEBIBYTES : LARGE_MEBIBYTES) + "M", image)
+          || !run("mkfs.ext4", "-q", "-m", "0", "-N", "20000", "-J", "size=16", image)
+          || !run("mount", "-o", "loop,discard,noinit_itable", image, at.toString())) {
+        throw new IOException(
+            "cannot make and mount an ext4 file system at " + at + ", which 'hang' needs");
+      }
+    } finally {
+      Files.deleteIfExists(file);
+    }
+    return new OwnDisk(at);
+  }
+
+  /** Lets every write wait until {@link #goOn}. Faults may overlap. */
+  synchronized void hang() throws IOException {
+    if (hangs++ == 0 && !run("fsfreeze", "--freeze", root.toString())) {
+      throw new IOException("fsfreeze cannot freeze " + root);
+    }
+  }
+
+  /** Ends one fault that made the disk hang. */
+  synchronized void goOn() throws IOException {
+    if (hangs > 0 && --hangs == 0 && !run("fsfreeze", "--unfreeze", root.toString())) {
+      throw new IOException("fsfreeze cannot thaw " + root);
+    }
+  }
+
+  /** Ends all such faults. A process that waits for the disk cannot even be killed before. */
+  synchronized void stopHanging() throws IOException {
+    hangs = Math.min(hangs, 1);
+    goOn();
   }
 
   /**

@@ -1,0 +1,190 @@
+package org.raftactors.examples.chaos;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.raftactors.examples.process.NodeProcess;
+
+/** One run with the journal as its workload: load and faults, healing, and the verdict. */
+final class JournalChaos {
+
+  /** These faults leave every leader working, so requests are expected to succeed during them. */
+  private static final Set<Fault.Kind> WITHOUT_FAILURE =
+      EnumSet.of(Fault.Kind.TERMINATE, Fault.Kind.RESHAPE, Fault.Kind.SLOW, Fault.Kind.NARROW);
+
+  private static final String DOWNED = " with 75 ";
+
+  private final ChaosOptions options;
+  private final ChaosCluster cluster;
+  private final List<AccountClient> clients;
+  private final Accounts accounts;
+  private final Waiting waiting;
+  private final Findings findings = new Findings();
+
+  JournalChaos(ChaosOptions options, ChaosCluster cluster) {
+    this.options = options;
+    this.cluster = cluster;
+    this.clients = cluster.places().stream().map(AccountClient::new).toList();
+    this.accounts = new Accounts(options.journal().entities());
+    this.waiting = new Waiting(options.patienceSeconds());
+  }
+
+  Chaos.Result run() throws IOException, InterruptedException, Chaos.NotStarted {
+    cluster.startAll();
+    if (!waiting.until("all nodes to be ready", this::isWell)) {
+      throw new Chaos.NotStarted();
+    }
+    Clock clock = new Clock(0);
+    ReadModel projected = new ReadModel(accounts);
+    ReadModel stored = new ReadModel(accounts);
+    ExecutorService projection = Executors.newSingleThreadExecutor();
+    try (Strikes strikes = new Strikes(cluster, options.seed(), clock)) {
+      var faults = new JournalFaults(options, cluster, strikes, this::isWell, clock, findings);
+      try (JournalLoad load = new JournalLoad(options, accounts, clients, faults::serves, clock)) {
+        load.start();
+        var unused = projection.submit(() -> follow(projected));
+        List<Strike> struck = faults.strikeAll();
+        if (!load.stop(waiting)) {
+          findings.doubt("a request of the load has not ended");
+        } else if (findings.violations().isEmpty()) {
+          readAfterARestart(load, projected, stored);
+        }
+        findings.violations("an account has lost or gained events", load.violations());
+        findings.violations("the projection got a wrong event", projected.violations());
+        findings.violations("the journal holds a wrong event", stored.violations());
+        judgeNodes(strikes);
+        return verdict(load.timings(), struck, stored);
+      }
+    } finally {
+      projection.shutdownNow();
+    }
+  }
+
+  private boolean isWell() {
+    return cluster.allReady()
+        && clients.stream().allMatch(each -> each.members() == clients.size());
+  }
+
+  /** The projection resumes from its offset at the next node whenever its stream breaks. */
+  private boolean follow(ReadModel model) throws InterruptedException {
+    for (int turn = 0; ; turn++) {
+      var unused = clients.get(turn % clients.size()).project("live", model);
+      waiting.pass(200);
+    }
+  }
+
+  private void readAfterARestart(JournalLoad load, ReadModel projected, ReadModel stored)
+      throws IOException, InterruptedException {
+    System.err.println("chaos: all nodes are killed and started again, and everything is read");
+    cluster.restartAll();
+    if (!waiting.until("all nodes to be ready", this::isWell)) {
+      findings.violation("not all nodes are ready after a restart of all nodes");
+    } else if (!load.readAll(waiting)) {
+      findings.violation("an account does not recover after a restart of all nodes");
+    } else if (!waiting.until("all events", () -> clients.get(0).project("current", stored))) {
+      findings.violation("a query of all events does not come to its end");
+    } else {
+      var unused = waiting.until("the projection", () -> projected.offset() >= stored.offset());
+      findings.violations("the journal lacks events", stored.differences());
+      findings.violations("the projection lacks events", projected.differences());
+    }
+  }
+
+  private void judgeNodes(Strikes strikes) throws IOException {
+    findings.doubts(strikes.problems());
+    findings.violations(
+        "a node ended although Pekko had not downed it",
+        strikes.endedByThemselves().stream().filter(end -> !end.contains(DOWNED)).toList());
+    for (ChaosNode node : cluster.nodes()) {
+      for (NodeProcess process : node.processes()) {
+        List<String> lines = NodeLogs.lines(process);
+        findings.violations(NodeLogs.alarms(process.id(), lines, Integer.MAX_VALUE));
+        findings.violations(
+            process.id() + " ran out of memory",
+            lines.stream().filter(line -> line.contains("OutOfMemoryError")).toList());
+      }
+    }
+  }
+
+  private Chaos.Result verdict(
+      List<JournalLoad.Timing> timings, List<Strike> struck, ReadModel stored) {
+    long events = IntStream.range(0, accounts.size()).mapToLong(this::events).sum();
+    List<JournalLoad.Timing> outside =
+        timings.stream().filter(timing -> !isInAFailure(timing, struck)).toList();
+    long succeeded = timings.stream().filter(JournalLoad.Timing::succeeded).count();
+    if (succeeded < timings.size() / 4) {
+      findings.doubt("only " + succeeded + " of " + timings.size() + " requests succeeded");
+    }
+    if (stored.events() == events) {
+      findings.doubt("no event was deleted");
+    }
+    for (Fault.Kind kind : options.faults()) {
+      if (struck.stream().noneMatch(each -> each.fault().kind() == kind && each.effect().took())) {
+        findings.doubt("no fault " + kind.name().toLowerCase(Locale.ROOT) + " took effect");
+      }
+    }
+    ObjectNode line =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("verdict", findings.verdict().name().toLowerCase(Locale.ROOT))
+            .put("seed", options.seed())
+            .put("seconds", options.seconds())
+            .put("violations", findings.violations().size())
+            .put("faults", struck.size())
+            .put("requests", timings.size())
+            .put("succeeded", succeeded)
+            .put("promptPercent", promptPercent(timings))
+            .put("requestsOutsideFailures", outside.size())
+            .put("promptPercentOutsideFailures", promptPercent(outside))
+            .put("entities", IntStream.range(0, accounts.size()).filter(i -> events(i) > 0).count())
+            .put("events", events)
+            .put("storedEvents", stored.events())
+            .put("storedBytes", stored.bytes());
+    showPromptness(timings, struck);
+    return Chaos.Result.of(findings, line);
+  }
+
+  private long events(int account) {
+    return accounts.history(account).events();
+  }
+
+  private static boolean isInAFailure(JournalLoad.Timing timing, List<Strike> struck) {
+    return struck.stream()
+        .anyMatch(each -> !WITHOUT_FAILURE.contains(each.fault().kind()) && meets(timing, each));
+  }
+
+  private static boolean meets(JournalLoad.Timing timing, Strike strike) {
+    return timing.ended() >= strike.began() && timing.began() <= strike.ended();
+  }
+
+  private static double promptPercent(List<JournalLoad.Timing> timings) {
+    long prompt = timings.stream().filter(JournalLoad.Timing::isPrompt).count();
+    return Math.floor(prompt * 10_000.0 / Math.max(1, timings.size())) / 100;
+  }
+
+  /** Shows for each fault, and for the calm after it, how many requests were prompt. */
+  private static void showPromptness(List<JournalLoad.Timing> timings, List<Strike> struck) {
+    for (int i = 0; i < struck.size(); i++) {
+      Strike strike = struck.get(i);
+      long next = i + 1 < struck.size() ? struck.get(i + 1).began() : Long.MAX_VALUE;
+      System.err.printf(
+          Locale.ROOT,
+          "chaos: at %d s, %s: %.2f %% of the requests were prompt, and %.2f %% afterwards%n",
+          TimeUnit.NANOSECONDS.toSeconds(strike.began()),
+          strike.fault().text(),
+          promptPercent(timings.stream().filter(each -> meets(each, strike)).toList()),
+          promptPercent(
+              timings.stream()
+                  .filter(each -> each.began() > strike.ended() && each.ended() < next)
+                  .toList()));
+    }
+  }
+}
