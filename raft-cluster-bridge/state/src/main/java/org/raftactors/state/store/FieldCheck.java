@@ -29,6 +29,9 @@ public final class FieldCheck {
   /** This module does not depend on the module of that class. */
   private static final String OUTBOX = "org.raftactors.cluster.work.Outbox";
 
+  /** The journal's machine keeps notes that never reach its rows, and a user cannot change it. */
+  private static final String JOURNAL = "org.raftactors.journal.connection.";
+
   private static final String MUTABLE =
       "java\\.util\\.concurrent\\.atomic\\..*|java\\.lang\\.(StringBu.*|ThreadLocal)"
           + "|java\\.util\\.(BitSet|Random)|scala\\.collection\\.(mutable|concurrent)\\..*";
@@ -47,6 +50,9 @@ public final class FieldCheck {
 
   /** Logs each field that can hold state, and returns the names of the fields with an outbox. */
   public static List<String> warnOfState(DiskMachine<?, ?, ?> machine) {
+    if (machine.getClass().getName().startsWith(JOURNAL)) {
+      return List.of();
+    }
     FieldCheck check = new FieldCheck(machine);
     try {
       check.inspect(machine, 0);
