@@ -193,6 +193,33 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'raft_archive_behind', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftLogArchiveBehind"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_archive_gap', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftLogArchiveGap"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_archive_unreadable', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftLogArchiveUnreadable"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'raft_table_fullest_partition_ratio', values: 0.7x20 0.9x40}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 19m, exp_samples: []}

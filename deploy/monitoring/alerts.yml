@@ -163,6 +163,32 @@ groups:
             A restore or a recovery has lost messages between keys, or the commands that sent them, so list the pairs
             with the command stalled-pairs at {{ $labels.node }} and repair them.
 
+      - alert: RaftLogArchiveBehind
+        expr: max by (job) (raft_archive_behind) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The log archive of {{ $labels.job }} gets no new restore points, or a base or its pruning is overdue, so run
+            explain to find the cause.
+
+      - alert: RaftLogArchiveGap
+        expr: max by (job) (raft_archive_gap) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The log archive of {{ $labels.job }} has lost entries or objects, so run log-archive status to see which
+            periods can be restored.
+
+      - alert: RaftLogArchiveUnreadable
+        expr: raft_archive_unreadable > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            {{ $labels.node }} cannot read the log archive, so check its settings, its mount and its credentials before
+            it becomes the archiver.
+
       - alert: RaftTableBudgetFillsUp
         expr: raft_table_used_bytes / raft_table_budget_bytes > 0.8
         for: 1m

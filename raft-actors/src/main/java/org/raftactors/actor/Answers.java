@@ -28,6 +28,8 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
 import org.raftactors.UnknownReason;
+import org.raftactors.archive.CopiedLog;
+import org.raftactors.archive.CopyLog;
 import org.raftactors.core.Refusal;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.Uncertainty;
@@ -114,6 +116,8 @@ final class Answers {
       request.replyTo().tell("the replica does not run: " + detail.get());
     } else if (message instanceof FollowLog follow) {
       follow.refuse();
+    } else if (message instanceof CopyLog copy) {
+      copy.replyTo().tell(CopiedLog.NOT_NOW);
     } else if (message instanceof ReadLog readLog) {
       readLog
           .replyTo()

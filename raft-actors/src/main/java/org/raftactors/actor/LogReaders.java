@@ -12,6 +12,7 @@ import org.raftactors.LogPage;
 import org.raftactors.LoggedCommand;
 import org.raftactors.RangeChange;
 import org.raftactors.ReadLog;
+import org.raftactors.archive.CopyLog;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.stream.AppliedRange;
 import org.raftactors.stream.FollowLog;
@@ -38,6 +39,7 @@ final class LogReaders {
 
   private final ReplicaLog log;
   private final LogFeed feed;
+  private final LogCopier copier;
   private final UnansweredRequests.Progress host;
   private final int maxReaders;
   private final Map<String, Hold> holds = new HashMap<>();
@@ -48,12 +50,17 @@ final class LogReaders {
       ReplicaBlueprint<?, ?, ?> blueprint, ReplicaLog log, UnansweredRequests.Progress host) {
     this.log = log;
     this.host = host;
+    this.copier = new LogCopier(log);
     this.maxReaders = blueprint.settings().logReaders();
     this.feed = new LogFeed(blueprint.spec().partition(), log, maxReaders);
   }
 
   void follow(FollowLog request, long now) {
     feed.receive(request, now);
+  }
+
+  void copy(CopyLog request, long now) {
+    copier.receive(request, now);
   }
 
   /** Holds and reads, or says why not. */
@@ -164,7 +171,7 @@ final class LogReaders {
 
   /** The lowest index that a reader holds, {@link Long#MAX_VALUE} if nobody holds any. */
   long heldFrom(long now) {
-    long lowest = feed.heldFrom(now);
+    long lowest = Math.min(feed.heldFrom(now), copier.heldFrom(now));
     for (Hold hold : holds.values()) {
       if (hold.isInForce(now)) {
         lowest = Math.min(lowest, hold.fromIndex());

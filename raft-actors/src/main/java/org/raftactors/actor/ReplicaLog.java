@@ -11,10 +11,14 @@ import org.raftactors.LogPage;
 import org.raftactors.LoggedCommand;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReadLog;
+import org.raftactors.archive.CopiedLog;
+import org.raftactors.archive.CopyLog;
 import org.raftactors.core.Effect;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.log.TermRanges;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.remoting.LargeMessages;
@@ -146,6 +150,17 @@ final class ReplicaLog implements FollowedLog {
     large.answerRead(request.replyTo(), page, bytes, later, later);
   }
 
+  void send(CopyLog request, CopiedLog page) {
+    long bytes = RECORD_BYTES + (long) page.configuration().length + page.entries().length;
+    large.answerRead(request.replyTo(), page, bytes, CopiedLog.NOT_NOW, CopiedLog.NOT_NOW);
+  }
+
+  /** Returns the position of an index of the log, with the configuration in force there. */
+  SnapshotBase baseAt(long index) {
+    return new SnapshotBase(
+        new LogPosition(index, terms().termAt(index)), core.configurationAt(index));
+  }
+
   private static int sizeOf(byte[] command, String type) {
     int name = type.isEmpty() ? 0 : 1 + type.getBytes(StandardCharsets.UTF_8).length;
     return Integer.BYTES + command.length + name;
@@ -158,9 +173,13 @@ final class ReplicaLog implements FollowedLog {
 
   @Override
   public void read(long from, long to, Consumer<List<LogEntry>> found) {
-    List<LogEntry> tail = core.entriesInMemory(from, to, pageBytes());
+    read(from, to, pageBytes(), found);
+  }
+
+  void read(long from, long to, int maxBytes, Consumer<List<LogEntry>> found) {
+    List<LogEntry> tail = core.entriesInMemory(from, to, maxBytes);
     if (tail.isEmpty()) {
-      fetch(from, to, pageBytes(), found);
+      fetch(new Effect.Fetch(null, from, to, maxBytes), found);
     } else {
       found.accept(tail);
     }
@@ -168,7 +187,11 @@ final class ReplicaLog implements FollowedLog {
 
   /** Reads from the journal; the entries come in a later step. */
   void fetch(long from, long to, int maxBytes, Consumer<List<LogEntry>> found) {
-    Effect.Fetch fetch = new Effect.Fetch(null, from, to, Math.min(maxBytes, pageBytes()));
+    fetch(new Effect.Fetch(null, from, to, Math.min(maxBytes, pageBytes())), found);
+  }
+
+  private void fetch(Effect.Fetch fetch, Consumer<List<LogEntry>> found) {
+    long from = fetch.firstIndex();
     context.pipeToSelf(
         incarnation.journalReader().read(fetch, durable.get()),
         (entries, failure) ->

@@ -19,6 +19,7 @@ import org.raftactors.StartReplica;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
 import org.raftactors.WakeUp;
+import org.raftactors.archive.CopyLog;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.RaftCore;
@@ -253,6 +254,8 @@ final class RunningReplica<C, Q, R> {
       logReaders.read(readLog, now);
     } else if (message instanceof FollowLog follow) {
       logReaders.follow(follow, now);
+    } else if (message instanceof CopyLog copy) {
+      logReaders.copy(copy, now);
     } else {
       return false;
     }

@@ -68,6 +68,11 @@ public abstract class CoreQueries {
     return state.log.configurations().at(state.commitIndex());
   }
 
+  /** Returns the configuration in force at an index that is not below the base of the log. */
+  public Configuration configurationAt(long index) {
+    return state.log.configurations().at(index);
+  }
+
   /**
    * Looks a fence up.
    *

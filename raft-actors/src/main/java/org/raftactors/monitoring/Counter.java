@@ -52,5 +52,14 @@ public enum Counter {
   /** Moves of replicas that this node has brought to their end. */
   MOVES,
   /** Moves that it has given up. */
-  MOVES_GIVEN_UP
+  MOVES_GIVEN_UP,
+
+  /** Rounds of the log archive on this node that have stored a restore point. */
+  ARCHIVE_POINTS,
+
+  /** Rounds of the log archive on this node that have given no restore point. */
+  ARCHIVE_ROUNDS_WITHOUT_POINT,
+
+  /** Bytes of the segments and bases that this node has stored in the log archive. */
+  ARCHIVE_BYTES
 }

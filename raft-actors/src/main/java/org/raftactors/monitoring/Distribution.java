@@ -17,7 +17,10 @@ public enum Distribution {
   WRITE_ENTRIES,
 
   /** Nanoseconds for which the node held back acknowledgements for a restore point. */
-  ARCHIVE_PAUSE;
+  ARCHIVE_PAUSE,
+
+  /** Nanoseconds from the instant of a round of the log archive until the round was stored. */
+  ARCHIVE_ROUND;
 
   Histogram newHistogram() {
     return new Histogram(

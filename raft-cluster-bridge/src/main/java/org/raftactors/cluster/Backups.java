@@ -16,6 +16,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.backup.LendingMessage;
 import org.raftactors.cluster.backup.NodeBackup;
 import org.raftactors.cluster.backup.OwnSnapshots;
+import org.raftactors.cluster.backup.SnapshotFetcher;
 import org.raftactors.cluster.backup.SnapshotLender;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
@@ -72,21 +73,29 @@ final class Backups {
     if (!hasStarted()) {
       throw new IllegalStateException("node " + settings.self() + " has not started");
     }
-    NodeBackup.Cluster cluster =
-        new NodeBackup.Cluster(
-            settings.self(),
-            state.started().join(),
-            state::map,
-            state.presence()::isPresent,
-            this::lender);
     return new NodeBackup(
             system,
             partitionSettings.get().snapshots(),
-            cluster,
+            cluster(),
             () -> confirmedMap(within),
             own,
             within)
         .stream();
+  }
+
+  /** Returns the source of the log archive's bases. The node must have started. */
+  SnapshotFetcher fetcher() {
+    return new SnapshotFetcher(
+        system, partitionSettings.get().snapshots(), cluster(), own, Duration.ofHours(1));
+  }
+
+  private NodeBackup.Cluster cluster() {
+    return new NodeBackup.Cluster(
+        settings.self(),
+        state.started().join(),
+        state::map,
+        state.presence()::isPresent,
+        this::lender);
   }
 
   /**

@@ -27,6 +27,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.archive.ArchiveAgent;
+import org.raftactors.cluster.archive.Surroundings;
 import org.raftactors.cluster.backup.NodeRestoration;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.balance.LeaderBalancing;
@@ -47,6 +48,7 @@ import org.raftactors.cluster.node.OperatorServer;
 import org.raftactors.cluster.node.Preconditions;
 import org.raftactors.cluster.node.RemotingGate;
 import org.raftactors.cluster.reshape.Reshaping;
+import org.raftactors.cluster.settings.ArchiveSettings;
 import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.Addresses;
@@ -99,6 +101,7 @@ final class NodeLifecycle {
   private final ReportPolls polls;
   private final MissedEnd missedEnd;
   private final Backups backups;
+  private final ArchiveSettings archive;
   private final LeaderBalancing balancing;
   private final AtomicBoolean startCalled = new AtomicBoolean();
   private final Set<ClientEngine> clients;
@@ -131,6 +134,7 @@ final class NodeLifecycle {
     var unused = state.started().thenAccept(Monitor.get(system)::nameCluster);
     this.backups =
         new Backups(system, settings, this::partitionSettings, addresses, state, this::changes);
+    this.archive = ArchiveSettings.read(system.settings().config());
     this.balancing = new LeaderBalancing(process, BalanceSettings.read(system.settings().config()));
     this.missedEnd =
         new MissedEnd(
@@ -314,6 +318,7 @@ final class NodeLifecycle {
   private CompletionStage<String> run(RocksDbStore opened, Applications applications) {
     MapChanges made = newChanges();
     changes = made;
+    ArchiveAgent.start(new Surroundings(system, archive, state, addresses, made, backups::fetcher));
     NodeSetup setup =
         new NodeSetup(
             settings,
@@ -355,7 +360,6 @@ final class NodeLifecycle {
       system.systemActorOf(MoveController.create(settings, polls), "raft-moves", Props.empty());
       balancing.start(system, state, addresses, opened);
       backups.lend();
-      ArchiveAgent.start(system, state);
     }
     var unused = state.stopped().thenAccept(done -> onStopped());
     return state.started();

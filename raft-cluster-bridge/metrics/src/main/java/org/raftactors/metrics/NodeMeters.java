@@ -50,6 +50,8 @@ final class NodeMeters {
                 .backupOverdue()
                 .map(late -> late.toMillis() * 1e6)
                 .orElse(Double.NaN));
+    ArchiveMeters.register(meters, system);
+    registerSecurity(Security.get(system));
     meters.gauge(
         "raft.moving.partitions",
         "Partitions whose replicas are being moved",

@@ -35,6 +35,14 @@ final class ProtocolMeters {
                 "raft.heartbeat.delay",
                 "Time by which a leader's heartbeats were late",
                 Distribution.HEARTBEAT_DELAY),
+            timer(
+                "raft.archive.pause",
+                "Time for which the node held back acknowledgements for a restore point",
+                Distribution.ARCHIVE_PAUSE),
+            timer(
+                "raft.archive.round",
+                "Time from the instant of a round of the log archive until its entries were stored",
+                Distribution.ARCHIVE_ROUND),
             meters.summary(
                 "raft.wal.batch.size",
                 "Entries in one write of a replica",
@@ -42,6 +50,7 @@ final class ProtocolMeters {
     registerProtocol();
     registerSnapshots();
     registerPlans();
+    registerArchive();
   }
 
   void refresh() {
@@ -130,6 +139,18 @@ final class ProtocolMeters {
         "Moves that ended while this node led the system partition",
         "outcome",
         Map.of("done", Counter.MOVES, "given_up", Counter.MOVES_GIVEN_UP));
+  }
+
+  private void registerArchive() {
+    count(
+        "raft.archive.rounds",
+        "Rounds of the log archive while this node led the system partition",
+        "outcome",
+        Map.of("point", Counter.ARCHIVE_POINTS, "no_point", Counter.ARCHIVE_ROUNDS_WITHOUT_POINT));
+    count(
+        "raft.archive.written.bytes",
+        "Bytes of the segments and bases that this node has stored in the log archive",
+        Counter.ARCHIVE_BYTES);
   }
 
   private HistogramFeed timer(String name, String help, Distribution distribution) {

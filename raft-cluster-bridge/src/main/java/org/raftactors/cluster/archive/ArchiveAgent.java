@@ -7,6 +7,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.archive.WriteGate;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.remoting.LargeMessages;
@@ -25,19 +26,36 @@ public final class ArchiveAgent {
   private final ActorSystem<?> system;
   private final NodeState state;
   private final WriteGate gate;
+  private final @Nullable ArchiveDuties duties;
 
-  private ArchiveAgent(ActorSystem<?> system, NodeState state) {
-    this.system = system;
-    this.state = state;
+  private ArchiveAgent(Surroundings node) {
+    this.system = node.system();
+    this.state = node.state();
+    this.duties = node.settings().isOn() ? new ArchiveDuties(node) : null;
     this.gate = WriteGate.get(system);
   }
 
-  /** Starts the actor of a node. */
-  public static void start(ActorSystem<?> system, NodeState state) {
+  /**
+   * Starts the actor of a node.
+   *
+   * @throws IllegalArgumentException if the settings name no store that can be made
+   */
+  public static void start(Surroundings node) {
+    ArchiveAgent agent = new ArchiveAgent(node);
     Behavior<ArchiveMessage.Request> behavior =
-        Behaviors.receiveMessage(new ArchiveAgent(system, state)::receive);
-    system.systemActorOf(
-        Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()), NAME, Props.empty());
+        Behaviors.withTimers(
+            timers -> {
+              if (agent.duties != null) {
+                timers.startTimerWithFixedDelay(
+                    ArchiveMessage.Tick.INSTANCE, Duration.ofSeconds(1));
+              }
+              return Behaviors.receiveMessage(agent::receive);
+            });
+    node.system()
+        .systemActorOf(
+            Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()),
+            NAME,
+            Props.empty());
   }
 
   private Behavior<ArchiveMessage.Request> receive(ArchiveMessage.Request message) {
@@ -46,6 +64,10 @@ public final class ArchiveAgent {
       pause.replyTo().tell(new ArchiveMessage.Paused(number));
     } else if (message instanceof ArchiveMessage.Resume resume) {
       resume(resume);
+    } else if (message instanceof ArchiveMessage.News news) {
+      ArchiveWatch.get(system).heard(news);
+    } else if (duties != null) {
+      duties.tick();
     }
     return Behaviors.same();
   }

@@ -15,6 +15,11 @@ public sealed interface ArchiveMessage {
   /** A message that the agent of a node takes. */
   sealed interface Request extends ArchiveMessage {}
 
+  /** The agent's own timer. It is never sent to another node. */
+  enum Tick implements Request {
+    INSTANCE
+  }
+
   /** Asks a node to close its gate, for at most the given time. */
   record Pause(long longestMillis, ActorRef<Paused> replyTo) implements Request {}
 
@@ -23,6 +28,26 @@ public sealed interface ArchiveMessage {
 
   /** Asks a node to open its gate, and whether the pause with this number has lasted. */
   record Resume(long number, ActorRef<Ends> replyTo) implements Request {}
+
+  /**
+   * What the archiver tells all nodes after each round, and after each failure of the store.
+   *
+   * @param segment the name of the newest segment; empty if there is none
+   * @param pointMillis the time of the newest restore point; 0 if there is none
+   * @param pointAgeMillis the age of that point by the archiver's clocks
+   * @param obstacle why the last round gave no point; empty if it gave one
+   * @param overdue describes a base or a pruning that is a day overdue; empty if none is
+   * @param gap describes a loss within the last day; empty if there was none
+   */
+  record News(
+      long term,
+      String segment,
+      long pointMillis,
+      long pointAgeMillis,
+      String obstacle,
+      String overdue,
+      String gap)
+      implements Request {}
 
   /** The log ends of a node. Each is five numbers, because a node may have 10,000 replicas. */
   @SuppressWarnings("ArrayRecordComponent") // It is never compared.

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -92,11 +91,9 @@ public final class NodeBackup implements BackupSelection {
     }
   }
 
-  private final ActorSystem<?> system;
   private final ProcessEnvironment process;
-  private final SnapshotSettings settings;
   private final Cluster cluster;
-  private final SnapshotLender.Snapshots own;
+  private final SnapshotFetcher snapshots;
   private final Duration within;
   private final Supplier<CompletionStage<ClusterMap>> confirmed;
   private final int level;
@@ -123,11 +120,9 @@ public final class NodeBackup implements BackupSelection {
       Supplier<CompletionStage<ClusterMap>> confirmed,
       SnapshotLender.Snapshots own,
       Duration within) {
-    this.system = system;
     this.process = ProcessEnvironment.of(system);
-    this.settings = settings;
     this.cluster = cluster;
-    this.own = own;
+    this.snapshots = new SnapshotFetcher(system, settings, cluster, own, within);
     this.within = within;
     this.confirmed = confirmed;
     this.level = cluster.map().get().level();
@@ -306,29 +301,6 @@ public final class NodeBackup implements BackupSelection {
   }
 
   private CompletionStage<SnapshotStore.Content> search(MappedPartition partition) {
-    return new SnapshotSearch(
-            process,
-            partition.id(),
-            within,
-            () -> cluster.holders(partition.id()),
-            node -> take(partition.id(), node, () -> closed),
-            () -> closed || hasChanged(partition),
-            blocking)
-        .next();
-  }
-
-  private CompletionStage<SnapshotStore.Content> take(
-      PartitionId partition, NodeId node, BooleanSupplier cancelled) {
-    return node.equals(cluster.self())
-        ? own.take(partition, within)
-        : new Borrowing(
-                system,
-                settings,
-                cluster.lenders().apply(node),
-                cluster.clusterId(),
-                partition,
-                within,
-                cancelled)
-            .begin();
+    return snapshots.search(partition.id(), () -> closed, () -> hasChanged(partition));
   }
 }

@@ -4,6 +4,7 @@ import java.util.function.Function;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.formation.Membership;
 import org.raftactors.process.ProcessEnvironment;
 
@@ -16,12 +17,18 @@ import org.raftactors.process.ProcessEnvironment;
  */
 public final class NodeEnvironment extends Setup {
 
-  private static final NodeEnvironment REAL = new NodeEnvironment(new RealStores(), Membership::of);
+  private static final NodeEnvironment REAL =
+      new NodeEnvironment(new RealStores(), Membership::of, BackupStore::at);
 
   private final NodeStores stores;
   private final Function<ActorSystem<?>, Membership> membership;
+  private final Function<String, BackupStore> archives;
 
-  private NodeEnvironment(NodeStores stores, Function<ActorSystem<?>, Membership> membership) {
+  private NodeEnvironment(
+      NodeStores stores,
+      Function<ActorSystem<?>, Membership> membership,
+      Function<String, BackupStore> archives) {
+    this.archives = archives;
     this.stores = stores;
     this.membership = membership;
   }
@@ -67,7 +74,7 @@ public final class NodeEnvironment extends Setup {
    * @return the copy
    */
   public NodeEnvironment withStores(NodeStores replacement) {
-    return new NodeEnvironment(replacement, membership);
+    return new NodeEnvironment(replacement, membership, archives);
   }
 
   /**
@@ -81,7 +88,17 @@ public final class NodeEnvironment extends Setup {
 
   /** Returns a copy of this environment with a model in place of Pekko Cluster. */
   public NodeEnvironment withMembership(Membership replacement) {
-    return new NodeEnvironment(stores, system -> replacement);
+    return new NodeEnvironment(stores, system -> replacement, archives);
+  }
+
+  /** Returns a copy of this environment that finds the store of the log archive in another way. */
+  public NodeEnvironment withArchives(Function<String, BackupStore> replacement) {
+    return new NodeEnvironment(stores, membership, replacement);
+  }
+
+  /** Returns the store at the location that {@code raft-actors.log-archive.directory} names. */
+  public BackupStore archive(String location) {
+    return archives.apply(location);
   }
 
   /** Returns the membership of an actor system in its Pekko cluster. */

@@ -109,6 +109,18 @@ enum Code {
    */
   MESSAGES_WAITING,
   /**
+   * The log archive has had no new restore point for five minutes, or a base or its pruning is a
+   * day overdue. The finding names the cause.
+   */
+  LOG_ARCHIVE_BEHIND,
+  /**
+   * The log archive has lost entries or objects within the last day, so a period cannot be
+   * restored.
+   */
+  LOG_ARCHIVE_GAP,
+  /** The node cannot read the log archive, or has no settings for it. */
+  LOG_ARCHIVE_UNREADABLE,
+  /**
    * The cluster has a named application that the node was started without, so the node runs none of
    * its replicas.
    */

@@ -65,6 +65,10 @@ public final class Diagnosis {
     }
     new SteeringRules(survey, counted, findings).apply();
     new AgreementRules(survey, findings).apply();
+    if (only.isEmpty()) {
+      new ArchiveRules(findings)
+          .apply(nodes.stream().map(node -> survey.facts(node.id())).toList());
+    }
     return new Explanation(
         survey.self(),
         survey.time(),

@@ -26,6 +26,7 @@ import org.raftactors.cluster.disk.NodeCondition;
  * @param stateStore empty unless the node has a state store that is in trouble
  * @param settings empty from releases before 0.4.0
  * @param messages empty from releases before 0.4.0
+ * @param archive empty if the node neither has a log archive nor hears of one
  */
 public record NodeFacts(
     NodeId node,
@@ -42,7 +43,17 @@ public record NodeFacts(
     Optional<SteeringFacts> steering,
     Optional<StateStore> stateStore,
     Optional<SettingFacts> settings,
-    Optional<Messages> messages) {
+    Optional<Messages> messages,
+    Optional<Archive> archive) {
+
+  /**
+   * The log archive as the node sees it. Each text is the reason for an alarm, or is empty.
+   *
+   * @param pointMillis the time of the newest restore point; 0 if the node knows none
+   * @param ageMillis the age of that point, or else the time since the node's start
+   */
+  public record Archive(
+      long pointMillis, long ageMillis, String behind, String gap, String unreadable) {}
 
   /**
    * The messages between keys in the partitions that the node leads.
@@ -297,6 +308,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -315,6 +327,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         belonging,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -18,6 +18,7 @@ import org.raftactors.Alarms;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
+import org.raftactors.cluster.archive.ArchiveWatch;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.disk.NodeCondition;
@@ -109,7 +110,8 @@ record OwnFacts(
                                 new NodeFacts.StateStore(
                                     each.directory(), each.condition().name(), each.problem())),
                     Optional.of(SettingFacts.of(system.settings().config())),
-                    Optional.of(messages())));
+                    Optional.of(messages()),
+                    ArchiveWatch.get(system).facts()));
   }
 
   private NodeFacts.Messages messages() {

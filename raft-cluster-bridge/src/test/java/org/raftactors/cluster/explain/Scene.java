@@ -134,6 +134,7 @@ final class Scene {
             Optional.empty(),
             node.stateStore,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         node.clockAheadMillis);
   }

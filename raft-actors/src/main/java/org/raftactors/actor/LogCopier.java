@@ -1,0 +1,75 @@
+package org.raftactors.actor;
+
+import java.time.Duration;
+import java.util.List;
+import org.raftactors.archive.CopiedLog;
+import org.raftactors.archive.CopyLog;
+import org.raftactors.codec.EntryPages;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.SnapshotBase;
+
+/**
+ * Answers the log archive's {@link CopyLog}, and knows what the archive holds of the log. It takes
+ * no place from the streams. On the shell's thread only; nothing is durable.
+ */
+final class LogCopier {
+
+  private static final long HOLD_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /** A page for another node must not hold up the other messages on its connection. */
+  private static final int REMOTE_PAGE_BYTES = 192 << 10;
+
+  private static final int LOCAL_PAGE_BYTES = 1 << 20;
+
+  private final ReplicaLog log;
+  private long heldFrom = Long.MAX_VALUE;
+  private long heldSince;
+  private boolean reading;
+
+  LogCopier(ReplicaLog log) {
+    this.log = log;
+  }
+
+  void receive(CopyLog request, long now) {
+    long after = request.afterIndex();
+    long base = log.terms().baseIndex();
+    long applied = log.appliedIndex();
+    if (reading || applied < base) {
+      request.replyTo().tell(CopiedLog.NOT_NOW);
+      return;
+    }
+    boolean isGap =
+        after < base || (after <= applied && log.terms().termAt(after) != request.afterTerm());
+    heldFrom = 1 + (isGap ? applied : after);
+    heldSince = now;
+    long last = Math.min(applied, request.upTo());
+    if (isGap) {
+      log.send(request, CopiedLog.of(CopiedLog.Outcome.GAP, log.baseAt(applied), new byte[0]));
+    } else if (after >= last) {
+      request.replyTo().tell(CopiedLog.NOT_NOW);
+    } else {
+      reading = true;
+      boolean isRemote = request.replyTo().path().address().hasGlobalScope();
+      log.read(
+          after + 1,
+          last,
+          isRemote ? REMOTE_PAGE_BYTES : LOCAL_PAGE_BYTES,
+          entries -> found(request, entries));
+    }
+  }
+
+  private void found(CopyLog request, List<LogEntry> entries) {
+    reading = false;
+    if (entries.isEmpty() || request.afterIndex() < log.terms().baseIndex()) {
+      request.replyTo().tell(CopiedLog.NOT_NOW);
+    } else {
+      SnapshotBase end = log.baseAt(entries.get(entries.size() - 1).index());
+      log.send(request, CopiedLog.of(CopiedLog.Outcome.READ, end, EntryPages.encode(entries)));
+    }
+  }
+
+  /** Returns the lowest index that is held, or {@link Long#MAX_VALUE}. */
+  long heldFrom(long now) {
+    return now - heldSince < HOLD_NANOS ? heldFrom : Long.MAX_VALUE;
+  }
+}

@@ -1,0 +1,50 @@
+package org.raftactors.archive;
+
+import java.nio.ByteBuffer;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.raftactors.codec.JacksonMessage;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.membership.ConfigurationFormat;
+
+/**
+ * The answer to {@link CopyLog}.
+ *
+ * @param index of the last entry of the page; after a gap, of the last applied entry
+ * @param term of that entry
+ * @param configuration in force at that entry, encoded
+ * @param entries the bytes of a {@link Page}
+ */
+@SuppressWarnings("ArrayRecordComponent") // It is never compared.
+public record CopiedLog(
+    Outcome outcome, long index, long term, byte[] configuration, byte[] entries)
+    implements JacksonMessage, DeadLetterSuppression {
+
+  /** The kind of answer. */
+  public enum Outcome {
+    /** There are entries. */
+    READ,
+    /** This replica's log does not continue the position any more. */
+    GAP,
+    /** This replica cannot give the next entry now. */
+    NOT_NOW
+  }
+
+  public static final CopiedLog NOT_NOW =
+      new CopiedLog(Outcome.NOT_NOW, 0, 0, new byte[0], new byte[0]);
+
+  public static CopiedLog of(Outcome outcome, SnapshotBase end, byte[] entries) {
+    return new CopiedLog(
+        outcome,
+        end.position().index(),
+        end.position().term(),
+        ConfigurationFormat.write(end.configuration()),
+        entries);
+  }
+
+  /** Returns the position to go on from, with the voters and the fence there. */
+  public SnapshotBase end() {
+    return new SnapshotBase(
+        new LogPosition(index, term), ConfigurationFormat.read(ByteBuffer.wrap(configuration)));
+  }
+}

@@ -1,0 +1,14 @@
+package org.raftactors.archive;
+
+import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.RaftPartition;
+import org.raftactors.codec.JacksonMessage;
+
+/**
+ * Asks a replica for the applied entries after a position, of all kinds and unchanged. The replica
+ * answers without waiting for further entries, and is not woken. It holds its log for 30 seconds.
+ *
+ * @param upTo the last index that is wanted
+ */
+public record CopyLog(long afterIndex, long afterTerm, long upTo, ActorRef<CopiedLog> replyTo)
+    implements RaftPartition.Command, JacksonMessage {}

@@ -1,0 +1,174 @@
+package org.raftactors.cluster.archive;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.backup.BackupStore;
+import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.settings.ArchiveSettings;
+import org.raftactors.cluster.state.LevelGate;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.ProcessEnvironment;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The work of a node whose settings name an archive. While it leads the system partition, it is the
+ * archiver. It also checks every five minutes that it can read the newest segment. That finds an
+ * unshared directory or wrong credentials before this node leads.
+ *
+ * <p>Belongs to the {@link ArchiveAgent}. Each of the three threads has one task at a time, so a
+ * store that hangs piles up nothing.
+ */
+final class ArchiveDuties {
+
+  private static final int LEVEL = ClusterMap.FOURTH_RELEASE_LEVEL;
+  private static final Duration CHECK_EVERY = Duration.ofMinutes(5);
+  private static final Duration CHECK_AGAIN = Duration.ofSeconds(15);
+  private static final Duration CHECK_PATIENCE = Duration.ofMinutes(1);
+
+  private interface Loop {
+    void run() throws InterruptedException;
+  }
+
+  private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(ArchiveDuties.class));
+  private final Surroundings node;
+  private final ProcessEnvironment process;
+  private final BackupStore store;
+  private final ArchiveWatch watch;
+  private final Executor threads;
+  private CompletableFuture<?> rounds = CompletableFuture.completedFuture(true);
+  private CompletableFuture<?> bases = CompletableFuture.completedFuture(true);
+  private CompletableFuture<Boolean> check = CompletableFuture.completedFuture(false);
+  private long checkedAt;
+  private volatile @Nullable Tenure tenure;
+  private @Nullable Upkeep upkeep;
+
+  /** Makes the store, without contacting it. It is closed when the node stops. */
+  ArchiveDuties(Surroundings node) {
+    this.node = node;
+    this.process = node.process();
+    this.threads =
+        node.system()
+            .dispatchers()
+            .lookup(DispatcherSelector.fromConfig(ArchiveSettings.PATH + ".blocking-dispatcher"));
+    this.store = open(node.system(), node.settings());
+    this.watch = ArchiveWatch.get(node.system());
+    this.checkedAt = process.nanoTime() - CHECK_EVERY.toNanos();
+    watch.switchOn();
+    var unused = node.state().stopped().thenRun(this::close);
+  }
+
+  private BackupStore open(ActorSystem<?> system, ArchiveSettings settings) {
+    boolean isClass = settings.directory().isEmpty();
+    try {
+      return isClass
+          ? ArchiveSettings.storeOfClass(settings.store(), system.dynamicAccess().classLoader())
+          : process.call(() -> NodeEnvironment.of(system).archive(settings.directory()));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "%s.%s: %s"
+              .formatted(ArchiveSettings.PATH, isClass ? "store" : "directory", e.getMessage()),
+          e);
+    }
+  }
+
+  private void close() {
+    Optional.ofNullable(tenure).ifPresent(Tenure::end);
+    try {
+      if (store instanceof AutoCloseable closeable) {
+        closeable.close();
+      }
+    } catch (Exception e) {
+      log.warn("the store {} of the log archive cannot be closed: {}", store, Problems.describe(e));
+    }
+  }
+
+  /** Called every second. */
+  void tick() {
+    NodeState state = node.state();
+    if (!state.started().isDone() || state.stopped().isDone()) {
+      return;
+    }
+    state.deferred().needAll(); // A replica that has not started has no log end.
+    LevelGate gate = state.releases().gate();
+    if (state.map().level() < LEVEL) {
+      var unused = gate.askFor(LEVEL);
+      watch.waitsFor(gate.refusal(state.map(), true, LEVEL, "restore points").orElse(""));
+      return;
+    }
+    watch.waitsFor("");
+    Archive archive = new Archive(store, state.clusterId());
+    lead(archive, node.leadingTerm());
+    check(archive);
+  }
+
+  private void lead(Archive archive, long term) {
+    Tenure present = tenure;
+    if (present != null && present.term() != term) {
+      present.end();
+    }
+    if ((present == null || present.isOver()) && term > 0 && rounds.isDone()) {
+      present = new Tenure(process, term, new AtomicBoolean());
+      tenure = present;
+      upkeep = new Upkeep(node, archive, present);
+      rounds = begin(present, new Archiver(node, archive, present, upkeep)::run);
+    }
+    if (present != null && !present.isOver() && upkeep != null && bases.isDone()) {
+      bases = begin(present, upkeep::run);
+    }
+  }
+
+  /** Whatever ends a loop also ends its tenure. The next tenure begins again from the store. */
+  private CompletableFuture<?> begin(Tenure of, Loop loop) {
+    return CompletableFuture.runAsync(
+        () -> {
+          try {
+            loop.run();
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          } catch (RuntimeException | OutOfMemoryError e) {
+            if (!of.isOver()) {
+              log.error("the archiver has failed, and begins again", e);
+            }
+          } finally {
+            of.end();
+          }
+        },
+        threads);
+  }
+
+  private void check(Archive archive) {
+    Duration passed = Duration.ofNanos(process.nanoTime() - checkedAt);
+    SegmentName newest = watch.newestSegment().orElse(null);
+    if (!check.isDone()) {
+      if (passed.compareTo(CHECK_PATIENCE) > 0) {
+        watch.checked("the store " + store + " does not answer");
+      }
+    } else if (newest != null && passed.compareTo(check.join() ? CHECK_EVERY : CHECK_AGAIN) >= 0) {
+      checkedAt = process.nanoTime();
+      check =
+          CompletableFuture.supplyAsync(() -> canRead(archive, newest), threads)
+              .exceptionally(error -> false);
+    }
+  }
+
+  private boolean canRead(Archive archive, SegmentName newest) {
+    try {
+      var unused = archive.table(newest);
+      watch.checked("");
+      return true;
+    } catch (IOException | RuntimeException e) {
+      watch.checked(Problems.describe(e));
+      log.warn("this node cannot read the log archive in {}: {}", store, Problems.describe(e));
+      return false;
+    }
+  }
+}

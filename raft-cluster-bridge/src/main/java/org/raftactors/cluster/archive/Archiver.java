@@ -1,0 +1,229 @@
+package org.raftactors.cluster.archive;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+import org.raftactors.archive.Page;
+import org.raftactors.cluster.settings.ArchiveSettings;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.Distribution;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.util.BackOff;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the rounds while this node leads the system partition in one term. It has a thread that may
+ * block, and stores nothing locally. After a crash, the next archiver continues from the store.
+ *
+ * <p>While the store fails, the archiver retries one segment and does nothing else. It then neither
+ * pauses nodes nor reads logs, so its holds on the logs expire.
+ */
+final class Archiver implements LogCopy.Sink {
+
+  private static final Duration MAP_PATIENCE = Duration.ofSeconds(5);
+  private static final BackOff RETRIES = BackOff.of(Duration.ofSeconds(1), Duration.ofSeconds(30));
+  private static final long MOST_SEGMENT_BYTES = 32 << 20;
+
+  /** A segment is in memory twice while it is read back. */
+  private static final int PART_OF_HEAP = 16;
+
+  private interface StoreCall {
+    void run() throws IOException;
+  }
+
+  private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(Archiver.class));
+  private final Surroundings node;
+  private final ProcessEnvironment process;
+  private final ArchiveSettings settings;
+  private final Monitor monitor;
+  private final Archive archive;
+  private final Tenure tenure;
+  private final Upkeep upkeep;
+  private final List<Page> pages = new ArrayList<>();
+  private Lines lines = new Lines(null);
+  private ClusterMap map;
+  private long pageBytes;
+  private long instantMillis;
+  private @Nullable Table stored;
+  private OptionalLong fullAt = OptionalLong.empty();
+  private long pointMillis;
+  private long pointNanos;
+
+  Archiver(Surroundings node, Archive archive, Tenure tenure, Upkeep upkeep) {
+    this.node = node;
+    this.process = node.process();
+    this.settings = node.settings();
+    this.monitor = Monitor.get(node.system());
+    this.archive = archive;
+    this.tenure = tenure;
+    this.upkeep = upkeep;
+    this.map = node.state().map();
+  }
+
+  void run() throws InterruptedException {
+    retry(this::resume);
+    while (!tenure.isOver()) {
+      Layout before = Layout.of(node.state().map());
+      Pausing.Result paused =
+          tenure.join(new Pausing(node.system(), settings.maxPause()).run(node.agents()));
+      Optional<String> obstacle = archive(before, paused);
+      if (!tenure.isOver()) {
+        monitor.count(
+            obstacle.isEmpty() ? Counter.ARCHIVE_POINTS : Counter.ARCHIVE_ROUNDS_WITHOUT_POINT);
+        long took = Math.max(0, process.nanoTime() - paused.nanos());
+        monitor.histogram(Distribution.ARCHIVE_ROUND).record(took);
+        tell(obstacle.orElse(""));
+        tenure.sleep(settings.every().minusNanos(took));
+      }
+    }
+  }
+
+  private void resume() throws IOException {
+    Listing listing = Listing.of(archive);
+    List<SegmentName> chain = listing.chain();
+    SegmentName head = chain.isEmpty() ? null : chain.get(chain.size() - 1);
+    if (head != null && head.stamp().term() > tenure.term()) {
+      throw new IOException(
+          "it has segments of term %d, but p0 is in term %d. If all nodes were set back to older copies of their disks, give the archive a new place"
+              .formatted(head.stamp().term(), tenure.term()));
+    }
+    Table newest = listing.newestTable().orElse(null);
+    stored = newest;
+    lines = new Lines(newest);
+    if (head != null && (newest == null || !newest.name().equals(head))) {
+      lines.lose("the store has lost a segment before " + head, process.currentTimeMillis());
+    }
+    if (newest != null) {
+      upkeep.audit(listing, newest);
+      for (SegmentName each : chain.subList(0, chain.indexOf(newest.name()) + 1)) {
+        pointMillis = each.isPoint() ? each.millis() : pointMillis;
+      }
+      long age = Math.max(0, process.currentTimeMillis() - pointMillis);
+      pointNanos = process.nanoTime() - TimeUnit.MILLISECONDS.toNanos(age);
+    }
+  }
+
+  /** Copies and stores a round. Returns the reason why it is no restore point, if there is one. */
+  private Optional<String> archive(Layout before, Pausing.Result paused)
+      throws InterruptedException {
+    // An outdated map could lack a partition, whose line would then end for good.
+    Optional<ClusterMap> confirmed = tenure.attempt(node.changes().latest(MAP_PATIENCE));
+    if (confirmed.isEmpty()) {
+      return Optional.of("the system partition p0 cannot confirm the list of partitions");
+    }
+    map = confirmed.get();
+    instantMillis = paused.millis();
+    Layout after = Layout.of(map);
+    lines.follow(after);
+    upkeep.takeAudit().ifPresent(this::apply);
+    new LogCopy(node, lines, this).run(map, paused.cut(), tenure);
+    lines.nameBases();
+    Optional<String> obstacle =
+        lines
+            .missingBase()
+            .or(() -> paused.cut().objection(before, after, id -> lines.get(id).end()));
+    if (obstacle.isEmpty() || lines.differsFrom(stored)) {
+      store(obstacle.isEmpty());
+    }
+    if (obstacle.isEmpty() && !tenure.isOver()) {
+      pointMillis = paused.millis();
+      pointNanos = paused.nanos();
+    }
+    upkeep.want(lines.askForBases(nextStamp(), settings.baseEvery(), instantMillis), stored);
+    return obstacle;
+  }
+
+  private void apply(Upkeep.Audit audit) {
+    lines.audit(audit.lostBases(), audit.unbrokenFrom(), instantMillis);
+    if (!audit.hasFullSegment()) {
+      lines.lose("the store has lost one of its latest segments", instantMillis);
+      fullAt = OptionalLong.empty();
+    }
+  }
+
+  @Override
+  public void add(Page page, List<LogEntry> entries, SnapshotBase end) throws InterruptedException {
+    lines.copied(page.partition(), entries, end, nextStamp().number(), instantMillis);
+    pages.add(page);
+    pageBytes += page.bytes().length;
+    if (pageBytes >= Math.min(MOST_SEGMENT_BYTES, process.maxHeapBytes() / PART_OF_HEAP)) {
+      store(false);
+    }
+  }
+
+  @Override
+  public void skip(PartitionId partition, SnapshotBase to) {
+    lines.skip(partition, to, instantMillis);
+  }
+
+  private Stamp nextStamp() {
+    return new Stamp(tenure.term(), stored == null ? 1 : stored.name().number() + 1);
+  }
+
+  /** Stores the next segment, unless the tenure ends first. */
+  private void store(boolean isPoint) throws InterruptedException {
+    Table previous = stored;
+    boolean isFull =
+        previous == null
+            || fullAt.isEmpty()
+            || process.nanoTime() - fullAt.getAsLong() >= settings.upkeepEvery().toNanos()
+            || lines.lacksLineOf(previous);
+    retry(
+        () -> {
+          int id = process.secureRandom().nextInt();
+          int previousId = previous == null ? 0 : previous.name().id();
+          Table table =
+              lines.table(
+                  new SegmentName(nextStamp(), instantMillis, id, previousId, isFull, isPoint),
+                  map);
+          monitor.count(
+              Counter.ARCHIVE_BYTES,
+              archive.write(new Segment(table.changesSince(previous), pages)));
+          stored = table;
+          fullAt = isFull ? OptionalLong.of(process.nanoTime()) : fullAt;
+        });
+    pages.clear();
+    pageBytes = 0;
+  }
+
+  private void retry(StoreCall call) throws InterruptedException {
+    for (BackOff pause = RETRIES; !tenure.isOver(); pause = pause.doubled()) {
+      try {
+        call.run();
+        upkeep.storeWorks(true);
+        return;
+      } catch (IOException | RuntimeException e) {
+        String problem = "the store " + archive.store() + " fails: " + Problems.describe(e);
+        log.warn("the log archive stands still, because {}", problem);
+        upkeep.storeWorks(false);
+        tell(problem);
+        tenure.sleep(pause.duration());
+      }
+    }
+  }
+
+  private void tell(String obstacle) {
+    long millis = process.currentTimeMillis();
+    var news =
+        new ArchiveMessage.News(
+            tenure.term(),
+            stored == null ? "" : stored.name().toString(),
+            pointMillis,
+            TimeUnit.NANOSECONDS.toMillis(process.nanoTime() - pointNanos),
+            obstacle,
+            lines.overdueBase(settings.baseEvery(), millis).or(upkeep::overduePruning).orElse(""),
+            lines.recentGap(millis));
+    node.agents().forEach(agent -> agent.tell(news));
+  }
+}

@@ -1,0 +1,186 @@
+package org.raftactors.cluster.archive;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+import org.raftactors.archive.CopiedLog;
+import org.raftactors.archive.CopyLog;
+import org.raftactors.archive.Page;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.ProcessEnvironment;
+
+/**
+ * Copies the logs of one round up to their targets, on the archiver's thread. It asks only for
+ * partitions whose target has moved, so an idle partition costs nothing.
+ *
+ * <p>The partitions take turns, a page at a time, so that each keeps the hold on its log. A replica
+ * on this node is asked first. If a replica cannot go on, the next one is asked. A partition is
+ * left for the next round after five seconds without progress.
+ */
+final class LogCopy {
+
+  /** The most pages that are on their way. */
+  private static final int WINDOW = 8;
+
+  private static final Duration ANSWER = Duration.ofSeconds(2);
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /** Takes what the replicas give. */
+  interface Sink {
+    void add(Page page, List<LogEntry> entries, SnapshotBase end) throws InterruptedException;
+
+    void skip(PartitionId partition, SnapshotBase to);
+  }
+
+  private final Surroundings node;
+  private final ProcessEnvironment process;
+  private final Lines lines;
+  private final Sink sink;
+
+  /** Nodes that have not answered in this round. They would slow every further partition. */
+  private final Set<NodeId> silent = new HashSet<>();
+
+  LogCopy(Surroundings node, Lines lines, Sink sink) {
+    this.node = node;
+    this.process = node.process();
+    this.lines = lines;
+    this.sink = sink;
+  }
+
+  void run(ClusterMap map, Cut cut, Tenure tenure) throws InterruptedException {
+    List<Reader> readers = new ArrayList<>();
+    for (MappedPartition partition : map.partitions().all()) {
+      if (!partition.isRetired() && !hasReached(partition.id(), cut.target(partition.id()))) {
+        readers.add(new Reader(map, partition, cut));
+      }
+    }
+    readers.removeIf(Reader::isDone);
+    while (!readers.isEmpty() && !tenure.isOver()) {
+      for (int from = 0; from < readers.size(); from += WINDOW) {
+        List<Reader> wave = readers.subList(from, Math.min(readers.size(), from + WINDOW));
+        List<CompletionStage<CopiedLog>> answers = wave.stream().map(Reader::ask).toList();
+        for (int i = 0; i < wave.size(); i++) {
+          wave.get(i).take(tenure.attempt(answers.get(i)));
+        }
+      }
+      readers.removeIf(Reader::isDone);
+      if (!readers.isEmpty() && readers.stream().allMatch(Reader::hasAskedAll)) {
+        process.sleep(PAUSE);
+      }
+    }
+  }
+
+  /** An entry of a later term shows that the target will never be committed. */
+  private boolean hasReached(PartitionId partition, LogPosition target) {
+    LogPosition end = lines.get(partition).end().position();
+    return end.index() >= target.index() || end.term() > target.term();
+  }
+
+  private final class Reader {
+    private final ClusterMap map;
+    private final MappedPartition partition;
+    private final LogPosition target;
+    private final List<MappedReplica> replicas;
+    private final Map<ReplicaId, SnapshotBase> gaps = new LinkedHashMap<>();
+    private int turn;
+    private int failures;
+    private long failingSince;
+
+    Reader(ClusterMap map, MappedPartition partition, Cut cut) {
+      this.map = map;
+      this.partition = partition;
+      this.target = cut.target(partition.id());
+      this.replicas =
+          partition.replicas().stream()
+              .filter(each -> cut.replicas(partition.id()).contains(each.id()))
+              .sorted(Comparator.comparing(each -> !node.isSelf(each.node())))
+              .toList();
+    }
+
+    private MappedReplica replica() {
+      return replicas.get(turn % replicas.size());
+    }
+
+    private LogPosition after() {
+      return lines.get(partition.id()).end().position();
+    }
+
+    CompletionStage<CopiedLog> ask() {
+      if (silent.contains(replica().node()) && replicas.size() > 1 && !hasAskedAll()) {
+        return CompletableFuture.completedStage(CopiedLog.NOT_NOW);
+      }
+      LogPosition after = after();
+      return DirectAsk.<RaftPartition.Command, CopiedLog>stage(
+          node.addresses()
+              .replica(
+                  Objects.requireNonNull(map.node(replica().node())), partition, replica().id()),
+          replyTo -> new CopyLog(after.index(), after.term(), target.index(), replyTo),
+          ANSWER,
+          node.system());
+    }
+
+    void take(Optional<CopiedLog> answer) throws InterruptedException {
+      CopiedLog copied = answer.orElse(CopiedLog.NOT_NOW);
+      if (answer.isEmpty()) {
+        silent.add(replica().node());
+      } else if (copied.outcome() == CopiedLog.Outcome.GAP) {
+        gaps.put(replica().id(), copied.end());
+      } else if (copied.outcome() == CopiedLog.Outcome.READ && add(copied)) {
+        failures = 0;
+        gaps.clear();
+        return;
+      }
+      failingSince = failures++ == 0 ? process.nanoTime() : failingSince;
+      turn++;
+      // A replica that cannot answer now may still have the entries, so it gets its time.
+      if (gaps.size() == replicas.size() || (!gaps.isEmpty() && isOutOfPatience())) {
+        sink.skip(partition.id(), gaps.values().iterator().next());
+        failures = 0;
+        gaps.clear();
+      }
+    }
+
+    private boolean add(CopiedLog copied) throws InterruptedException {
+      Page page = new Page(partition.id(), after(), copied.entries());
+      try {
+        sink.add(page, page.entries(), copied.end());
+        return true;
+      } catch (IOException damagedOnItsWay) {
+        return false;
+      }
+    }
+
+    boolean hasAskedAll() {
+      return failures >= replicas.size();
+    }
+
+    private boolean isOutOfPatience() {
+      return hasAskedAll() && process.nanoTime() - failingSince >= PATIENCE.toNanos();
+    }
+
+    boolean isDone() {
+      return replicas.isEmpty() || hasReached(partition.id(), target) || isOutOfPatience();
+    }
+  }
+}

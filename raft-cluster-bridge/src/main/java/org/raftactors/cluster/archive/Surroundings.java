@@ -1,0 +1,60 @@
+package org.raftactors.cluster.archive;
+
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.backup.SnapshotFetcher;
+import org.raftactors.cluster.settings.ArchiveSettings;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.SystemLeadership;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.process.ProcessEnvironment;
+
+/**
+ * The node around the log archive.
+ *
+ * @param snapshots may be called once the node has started
+ */
+public record Surroundings(
+    ActorSystem<?> system,
+    ArchiveSettings settings,
+    NodeState state,
+    Addresses addresses,
+    MapChanges changes,
+    Supplier<SnapshotFetcher> snapshots) {
+
+  ProcessEnvironment process() {
+    return ProcessEnvironment.of(system);
+  }
+
+  /** Returns the agents of this node and of the nodes that it hears. */
+  List<ActorRef<ArchiveMessage.Request>> agents() {
+    return state.map().nodes().stream()
+        .filter(node -> node.standing() != NodeStanding.GONE)
+        .filter(node -> isSelf(node.id()) || state.presence().isPresent(node.id()))
+        .map(node -> addresses.<ArchiveMessage.Request>service(node, ArchiveAgent.NAME))
+        .toList();
+  }
+
+  boolean isSelf(NodeId node) {
+    return node.equals(state.presence().self());
+  }
+
+  /** Returns the term in which this node leads the system partition, or 0. */
+  long leadingTerm() {
+    return Monitor.get(system)
+        .replica(ClusterMap.SYSTEM)
+        .map(ReplicaSample::status)
+        .filter(status -> SystemLeadership.byStatus(status) && !state.stopped().isDone())
+        .map(PartitionStatus::term)
+        .orElse(0L);
+  }
+}

@@ -1,0 +1,51 @@
+package org.raftactors.cluster.archive;
+
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
+
+/**
+ * The beginning of a segment. As it is stored, the table of a segment that is not full has only the
+ * lines that have changed.
+ *
+ * @param level the cluster's format level
+ * @param namedBases the number of bases that the lines of the chain have named so far
+ * @param gap describes the last loss of entries or objects; empty if there was none
+ * @param gapMillis the time of that loss
+ */
+record Table(
+    SegmentName name,
+    int level,
+    int initialPartitions,
+    long lastPartition,
+    long namedBases,
+    String gap,
+    long gapMillis,
+    SortedMap<PartitionId, Line> lines) {
+
+  /** Completes this table with the lines of its predecessor's complete table. */
+  Table after(@Nullable Table predecessor) {
+    if (name.isFull() || predecessor == null) {
+      return this;
+    }
+    SortedMap<PartitionId, Line> all = new TreeMap<>(predecessor.lines);
+    all.putAll(lines);
+    return with(all);
+  }
+
+  /** Returns the table as it is stored. */
+  Table changesSince(@Nullable Table predecessor) {
+    if (name.isFull() || predecessor == null) {
+      return this;
+    }
+    SortedMap<PartitionId, Line> changed = new TreeMap<>(lines);
+    changed.values().removeIf(line -> line.equals(predecessor.lines.get(line.id())));
+    return with(changed);
+  }
+
+  private Table with(SortedMap<PartitionId, Line> other) {
+    return new Table(
+        name, level, initialPartitions, lastPartition, namedBases, gap, gapMillis, other);
+  }
+}

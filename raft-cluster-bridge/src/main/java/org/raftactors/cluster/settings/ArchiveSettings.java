@@ -1,0 +1,72 @@
+package org.raftactors.cluster.settings;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import org.raftactors.archive.WriteGate;
+import org.raftactors.backup.BackupStore;
+import org.raftactors.settings.SettingsReader;
+
+/**
+ * Settings of the log archive; {@code raft-actors.log-archive} explains each.
+ *
+ * @param directory a directory or the URL of a bucket, or empty
+ * @param store the name of a class, or empty
+ */
+public record ArchiveSettings(
+    String directory,
+    String store,
+    Duration every,
+    Duration keep,
+    Duration baseEvery,
+    Duration maxPause) {
+
+  /** The section of the settings. */
+  public static final String PATH = "raft-actors.log-archive";
+
+  /** Reads and checks the section. */
+  public static ArchiveSettings read(Config config) {
+    SettingsReader in = SettingsReader.of(config, PATH);
+    Duration every = in.duration("every", Duration.ofSeconds(1), Duration.ofSeconds(30));
+    var settings =
+        new ArchiveSettings(
+            in.text("directory").strip(),
+            in.text("store").strip(),
+            every,
+            in.duration("keep", every.multipliedBy(10), Duration.ofDays(400)),
+            in.duration("base-every", every, Duration.ofDays(30)),
+            in.duration("max-pause", Duration.ofMillis(10), WriteGate.LONGEST_PAUSE));
+    in.check(
+        settings.directory.isEmpty() || settings.store.isEmpty(),
+        "store",
+        "must be empty if directory is set");
+    in.refuseOtherKeys("blocking-dispatcher");
+    return settings;
+  }
+
+  public boolean isOn() {
+    return !directory.isEmpty() || !store.isEmpty();
+  }
+
+  /** Returns the time between two full segments, and between two prunings. */
+  public Duration upkeepEvery() {
+    return Collections.min(List.of(Duration.ofHours(1), keep.dividedBy(4)));
+  }
+
+  /**
+   * Makes a store by the name of its class.
+   *
+   * @throws IllegalArgumentException if the class is no store with a constructor without parameters
+   */
+  public static BackupStore storeOfClass(String name, ClassLoader loader) {
+    try {
+      return loader.loadClass(name).asSubclass(BackupStore.class).getConstructor().newInstance();
+    } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
+      throw new IllegalArgumentException(
+          "'%s' must be a public class that implements BackupStore, with a public constructor without parameters that does not throw (%s)"
+              .formatted(name, e.getCause() == null ? e : e.getCause()),
+          e);
+    }
+  }
+}
