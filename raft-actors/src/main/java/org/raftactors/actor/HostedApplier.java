@@ -1,55 +1,47 @@
 package org.raftactors.actor;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.StateMachine;
-import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
-import org.raftactors.core.hosted.EntryRefused;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.hosted.ResultList;
 import org.raftactors.core.log.LogEntry;
-import org.raftactors.core.post.Packet;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.post.Declined;
-import org.raftactors.post.Post;
 import org.raftactors.snapshot.HostedProgress;
 import org.raftactors.snapshot.HostedState;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies hosted entries: the table decides, and the state machine gets what it lets through.
- * Belongs to the {@link StateMachineHost}, and owns the {@link HostedState}. It notes there what
- * each command has written, or that the state machine has refused it.
+ * Applies the entries of a running replica. Belongs to the {@link StateMachineHost}, and owns the
+ * {@link HostedState}, which it keeps within the node's budgets and shows to the shell.
  *
  * @param <C> commands
  * @param <R> results
  */
-final class HostedApplier<C, R> {
+final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   /** Results up to this size are counted at the end of their batch, larger ones at once. */
   private static final int SMALL_RESULT_BYTES = 1 << 10;
 
   private final ThrottledLog repeated =
       new ThrottledLog(LoggerFactory.getLogger(HostedApplier.class));
   private final String label;
-  private final long partition;
   private final WriteAlarms alarms;
   private final CommandCalls<C, R> calls;
   private final HostAnswers<?, R> answers;
   private final UnansweredRequests.Progress progress;
   private final CommandCheck check;
   private final ReplicaLookup lookup;
-  private final Tenancy tenancy;
   private final ResultBudget.Share memory;
   private final TableBudget.Share rows;
   private HostedState state;
@@ -63,13 +55,15 @@ final class HostedApplier<C, R> {
       HostAnswers<?, R> answers,
       UnansweredRequests.Progress progress,
       ActorSystem<?> system) {
+    super(
+        start.blueprint().spec().partition(),
+        start.tenancy()::post,
+        start.blueprint().environment().lookup()::initialRange);
     this.calls = calls;
     this.answers = answers;
     this.progress = progress;
     this.lookup = start.blueprint().environment().lookup();
-    this.tenancy = start.tenancy();
     this.label = start.blueprint().label();
-    this.partition = start.blueprint().spec().partition().value();
     this.alarms = WriteAlarms.get(system);
     this.check = new CommandCheck(start.blueprint(), repeated);
     this.state = start.hosted();
@@ -89,7 +83,8 @@ final class HostedApplier<C, R> {
     rows.holdResults(kept);
   }
 
-  HostedState state() {
+  @Override
+  protected HostedState state() {
     return state;
   }
 
@@ -144,39 +139,46 @@ final class HostedApplier<C, R> {
     return readable;
   }
 
-  /** Applies a plain command. Returns its result, a {@link NotOwned}, or a {@link Declined}. */
-  @Nullable Object applyPlain(
-      StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, C command) {
-    try {
-      R result = calls.apply(machine, at, entry, command);
-      noteWrites(at, entry);
-      return result;
-    } catch (KeyNotOwnedException e) {
-      return refuse(entry, e, false);
-    } catch (Declined e) {
-      decline(entry);
-      return e;
+  /** Applies a hosted entry. Returns its {@link Outcome}, or a {@link Declined}. */
+  Object apply(
+      StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, @Nullable Object waiter)
+      throws Undecodable {
+    if (HostedEntry.isNewer(entry.payload())) {
+      throw new Undecodable(entry);
     }
+    changed = true;
+    Object answer = applyHosted(machine, at, entry, waiter);
+    if (answer instanceof Outcome outcome) {
+      byte[] result = outcome.result();
+      if (result != null && result.length > SMALL_RESULT_BYTES) {
+        trimResults();
+      }
+    }
+    return answer;
   }
 
-  private void decline(LogEntry entry) {
-    state.declined(entry);
+  @Override
+  protected C decode(LogEntry entry, Command command) throws Undecodable {
+    return calls.decode(entry, command.bytes(), command.offset(), command.length());
+  }
+
+  @Override
+  protected R call(StateMachine<C, ?, R> machine, ApplyContext context, LogEntry entry, C command) {
+    return calls.apply(machine, context, entry, command);
+  }
+
+  @Override
+  protected byte @Nullable [] encode(R result, long bytesBefore, LogEntry entry) {
+    return answers.encodeToKeep(result, bytesBefore, entry);
+  }
+
+  @Override
+  void declined() {
     changed = true;
   }
 
-  private void noteWrites(EntryContext at, LogEntry entry) {
-    if (at.hasReported()) {
-      state.wrote(entry, at.written());
-    }
-  }
-
-  NotOwned notOwned(KeyNotOwnedException refusal) {
-    return state.notOwned(refusal.key(), lookup::initialRange);
-  }
-
-  private NotOwned refuse(LogEntry entry, KeyNotOwnedException refusal, boolean ofTimer) {
-    NotOwned reason = notOwned(refusal);
-    state.refused(entry, reason);
+  @Override
+  void refused(LogEntry entry, NotOwned reason, KeyNotOwnedException refusal, boolean ofTimer) {
     changed = true;
     alarms.refused();
     repeated
@@ -188,119 +190,11 @@ final class HostedApplier<C, R> {
             entry.position(),
             reason.detail(),
             LogText.redact(refusal));
-    return reason;
   }
 
-  /** Applies a hosted entry. Returns its {@link Outcome}, or a {@link Declined}. */
-  Object apply(
-      StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, @Nullable Object waiter)
-      throws Undecodable {
-    if (HostedEntry.isNewer(entry.payload())) {
-      throw new Undecodable(entry);
-    }
-    changed = true;
-    Outcome outcome;
-    try {
-      outcome = state.apply(entry, hosted -> applyAdmitted(machine, at, entry, hosted, waiter));
-    } catch (Declined e) {
-      decline(entry);
-      return e;
-    }
-    byte[] result = outcome.result();
-    if (result != null && result.length > SMALL_RESULT_BYTES) {
-      trimResults();
-    }
-    return outcome;
-  }
-
-  private byte @Nullable [] applyAdmitted(
-      StateMachine<C, ?, R> machine,
-      EntryContext at,
-      LogEntry entry,
-      HostedEntry hosted,
-      @Nullable Object waiter)
-      throws Undecodable {
-    Post post = tenancy.post();
-    Packet packet = hosted.body().packet();
-    if (packet != null) {
-      List<C> commands = commands(entry, hosted.body(), waiter);
-      int verdict =
-          Post.take(
-              post,
-              at,
-              packet,
-              i -> calls.apply(machine, at.of(hosted.body(), i), entry, commands.get(i)));
-      if (verdict == Post.DONE) {
-        noteWrites(at, entry);
-      } else if (!commands.isEmpty()) {
-        decline(entry);
-      }
-      return ByteBuffer.allocate(Integer.BYTES).putInt(verdict).array();
-    }
-    boolean ofTimer = hosted instanceof HostedEntry.Fire;
-    if (ofTimer && post != null) {
-      post.withoutCaller(entry.index());
-    }
-    try {
-      byte[] encoded = apply(machine, at, entry, hosted, waiter);
-      noteWrites(at, entry);
-      return encoded;
-    } catch (KeyNotOwnedException e) {
-      throw new EntryRefused(refuse(entry, e, ofTimer));
-    } catch (Declined e) {
-      if (!Declined.usesUp(hosted)) {
-        throw e;
-      } else if (ofTimer) {
-        repeated.error(
-            "{} has dropped the timer of entry {}. {}", label, entry.position(), e.getMessage());
-      }
-      NotOwned reason = e.recorded(partition);
-      state.refused(entry, reason);
-      throw new EntryRefused(reason);
-    }
-  }
-
-  /** Encodes each result at once: the next command may change the object. */
-  private byte @Nullable [] apply(
-      StateMachine<C, ?, R> machine,
-      EntryContext at,
-      LogEntry entry,
-      HostedEntry hosted,
-      @Nullable Object waiter)
-      throws Undecodable {
-    Body body = hosted.body();
-    List<C> commands = commands(entry, body, waiter);
-    boolean wanted =
-        hosted instanceof HostedEntry.Plain
-            ? waiter != null
-            : !(hosted instanceof HostedEntry.Fire);
-    List<byte[]> results = new ArrayList<>(commands.size());
-    long bytes = 0;
-    for (int i = 0; i < commands.size(); i++) {
-      R result = calls.apply(machine, at.of(body, i), entry, commands.get(i));
-      byte[] encoded = wanted ? answers.encodeToKeep(result, bytes, entry) : null;
-      wanted = encoded != null;
-      if (encoded != null) {
-        results.add(encoded);
-        bytes += Integer.BYTES + encoded.length;
-      }
-    }
-    if (!wanted) {
-      return null;
-    }
-    return body.list() ? ResultList.encode(results) : results.get(0);
-  }
-
-  /** Decodes all before any is applied, so that a replica never stops within an entry. */
-  @SuppressWarnings("unchecked") // by the same codec
-  private List<C> commands(LogEntry entry, Body body, @Nullable Object waiter) throws Undecodable {
-    if (waiter instanceof HostedRequest request && request.decoded() != null) {
-      return (List<C>) request.decoded();
-    }
-    List<C> commands = new ArrayList<>(body.commands().size());
-    for (Command command : body.commands()) {
-      commands.add(calls.decode(entry, command.bytes(), command.offset(), command.length()));
-    }
-    return commands;
+  @Override
+  void droppedTimer(LogEntry entry, Declined cause) {
+    repeated.error(
+        "{} has dropped the timer of entry {}. {}", label, entry.position(), cause.getMessage());
   }
 }

@@ -169,9 +169,14 @@ final class LogReaders {
     request.replyTo().tell(new LogPage(outcome, List.of(), nextIndex, log.commitIndex()));
   }
 
+  /** The same as {@link #heldFrom}, with the hold of the log archive. No plan waits for that. */
+  long keptFrom(long now) {
+    return Math.min(heldFrom(now), copier.heldFrom(now));
+  }
+
   /** The lowest index that a reader holds, {@link Long#MAX_VALUE} if nobody holds any. */
   long heldFrom(long now) {
-    long lowest = Math.min(feed.heldFrom(now), copier.heldFrom(now));
+    long lowest = feed.heldFrom(now);
     for (Hold hold : holds.values()) {
       if (hold.isInForce(now)) {
         lowest = Math.min(lowest, hold.fromIndex());

@@ -307,7 +307,7 @@ final class SnapshotCoordinator {
       DurableState durable,
       long now) {
     newest = info;
-    long heldFrom = Math.max(readers.heldFrom(now), retention.readersFrom(durable));
+    long heldFrom = Math.max(readers.keptFrom(now), retention.readersFrom(durable));
     core.snapshotSaved(
         retention
             .afterSaving(info.header().base(), info.sizeBytes(), oldestRetained, durable)

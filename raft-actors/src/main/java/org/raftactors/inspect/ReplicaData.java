@@ -1,6 +1,7 @@
 package org.raftactors.inspect;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
@@ -22,9 +24,13 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.reshape.Span;
 import org.raftactors.post.OfflinePost;
+import org.raftactors.replay.Replay;
+import org.raftactors.replay.ReplayException;
+import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.Outvoted;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 import org.raftactors.snapshot.SnapshotInfo;
+import org.raftactors.snapshot.SnapshotStore;
 
 /**
  * The log and the snapshots of a replica that does not run. Only reads; blocks; is for one thread
@@ -315,8 +321,49 @@ public final class ReplicaData {
     }
     Optional<SnapshotInfo> start = startFor(index);
     OfflinePost context = new OfflinePost(spec, this::keySpace, commands);
-    return new Rebuild<>(this, files, commands, factory.create(context), context.post())
-        .run(start, index);
+    Replay<C, Q, R> replay = new Replay<>(context, this::initialRange, commands, null, factory);
+    try {
+      feed(replay, start.orElse(null), index);
+      return new PastState<>(
+          replay.finish(),
+          replay.position(),
+          replay.timestamp(),
+          index <= commitIndex(),
+          replay.range());
+    } catch (ReplayException e) {
+      try (replay) {
+        throw new UnreadableDataException(String.valueOf(e.getMessage()), e.getCause());
+      }
+    } catch (Throwable e) {
+      try (replay) {
+        throw e;
+      }
+    }
+  }
+
+  private void feed(Replay<?, ?, ?> replay, @Nullable SnapshotInfo start, long index)
+      throws IOException {
+    if (start == null) {
+      replay.begin(null, () -> false);
+    } else {
+      try (SnapshotStore.Content content = files.open(start)) {
+        replay.begin(ForeignSnapshot.open(start.name(), content), () -> false);
+      }
+    }
+    try {
+      entries(
+          replay.position().index() + 1,
+          index,
+          entry -> {
+            try {
+              replay.apply(entry);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
   }
 
   /** Checks the snapshot first, so that no state machine is left with half of one. */

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.StateMachine;
 import org.raftactors.core.reshape.Span;
 import org.raftactors.process.ProcessEnvironment;
 
@@ -97,16 +96,8 @@ public final class ReadOnlySnapshots {
     }
   }
 
-  /**
-   * Gives a state machine the state of a snapshot.
-   *
-   * @param info the snapshot
-   * @param machine one that has applied nothing
-   * @return the hosted state at the same index, without results
-   * @throws IOException if the snapshot is damaged or cannot be read
-   * @throws RestoreFailedException if the state machine fails
-   */
-  public HostedState restore(SnapshotInfo info, StateMachine<?, ?, ?> machine) throws IOException {
-    return Restoring.feed(snapshots, info, machine, bytes -> {}, () -> false);
+  /** Opens the bytes of a snapshot, which the caller closes. */
+  public SnapshotStore.Content open(SnapshotInfo info) throws IOException {
+    return store.open(info.name());
   }
 }

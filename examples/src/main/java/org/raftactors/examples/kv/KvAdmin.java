@@ -28,7 +28,7 @@ public final class KvAdmin {
     System.exit(run(nodes, List.of(arguments), System.out, System.err));
   }
 
-  /** Runs one command. For a cluster on disk, get rebuilds the rows among the temporary files. */
+  /** Runs one command. For a cluster on disk, a replay keeps its rows among the temporary files. */
   static int run(String nodes, List<String> arguments, PrintStream out, PrintStream err)
       throws InterruptedException {
     List<StateStore> stores = new ArrayList<>();
@@ -36,13 +36,16 @@ public final class KvAdmin {
     KvMachines machines =
         new KvMachines(
             replica -> {
-              StateStore store = StateStore.temporary(temporary);
-              stores.add(store);
-              return store;
+              if (stores.isEmpty()) {
+                stores.add(StateStore.temporary(temporary));
+              }
+              return stores.get(0);
             });
+    var application = RaftApplication.of(KvCodecs.ALL, machines);
     try {
       return new AdminTool("kv-admin", "KV_NODES", nodes)
-          .withGet(RaftApplication.of(KvCodecs.ALL, machines), KvQuery.Get::new, KvAdmin::describe)
+          .withGet(application, KvQuery.Get::new, KvAdmin::describe)
+          .withApplications(application, List.of())
           .run(arguments, out, err);
     } finally {
       stores.forEach(StateStore::close);

@@ -95,6 +95,10 @@ class ConfigurationPageTest {
               "See [HTTP for operators](operating.md#http-for-operators) and [periodic"
                   + " backups](backup.md#periodic-backups).",
               "admin\\.server|periodic-backups"),
+          new Job(
+              "The log archive",
+              "See [restoring to a point in time](log-archive.md).",
+              "log-archive"),
           new Job("Security", "See [security](security.md).", "security|admin"),
           new Job("The store on disk", "See [disks](disks.md).", "persistence\\.rocksdb\\.store"),
           new Job("State on disk", "See [the state store](disks.md#the-state-store).", "state\\."),

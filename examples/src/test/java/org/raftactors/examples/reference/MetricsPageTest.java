@@ -79,6 +79,11 @@ class MetricsPageTest {
               "These metrics count what the persistent actors of the node's actor system do with"
                   + " the [replicated journal](journal.md). Without that journal, they are 0.",
               "journal_.*"),
+          new Section(
+              "The log archive",
+              "See [restoring to a point in time](log-archive.md). Without a log archive, these"
+                  + " metrics are 0.",
+              "archive_.*"),
           new Section("Security", "See [Security](security.md).", "(certificate|security)_.*"),
           new Section(
               "Leadership, replicas and nodes",

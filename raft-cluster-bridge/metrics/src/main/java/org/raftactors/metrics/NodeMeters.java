@@ -51,7 +51,6 @@ final class NodeMeters {
                 .map(late -> late.toMillis() * 1e6)
                 .orElse(Double.NaN));
     ArchiveMeters.register(meters, system);
-    registerSecurity(Security.get(system));
     meters.gauge(
         "raft.moving.partitions",
         "Partitions whose replicas are being moved",

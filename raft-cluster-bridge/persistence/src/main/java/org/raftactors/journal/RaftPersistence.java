@@ -1,9 +1,13 @@
 package org.raftactors.journal;
 
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.journal.connection.JournalSettings;
 import org.raftactors.journal.connection.Modes;
+import org.raftactors.journal.lease.LeaseMachine;
+import org.raftactors.journal.machine.JournalMachine;
+import org.raftactors.state.StateStore;
 
 /**
  * The replicated journal of an actor system. An application that includes {@code
@@ -42,5 +46,18 @@ public final class RaftPersistence {
               .formatted(mode, system.settings().config().getString(mode)));
     }
     return Modes.named(system, settings);
+  }
+
+  /**
+   * Gives the journal and the leases as named applications for {@code AdminTool.withApplications}.
+   * In the mode {@code beside}, a program needs them and the main application to restore the log
+   * archive.
+   *
+   * @param temporary a store that {@link StateStore#temporary} has made
+   * @return the applications, which cannot be used to start a node
+   */
+  public static List<NamedApplication<?, ?, ?>> applicationsForReplay(StateStore temporary) {
+    return List.of(
+        Modes.forReplay(temporary.factory(new JournalMachine())), LeaseMachine.APPLICATION);
   }
 }

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.archive;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -82,6 +83,11 @@ public final class ArchiveWatch implements Extension {
     return Optional.ofNullable(news).flatMap(latest -> SegmentName.parse(latest.segment()));
   }
 
+  /** Returns the time of the newest restore point that this node has heard of. */
+  public synchronized Optional<Instant> newestPoint() {
+    return pointMillis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(pointMillis));
+  }
+
   /** Returns nothing if this node neither has an archive nor hears of one. */
   public synchronized Optional<NodeFacts.Archive> facts() {
     long now = process.nanoTime();
@@ -95,7 +101,6 @@ public final class ArchiveWatch implements Extension {
     }
     return Optional.of(
         new NodeFacts.Archive(
-            pointMillis,
             isOn || pointMillis != 0 ? TimeUnit.NANOSECONDS.toMillis(now - pointAt) : 0,
             behind,
             latest == null ? "" : latest.gap(),

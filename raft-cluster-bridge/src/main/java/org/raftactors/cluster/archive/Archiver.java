@@ -76,7 +76,7 @@ final class Archiver implements LogCopy.Sink {
     while (!tenure.isOver()) {
       Layout before = Layout.of(node.state().map());
       Pausing.Result paused =
-          tenure.join(new Pausing(node.system(), settings.maxPause()).run(node.agents()));
+          node.join(new Pausing(node.system(), settings.maxPause()).run(node.agents()));
       Optional<String> obstacle = archive(before, paused);
       if (!tenure.isOver()) {
         monitor.count(
@@ -118,7 +118,7 @@ final class Archiver implements LogCopy.Sink {
   private Optional<String> archive(Layout before, Pausing.Result paused)
       throws InterruptedException {
     // An outdated map could lack a partition, whose line would then end for good.
-    Optional<ClusterMap> confirmed = tenure.attempt(node.changes().latest(MAP_PATIENCE));
+    Optional<ClusterMap> confirmed = node.attempt(node.changes().latest(MAP_PATIENCE));
     if (confirmed.isEmpty()) {
       return Optional.of("the system partition p0 cannot confirm the list of partitions");
     }

@@ -71,7 +71,7 @@ final class LogCopy {
   void run(ClusterMap map, Cut cut, Tenure tenure) throws InterruptedException {
     List<Reader> readers = new ArrayList<>();
     for (MappedPartition partition : map.partitions().all()) {
-      if (!partition.isRetired() && !hasReached(partition.id(), cut.target(partition.id()))) {
+      if (!partition.isRetired()) {
         readers.add(new Reader(map, partition, cut));
       }
     }
@@ -81,7 +81,7 @@ final class LogCopy {
         List<Reader> wave = readers.subList(from, Math.min(readers.size(), from + WINDOW));
         List<CompletionStage<CopiedLog>> answers = wave.stream().map(Reader::ask).toList();
         for (int i = 0; i < wave.size(); i++) {
-          wave.get(i).take(tenure.attempt(answers.get(i)));
+          wave.get(i).take(node.attempt(answers.get(i)));
         }
       }
       readers.removeIf(Reader::isDone);
@@ -89,12 +89,6 @@ final class LogCopy {
         process.sleep(PAUSE);
       }
     }
-  }
-
-  /** An entry of a later term shows that the target will never be committed. */
-  private boolean hasReached(PartitionId partition, LogPosition target) {
-    LogPosition end = lines.get(partition).end().position();
-    return end.index() >= target.index() || end.term() > target.term();
   }
 
   private final class Reader {
@@ -179,8 +173,13 @@ final class LogCopy {
       return hasAskedAll() && process.nanoTime() - failingSince >= PATIENCE.toNanos();
     }
 
+    /** An entry of a later term shows that the target will never be committed. */
+    private boolean hasReachedTarget() {
+      return after().index() >= target.index() || after().term() > target.term();
+    }
+
     boolean isDone() {
-      return replicas.isEmpty() || hasReached(partition.id(), target) || isOutOfPatience();
+      return replicas.isEmpty() || hasReachedTarget() || isOutOfPatience();
     }
   }
 }

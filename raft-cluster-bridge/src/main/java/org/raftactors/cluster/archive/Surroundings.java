@@ -1,6 +1,11 @@
 package org.raftactors.cluster.archive;
 
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -42,6 +47,26 @@ public record Surroundings(
         .filter(node -> isSelf(node.id()) || state.presence().isPresent(node.id()))
         .map(node -> addresses.<ArchiveMessage.Request>service(node, ArchiveAgent.NAME))
         .toList();
+  }
+
+  /**
+   * Waits for a stage, as {@link CompletableFuture#join} does.
+   *
+   * @throws CancellationException if the node stops first, whose actor system may complete nothing
+   */
+  <T> T join(CompletionStage<T> stage) throws InterruptedException {
+    CompletableFuture<T> future = stage.toCompletableFuture();
+    while (!process().await(future, Duration.ofMillis(500))) {
+      if (state.stopped().isDone()) {
+        throw new CancellationException("the node has stopped");
+      }
+    }
+    return future.join();
+  }
+
+  /** Waits for a stage, and returns nothing if it fails. */
+  <T> Optional<T> attempt(CompletionStage<T> stage) throws InterruptedException {
+    return join(stage.handle((result, failure) -> Optional.ofNullable(result)));
   }
 
   boolean isSelf(NodeId node) {

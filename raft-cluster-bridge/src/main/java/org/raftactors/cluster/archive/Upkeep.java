@@ -9,12 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.PartitionId;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ThrottledLog;
@@ -144,7 +141,8 @@ final class Upkeep {
 
   private void fetch(WantedBase request) throws InterruptedException {
     BooleanSupplier cancelled = () -> tenure.isOver() || request.isDropped;
-    try (SnapshotStore.Content snapshot = search(request.partition, cancelled)) {
+    try (SnapshotStore.Content snapshot =
+        node.join(node.snapshots().get().search(request.partition, cancelled, cancelled))) {
       long index =
           ForeignSnapshot.open("for the log archive", snapshot).header().base().position().index();
       BaseName name =
@@ -163,26 +161,6 @@ final class Upkeep {
       if (!cancelled.getAsBoolean()) {
         log.warn("the log archive gets no base of {}: {}", request.partition, request.problem);
       }
-    }
-  }
-
-  private SnapshotStore.Content search(PartitionId partition, BooleanSupplier cancelled)
-      throws InterruptedException {
-    CompletionStage<SnapshotStore.Content> search =
-        node.snapshots().get().search(partition, cancelled, cancelled);
-    try {
-      return tenure.join(search);
-    } catch (CancellationException e) {
-      var unused = search.thenAccept(Upkeep::closeLate);
-      throw e;
-    }
-  }
-
-  private static void closeLate(SnapshotStore.Content snapshot) {
-    try {
-      snapshot.close();
-    } catch (IOException e) {
-      // It was only read, so nothing is lost.
     }
   }
 

@@ -49,11 +49,9 @@ public record NodeFacts(
   /**
    * The log archive as the node sees it. Each text is the reason for an alarm, or is empty.
    *
-   * @param pointMillis the time of the newest restore point; 0 if the node knows none
-   * @param ageMillis the age of that point, or else the time since the node's start
+   * @param ageMillis the age of the newest restore point, or else the time since the node's start
    */
-  public record Archive(
-      long pointMillis, long ageMillis, String behind, String gap, String unreadable) {}
+  public record Archive(long ageMillis, String behind, String gap, String unreadable) {}
 
   /**
    * The messages between keys in the partitions that the node leads.

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -15,6 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.admin.commandline.CommandLines;
+import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -58,6 +61,7 @@ public final class AdminTool {
   private final String nodes;
   private final @Nullable GetCommand<?, ?, ?> get;
   private final List<Callable<Boolean>> added;
+  private final Map<Optional<String>, RaftApplication<?, ?, ?>> applications;
 
   /**
    * Makes a tool.
@@ -68,7 +72,7 @@ public final class AdminTool {
    *     http://n1:8081,http://n2:8081}; empty if there are none
    */
   public AdminTool(String program, String variable, String nodes) {
-    this(program, variable, nodes, null, List.of());
+    this(program, variable, nodes, null, List.of(), Map.of());
   }
 
   private AdminTool(
@@ -76,12 +80,14 @@ public final class AdminTool {
       String variable,
       String nodes,
       @Nullable GetCommand<?, ?, ?> get,
-      List<Callable<Boolean>> added) {
+      List<Callable<Boolean>> added,
+      Map<Optional<String>, RaftApplication<?, ?, ?>> applications) {
     this.program = program;
     this.variable = variable;
     this.nodes = nodes;
     this.get = get;
     this.added = added;
+    this.applications = applications;
   }
 
   /**
@@ -100,7 +106,12 @@ public final class AdminTool {
   public <C, Q, R> AdminTool withGet(
       RaftApplication<C, Q, R> application, Function<String, Q> query, Function<R, Object> result) {
     return new AdminTool(
-        program, variable, nodes, new GetCommand<>(application, query, result), added);
+        program,
+        variable,
+        nodes,
+        new GetCommand<>(application, query, result),
+        added,
+        applications);
   }
 
   /**
@@ -112,7 +123,25 @@ public final class AdminTool {
    */
   public AdminTool withCommand(Callable<Boolean> command) {
     var all = Stream.concat(added.stream(), Stream.of(command)).toList();
-    return new AdminTool(program, variable, nodes, get, all);
+    return new AdminTool(program, variable, nodes, get, all, applications);
+  }
+
+  /**
+   * Gives {@code log-archive restore} and {@code log-archive check} the state machines with which
+   * they replay the archived commands. Each call of a factory must give a state machine with
+   * storage of its own a new and empty place, never that of a node. For a {@code DiskMachine}, use
+   * the factory of {@code StateStore.temporary}.
+   *
+   * @param main the application that the nodes are started with
+   * @param named the named applications of the cluster
+   * @return a tool that can restore and check the log archive of such a cluster
+   */
+  public AdminTool withApplications(
+      RaftApplication<?, ?, ?> main, List<? extends NamedApplication<?, ?, ?>> named) {
+    Map<Optional<String>, RaftApplication<?, ?, ?>> all = new HashMap<>();
+    all.put(Optional.empty(), main);
+    named.forEach(each -> all.put(Optional.of(each.name()), each.application()));
+    return new AdminTool(program, variable, nodes, get, added, all);
   }
 
   /**
@@ -217,6 +246,9 @@ public final class AdminTool {
       }
     }
     all.put("standby", () -> new CommandLine(new StandbyCommand(), mixins));
+    all.put(
+        "log-archive",
+        () -> new CommandLine(new LogArchiveCommand(applications, defaults.output()), mixins));
     all.put("recover", () -> RecoverCommand.withSteps(mixins));
     if (get == null) {
       all.remove("get");

@@ -1,6 +1,7 @@
 package org.raftactors.admin.http;
 
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +69,9 @@ interface OperatedNode {
 
   /** The level of the cluster. */
   int level();
+
+  /** Returns the time of the log archive's newest restore point, if this node has heard of one. */
+  Optional<Instant> restorePoint();
 
   /** The nodes of the cluster. */
   CompletionStage<List<ClusterNode>> nodes();

@@ -57,6 +57,7 @@ final class PartitionJson {
   /** Adds the id of the cluster, ranges, plans and zones to an explanation. */
   static ObjectNode complete(ObjectNode explanation, OperatedNode node) {
     node.clusterId().ifPresent(id -> explanation.put("cluster", id));
+    node.restorePoint().ifPresent(time -> explanation.put("restorePoint", time.toString()));
     Map<Long, ClusterPartition> byId = new HashMap<>();
     node.layout().forEach(each -> byId.put(each.id().value(), each));
     for (JsonNode each : explanation.path("partitions")) {

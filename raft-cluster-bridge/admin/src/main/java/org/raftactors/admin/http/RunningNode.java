@@ -2,6 +2,7 @@ package org.raftactors.admin.http;
 
 import java.io.InputStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.StorageStatus;
+import org.raftactors.cluster.archive.ArchiveWatch;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 
@@ -47,6 +49,11 @@ final class RunningNode implements OperatedNode {
   @Override
   public int level() {
     return node.cluster().level();
+  }
+
+  @Override
+  public Optional<Instant> restorePoint() {
+    return ArchiveWatch.get(system).newestPoint();
   }
 
   @Override

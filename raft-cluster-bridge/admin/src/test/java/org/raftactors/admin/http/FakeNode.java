@@ -150,6 +150,11 @@ public final class FakeNode implements OperatedNode {
   }
 
   @Override
+  public Optional<Instant> restorePoint() {
+    return Optional.of(Instant.parse("2026-03-01T14:05:00Z"));
+  }
+
+  @Override
   public int level() {
     return 1;
   }

@@ -132,6 +132,7 @@ class StatusPageTest {
     shows("#plans", "from n3 to n2");
     shows("#plans", "merge p3 into p2");
     shows("#nodes", "eu-1b");
+    shows("#verdict", "The newest restore point is 2026-03-01T14:05:00Z");
     shows("#partitions", MARKUP);
     assertThat(browser.findElements(By.cssSelector("#plans tbody tr"))).hasSize(2);
     assertThat(browser.findElements(By.cssSelector("#ranges a")))

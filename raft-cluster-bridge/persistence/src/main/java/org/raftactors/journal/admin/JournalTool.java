@@ -5,6 +5,9 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.function.Supplier;
 import org.raftactors.admin.cli.AdminTool;
+import org.raftactors.cluster.NamedApplication;
+import org.raftactors.journal.connection.Modes;
+import org.raftactors.journal.lease.LeaseMachine;
 
 /**
  * The operators' tool with the commands of the journal.
@@ -20,10 +23,14 @@ public record JournalTool(Supplier<Config> settings, PrintStream out, PrintStrea
 
   /** Runs one command, and gives the exit status. */
   public int run(List<String> arguments) throws InterruptedException {
-    return new AdminTool(NAME, NODES, System.getenv().getOrDefault(NODES, ""))
-        .withCommand(new EventsCommand(this))
-        .withCommand(new EraseCommand(this))
-        .run(arguments, out, err);
+    try (ReplayedJournal replayed = new ReplayedJournal()) {
+      NamedApplication<?, ?, ?> journal = Modes.forReplay(replayed);
+      return new AdminTool(NAME, NODES, System.getenv().getOrDefault(NODES, ""))
+          .withApplications(journal.application(), List.of(journal, LeaseMachine.APPLICATION))
+          .withCommand(new EventsCommand(this))
+          .withCommand(new EraseCommand(this))
+          .run(arguments, out, err);
+    }
   }
 
   void remark(String line) {

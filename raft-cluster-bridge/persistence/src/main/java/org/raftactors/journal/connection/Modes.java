@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
@@ -33,6 +34,14 @@ public final class Modes {
             () -> beside(system, named),
             (name, work) -> RaftNode.get(system).leaders().run(name, named, work));
     return named;
+  }
+
+  /**
+   * Gives the journal with a factory for replays. A replay takes the partitions from its archive.
+   */
+  public static NamedApplication<Command, Query, Answer> forReplay(
+      StateMachineFactory<Command, Query, Answer> factory) {
+    return NamedApplication.of(NAME, 1, RaftApplication.of(JournalMachine.CODECS, factory));
   }
 
   private static JournalCluster beside(

@@ -9,10 +9,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.Address;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.process.MachineClock;
@@ -68,6 +70,7 @@ public final class Machine {
   private String host;
   private @Nullable NodeProcess process;
   private @Nullable Program program;
+  private Function<String, BackupStore> archives = BackupStore::at;
   private int starts;
   private boolean moved;
   private boolean wanted;
@@ -103,6 +106,17 @@ public final class Machine {
   /** Lets another program start the node, in place of the program with the ledgers. */
   public void install(Program other) {
     program = other;
+  }
+
+  /**
+   * Lets the next processes reach this store, whatever place their settings name for the archive.
+   */
+  public void useArchive(BackupStore store) {
+    archives = location -> store;
+  }
+
+  Function<String, BackupStore> archives() {
+    return archives;
   }
 
   @Nullable Program program() {

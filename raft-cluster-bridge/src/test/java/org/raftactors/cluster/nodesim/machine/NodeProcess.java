@@ -124,7 +124,11 @@ public final class NodeProcess implements Caller {
     SimulatedMembership membership = SimulatedMembership.of(endpoint);
     process.shared(
         NodeEnvironment.class,
-        () -> NodeEnvironment.real().withStores(stores).withMembership(membership));
+        () ->
+            NodeEnvironment.real()
+                .withStores(stores)
+                .withMembership(membership)
+                .withArchives(machine.archives()));
     process.shared(ReplicaEnvironment.class, this::replicaEnvironment);
     system = SimulatedSystems.start(process, endpoint.address().system(), config, endpoint);
     endpoint.serve(system);

@@ -34,7 +34,12 @@ export function verdict(data, partition) {
     single && element('a', {href: '#'}, '← Whole cluster'),
     element('h1', {}, single && `p${partition}: `, verdictWords(data)),
     element('p', {}, data.summary),
-    single && shape(data.partitions[0]))];
+    single ? shape(data.partitions[0]) : restorePoint(data))];
+}
+
+function restorePoint({restorePoint: point, time}) {
+  const seconds = Math.max(0, Math.round((Date.parse(time) - Date.parse(point)) / 1000));
+  return point && element('p', {class: 'muted'}, `The newest restore point is ${point}, ${number(seconds)} s ago.`);
 }
 
 function shape(partition) {

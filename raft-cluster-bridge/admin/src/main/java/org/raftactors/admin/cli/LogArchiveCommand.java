@@ -1,0 +1,236 @@
+package org.raftactors.admin.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.admin.commandline.BadArgumentException;
+import org.raftactors.backup.BackupContents;
+import org.raftactors.backup.BackupLabel;
+import org.raftactors.backup.BackupStore;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.archive.ArchiveWatch;
+import org.raftactors.cluster.archive.LogArchive;
+import org.raftactors.cluster.settings.ArchiveSettings;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * The commands {@code log-archive status}, {@code restore} and {@code check}. They read only the
+ * store.
+ */
+@Command(name = "log-archive")
+final class LogArchiveCommand {
+
+  private static final String LATEST = "latest";
+
+  /** The options that name the archive. */
+  static final class Source {
+    @Option(names = "--from", paramLabel = "ARCHIVE")
+    @Nullable BackupStore store;
+
+    @Option(names = "--store", paramLabel = "CLASS")
+    @Nullable String storeClass;
+
+    @Option(names = "--cluster", paramLabel = "ID")
+    @Nullable String cluster;
+  }
+
+  private interface Work {
+    boolean with(SortedMap<String, LogArchive> archives) throws IOException;
+  }
+
+  private interface Replaying {
+    boolean with(LogArchive archive, LogArchive.Means means) throws IOException;
+  }
+
+  private final Map<Optional<String>, RaftApplication<?, ?, ?>> applications;
+  private final TextOutput output;
+
+  /** Takes the main application under an empty name, and the named applications. */
+  LogArchiveCommand(
+      Map<Optional<String>, RaftApplication<?, ?, ?>> applications, TextOutput output) {
+    this.applications = applications;
+    this.output = output;
+  }
+
+  @Command(name = "status")
+  boolean status(@Mixin Source source) throws IOException {
+    return read(source, this::status);
+  }
+
+  private boolean status(SortedMap<String, LogArchive> archives) throws IOException {
+    Instant newest = Instant.EPOCH;
+    for (Map.Entry<String, LogArchive> each : archives.entrySet()) {
+      List<LogArchive.Period> periods = each.getValue().periods();
+      output.say("cluster " + each.getKey() + (periods.isEmpty() ? " has no restore point" : ""));
+      Instant last = Instant.EPOCH;
+      for (LogArchive.Period period : periods) {
+        last = period.last();
+        output.say(
+            "  from %s to %s, %d restore points".formatted(period.first(), last, period.points()));
+      }
+      newest = last.isAfter(newest) ? last : newest;
+    }
+    if (Duration.between(newest, Instant.now()).abs().compareTo(ArchiveWatch.BEHIND) > 0) {
+      output.complain(
+          "the last five minutes have no restore point. If the cluster runs, see explain");
+      return false;
+    }
+    return true;
+  }
+
+  @Command(name = "restore")
+  boolean restore(
+      @Mixin Source source,
+      @Option(names = "--at", paramLabel = "INSTANT", required = true) String at,
+      @Option(names = "--out", paramLabel = "FILE", required = true) Path file,
+      @Option(names = "--uneven") boolean uneven,
+      @Mixin WorkDirectory work)
+      throws IOException {
+    Optional<Instant> time = at.equals(LATEST) ? Optional.empty() : Optional.of(instant(at));
+    if (uneven && time.isPresent()) {
+      throw new BadArgumentException(
+          "--uneven goes beyond the last restore point, so it needs --at latest");
+    }
+    return replay(
+        source,
+        work,
+        (archive, means) -> {
+          BackupContents contents = archive.restore(time, uneven, means, file);
+          output.print(contents);
+          Instant point = contents.label().createdAt();
+          output.say(
+              uneven
+                  ? "%s goes beyond the restore point %s. Its partitions end at different moments, as in an ordinary backup"
+                      .formatted(file, point)
+                  : "%s is a backup of the restore point %s".formatted(file, point));
+          return true;
+        });
+  }
+
+  private static Instant instant(String text) {
+    try {
+      return ZonedDateTime.parse(text.strip().replace(' ', 'T')).toInstant();
+    } catch (DateTimeException e) {
+      throw new BadArgumentException(
+          "--at is '%s', but must be latest, or a time with its zone, such as 2026-03-01T14:05:00Z or 2026-03-01T15:05+01:00"
+              .formatted(text));
+    }
+  }
+
+  @Command(name = "check")
+  boolean check(@Mixin Source source, @Mixin WorkDirectory work) throws IOException {
+    return replay(source, work, this::check);
+  }
+
+  private boolean check(LogArchive archive, LogArchive.Means means) throws IOException {
+    LogArchive.Comparison compared = archive.compare(means);
+    compared.differences().forEach(output::complain);
+    output.say(
+        "replayed %d partitions from their previous base, and compared the writes of %d: %d differ"
+            .formatted(compared.replayed(), compared.withWrites(), compared.differences().size()));
+    long began = System.nanoTime();
+    BackupLabel label =
+        archive
+            .restore(Optional.empty(), false, means, means.scratch().resolve("check.backup"))
+            .label();
+    output.say(
+        "restored and verified the point %s, with %d partitions and %d bytes, in %d s"
+            .formatted(
+                label.createdAt(),
+                label.partitions(),
+                label.sizeBytes(),
+                Duration.ofNanos(System.nanoTime() - began).toSeconds()));
+    return compared.differences().isEmpty();
+  }
+
+  private boolean replay(Source source, WorkDirectory directory, Replaying work)
+      throws IOException {
+    if (applications.isEmpty()) {
+      output.complain(
+          "this command replays commands, so it needs your state machines and codecs, which this"
+              + " program lacks. Run it from a program that calls AdminTool.withApplications, or"
+              + " from JournalAdmin for the replicated journal");
+      return false;
+    }
+    return read(
+        source,
+        archives -> {
+          if (archives.size() > 1) {
+            throw new BadArgumentException(
+                "the store has the clusters %s, so name one with --cluster"
+                    .formatted(archives.keySet()));
+          }
+          Path scratch = Files.createTempDirectory(directory.path(), "log-archive-");
+          try {
+            return work.with(
+                archives.values().iterator().next(),
+                new LogArchive.Means(name -> Optional.ofNullable(applications.get(name)), scratch));
+          } finally {
+            delete(scratch);
+          }
+        });
+  }
+
+  private static void delete(Path scratch) throws IOException {
+    try (Stream<Path> files = Files.walk(scratch)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+
+  private boolean read(Source source, Work work) throws IOException {
+    BackupStore store = open(source);
+    try {
+      SortedMap<String, LogArchive> archives =
+          LogArchive.in(
+              store, id -> source.cluster == null || source.cluster.equals(id), output::complain);
+      if (archives.isEmpty()) {
+        output.complain(
+            store
+                + " has no log archive"
+                + (source.cluster == null ? "" : " of the cluster " + source.cluster));
+      }
+      return !archives.isEmpty() && work.with(archives);
+    } finally {
+      close(store);
+    }
+  }
+
+  private static BackupStore open(Source source) {
+    if (source.store != null && source.storeClass == null) {
+      return source.store;
+    } else if (source.store != null || source.storeClass == null) {
+      throw new BadArgumentException("name the archive with either --from or --store");
+    }
+    try {
+      return ArchiveSettings.storeOfClass(
+          source.storeClass, Thread.currentThread().getContextClassLoader());
+    } catch (IllegalArgumentException e) {
+      throw new BadArgumentException("--store " + e.getMessage());
+    }
+  }
+
+  private void close(BackupStore store) {
+    try {
+      if (store instanceof AutoCloseable closeable) {
+        closeable.close();
+      }
+    } catch (Exception e) {
+      output.complain(store + " cannot be closed: " + e);
+    }
+  }
+}

@@ -1,0 +1,233 @@
+package org.raftactors.cluster.archive;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.raftactors.PartitionId;
+import org.raftactors.backup.BackupContents;
+import org.raftactors.backup.BackupStore;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.replay.Replay;
+import org.raftactors.replay.ReplayException;
+import org.raftactors.snapshot.ForeignSnapshot;
+import org.raftactors.snapshot.SnapshotStore;
+import org.raftactors.snapshot.WriteDigest;
+
+/**
+ * The archive of one cluster, for the tools that list, restore and check it. It reads only the
+ * store, and changes nothing there. All methods block, and use the {@link ProcessEnvironment} of
+ * their caller.
+ */
+public final class LogArchive {
+
+  /** A point stands for the time up to this long after it. */
+  private static final Duration REACH = Duration.ofMinutes(1);
+
+  /** Restore points of which none is more than a minute after the one before. */
+  public record Period(Instant first, Instant last, long points) {}
+
+  /**
+   * What a replay needs.
+   *
+   * @param applications gives the main application for an empty name, and the named applications
+   * @param scratch an empty directory for temporary files, which the caller deletes with its
+   *     folders
+   */
+  public record Means(
+      Function<Optional<String>, Optional<RaftApplication<?, ?, ?>>> applications, Path scratch) {}
+
+  /**
+   * The outcome of replaying partitions from their previous base to their newest base.
+   *
+   * @param replayed the number of partitions for which the archive allows that
+   * @param withWrites the number of those whose writes could be compared, too
+   */
+  public record Comparison(int replayed, int withWrites, List<String> differences) {}
+
+  private final Listing listing;
+  private final Progress progress;
+
+  private LogArchive(Listing listing, Progress progress) {
+    this.listing = listing;
+    this.progress = progress;
+  }
+
+  /**
+   * Lists a store once, and returns the archives in it by the ids of their clusters.
+   *
+   * @param progress is told every few seconds what a long call is doing
+   */
+  public static SortedMap<String, LogArchive> in(
+      BackupStore store, Predicate<String> clusters, Consumer<String> progress) throws IOException {
+    List<String> names = store.list();
+    SortedMap<String, LogArchive> archives = new TreeMap<>();
+    for (String name : names) {
+      String cluster = name.substring(0, Math.max(0, name.indexOf(".segment.")));
+      if (!cluster.isEmpty() && !archives.containsKey(cluster) && clusters.test(cluster)) {
+        Listing listing = Listing.of(new Archive(store, cluster), names);
+        archives.put(cluster, new LogArchive(listing, new Progress(progress)));
+      }
+    }
+    return archives;
+  }
+
+  /**
+   * Returns the times of the points for which the store has all objects, in the order of the chain.
+   */
+  public List<Instant> points() throws IOException {
+    return Restorable.points(listing, progress).stream().map(SegmentName::time).toList();
+  }
+
+  /** Returns the periods that can be restored, in the order of the chain. */
+  public List<Period> periods() throws IOException {
+    List<Period> periods = new ArrayList<>();
+    for (Instant point : points()) {
+      Period last = periods.isEmpty() ? null : periods.get(periods.size() - 1);
+      if (last != null && reaches(last.last(), point)) {
+        periods.set(periods.size() - 1, new Period(last.first(), point, last.points() + 1));
+      } else {
+        periods.add(new Period(point, point, 1));
+      }
+    }
+    return periods;
+  }
+
+  private static boolean reaches(Instant point, Instant time) {
+    return !point.isAfter(time) && !point.plus(REACH).isBefore(time);
+  }
+
+  /**
+   * Writes a backup of the newest point that is not after a time. Its label has the time of the
+   * point.
+   *
+   * @param at empty for the last point of the chain
+   * @param uneven true to continue each log beyond the point, up to a gap or a change of its range
+   * @throws IOException also if that point is more than a minute before the time
+   */
+  public BackupContents restore(Optional<Instant> at, boolean uneven, Means means, Path file)
+      throws IOException {
+    Table point = point(at);
+    Replays replays = new Replays(listing, point, means, progress);
+    return new PointBackup(listing.archive().cluster(), point, replays, uneven).write(file);
+  }
+
+  private Table point(Optional<Instant> at) throws IOException {
+    List<SegmentName> chain = listing.chain();
+    int place =
+        IntStream.range(0, chain.size())
+            .filter(i -> chain.get(i).isPoint())
+            .filter(i -> at.isEmpty() || reaches(chain.get(i).time(), at.get()))
+            .reduce(
+                (one, later) ->
+                    at.isEmpty() || chain.get(later).millis() >= chain.get(one).millis()
+                        ? later
+                        : one)
+            .orElse(-1);
+    Table table = place < 0 ? null : listing.tableAt(place).orElse(null);
+    if (table != null) {
+      long unbrokenFrom = listing.unbrokenFrom(place);
+      if (table.lines().values().stream().allMatch(line -> isStored(line.start(), unbrokenFrom))) {
+        return table;
+      }
+    }
+    String problem =
+        place >= 0
+            ? "the store lacks objects that the restore point of "
+                + chain.get(place).time()
+                + " needs"
+            : "there is no restore point" + at.map(" in the minute up to %s"::formatted).orElse("");
+    throw new ReplayException(problem + ". " + nearest(at.orElse(Instant.MAX)), null);
+  }
+
+  private boolean isStored(Start start, long unbrokenFrom) {
+    return !start.isMissing() && start.isStored(listing.bases()::contains, unbrokenFrom);
+  }
+
+  private String nearest(Instant time) throws IOException {
+    List<Instant> points = points();
+    String nearest =
+        Stream.of(
+                points.stream().filter(each -> !each.isAfter(time)).max(Comparator.naturalOrder()),
+                points.stream().filter(time::isBefore).min(Comparator.naturalOrder()))
+            .flatMap(Optional::stream)
+            .map(Instant::toString)
+            .collect(Collectors.joining(" and "));
+    return nearest.isEmpty()
+        ? "No point of cluster " + listing.archive().cluster() + " can be restored"
+        : "The nearest points that can be restored are: " + nearest;
+  }
+
+  /**
+   * Replays each partition of the last point from its previous base to its newest base, where the
+   * archive allows that, and compares the digests with those that the replicas have computed.
+   */
+  public Comparison compare(Means means) throws IOException {
+    Table point = point(Optional.empty());
+    long unbrokenFrom = listing.unbrokenFrom(listing.chain().indexOf(point.name()));
+    Map<PartitionId, Start> starts = new TreeMap<>();
+    for (Line line : point.lines().values()) {
+      if (isStored(line.previous(), unbrokenFrom)
+          && line.previous().index() < line.start().index()) {
+        starts.put(line.id(), line.previous());
+      }
+    }
+    List<String> differences = new ArrayList<>();
+    int withWrites = 0;
+    Replays replays = new Replays(listing, point, means, progress);
+    replays.fetch(starts, false);
+    for (Line line : point.lines().values()) {
+      if (starts.containsKey(line.id())
+          && replays.replay(
+              line,
+              line.previous(),
+              line.start().index(),
+              false,
+              replay -> compare(line, replay, differences))) {
+        withWrites++;
+      }
+    }
+    return new Comparison(starts.size(), withWrites, differences);
+  }
+
+  /** Returns whether the digests of the writes were comparable. */
+  private boolean compare(Line line, Replay<?, ?, ?> replay, List<String> differences)
+      throws IOException {
+    BaseName name = Objects.requireNonNull(line.start().base());
+    try (SnapshotStore.Content content = listing.archive().base(name, line.start().bytes())) {
+      ForeignSnapshot base = listing.archive().open(name, content);
+      OptionalLong entries = base.header().digest();
+      WriteDigest writes = base.hostedState(0).writes();
+      boolean comparable = writes.hasBegun() && writes.origin() == replay.writeDigest().origin();
+      String where = "%s up to index %d: ".formatted(line.id(), name.index());
+      if (entries.isPresent()
+          && replay.entryDigest().isPresent()
+          && !entries.equals(replay.entryDigest())) {
+        differences.add(
+            where + "the archived entries are not those that the replicas have applied");
+      } else if (comparable && writes.value() != replay.writeDigest().value()) {
+        differences.add(
+            where
+                + "the commands have written other values than on the replicas. This program has"
+                + " another version of the state machine, or the state machine is not"
+                + " deterministic");
+      }
+      return comparable;
+    }
+  }
+}

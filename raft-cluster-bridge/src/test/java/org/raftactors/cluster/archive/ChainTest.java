@@ -1,0 +1,192 @@
+package org.raftactors.cluster.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.raftactors.cluster.archive.History.P1;
+import static org.raftactors.cluster.archive.History.P2;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.settings.ArchiveSettings;
+
+/** The chain, the restorable points and the pruning of archives that are written by hand. */
+class ChainTest {
+
+  /** Keeps ten points. */
+  private static final ArchiveSettings SETTINGS =
+      new ArchiveSettings(
+          "d",
+          "",
+          Duration.ofSeconds(10),
+          Duration.ofSeconds(100),
+          Duration.ofDays(1),
+          Duration.ofMillis(100));
+
+  private final History history = new History();
+
+  private static List<Long> numbers(long first, long last) {
+    return LongStream.rangeClosed(first, last).boxed().toList();
+  }
+
+  private void prune(long nowMillis) throws IOException {
+    for (Object name : Pruning.unneeded(history.listing(), SETTINGS, nowMillis)) {
+      history.archive.delete(name);
+    }
+  }
+
+  @Test
+  void chain_ignoresTornAndRepeatedUploadsAndADeposedArchiver() throws IOException {
+    history.stretch(2, P1);
+    history.archive.write(history.segment(false));
+    history.store(false);
+    History successor =
+        new History(history.store, 2, history.listing().newestTable().orElseThrow());
+    List<SegmentName> expected = new ArrayList<>(history.written);
+    history.stretch(3, P1);
+    expected.add(successor.write(P2).store(true));
+    history.store.tears = 1;
+    assertThatThrownBy(() -> successor.store(false)).isInstanceOf(DamagedObjectException.class);
+
+    assertThat(history.listing().chain()).isEqualTo(expected);
+    assertThat(history.listing().newestTable().orElseThrow().lines().values())
+        .extracting(Line::lastIndex)
+        .containsExactly(2L, 1L);
+  }
+
+  @Test
+  void failingStore_isNotTakenForDamage() throws IOException {
+    history.stretch(2, P1);
+    Listing listing = history.listing();
+    history.store.isAway = true;
+
+    assertThatThrownBy(listing::newestTable).hasMessage("the bucket is away");
+    assertThatThrownBy(() -> Listing.of(history.archive, history.store.named("")))
+        .hasMessage("the bucket is away");
+  }
+
+  @Test
+  void lostSegment_costsThePointsThatNeedIt() throws IOException {
+    history.stretch(4, P1);
+    history.stretch(2, P1);
+    history.base(P1);
+    history.store(false);
+    history.archive.delete(history.written.get(2));
+
+    assertThat(history.restorable()).containsExactly(1L, 2L, 7L);
+
+    history.archive.delete(history.written.get(5));
+    assertThat(history.listing().newestTable().orElseThrow().name().number()).isEqualTo(5);
+  }
+
+  @Test
+  void lostBase_costsItsPoints_whenNoFullTableNamesIt() throws IOException {
+    history.stretch(2, P1);
+    BaseName brief = history.base(P1);
+    history.store(false);
+    history.write(P1).store(false);
+    history.base(P1);
+    history.store(false);
+    history.stretch(2, P1);
+    history.archive.delete(brief);
+
+    assertThat(history.restorable()).containsExactly(1L, 2L, 5L, 6L, 7L);
+  }
+
+  @Test
+  void status_readsFewTables() throws IOException {
+    for (int i = 0; i < 10; i++) {
+      history.stretch(20, P1);
+    }
+    history.store.reads = 0;
+
+    assertThat(history.restorable()).isEqualTo(numbers(1, 200));
+    assertThat(history.store.reads).isLessThan(35);
+  }
+
+  @Test
+  void pruning_keepsAllThatThePointsFromTheHorizonOnNeed() throws IOException {
+    history.write(P2).stretch(4, P1);
+    BaseName replaced = history.base(P1);
+    BaseName idle = history.base(P2);
+    history.stretch(3, P1);
+    BaseName needed = history.base(P1);
+    history.write(P1).store(false);
+    history.stretch(4, P1);
+    BaseName newest = history.base(P1);
+    history.stretch(10, P1);
+
+    prune(215_000); // Point 11 is the newest old one, so segment 9 is the horizon.
+
+    assertThat(history.listing().bases())
+        .containsExactlyInAnyOrder(idle, needed, newest)
+        .doesNotContain(replaced);
+    assertThat(history.listing().chain()).extracting(SegmentName::number).isEqualTo(numbers(8, 22));
+    assertThat(history.restorable()).isEqualTo(numbers(9, 22));
+  }
+
+  @Test
+  void pruning_keepsHalfOfThePoints_whenTheClockLeaps() throws IOException {
+    history.write(P1).store(true);
+    history.base(P1);
+    for (int i = 0; i < 19; i++) {
+      history.store(true);
+    }
+
+    prune(Long.MAX_VALUE / 2);
+
+    assertThat(history.restorable()).isEqualTo(numbers(15, 20));
+  }
+
+  @Test
+  void pruning_tellsAnEndedPartitionFromALaterOne() throws IOException {
+    PartitionId later = new PartitionId(3);
+    history.stretch(1, P2);
+    history.base(P2);
+    history.store(false);
+    history.layout(P1);
+    history.stretch(3, P1);
+    history.layout(P1, later);
+    history.write(later).store(false);
+    BaseName kept = history.base(later);
+    history.store(false);
+    history.layout(P1);
+    history.stretch(10, P1);
+
+    prune(145_000);
+
+    assertThat(history.listing().bases()).containsExactly(kept);
+  }
+
+  @Test
+  void base_isNamedOnlyIfTheArchivedLogContinuesIt() throws IOException {
+    history.stretch(2, P1);
+    BaseName ahead = history.upload(history.ask(P1), 4);
+    history.write(P1).store(false);
+    assertThat(history.lines.get(P1).start().base()).isNull();
+    history.write(P1).write(P1).store(false);
+    assertThat(history.lines.get(P1).start()).isEqualTo(new Start(ahead, 1, 3, 30_000));
+
+    history.upload(history.ask(P1), 6);
+    history.lines.skip(P1, History.at(7), history.millis());
+
+    assertThat(history.store(false).isPoint()).isFalse();
+    assertThat(history.lines.recentGap(history.millis())).contains("p1 had the entries after 5/1");
+    assertThat(history.lines.recentGap(Duration.ofHours(25).toMillis())).isEmpty();
+  }
+
+  @Test
+  void base_isOverdueADayAfterItWasDue() throws IOException {
+    history.stretch(1, P1);
+    history.ask(P1).problem = "no snapshots";
+
+    assertThat(history.lines.overdueBase(Duration.ofHours(2), Duration.ofHours(26).toMillis()))
+        .isEmpty();
+    assertThat(history.lines.overdueBase(Duration.ofHours(2), Duration.ofHours(27).toMillis()))
+        .contains("the base of p1 is more than a day overdue: no snapshots");
+  }
+}

@@ -1,0 +1,78 @@
+package org.raftactors.cluster.archive;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.raftactors.backup.BackupStore;
+
+/** A store on the heap, whose failures a test controls. It is not thread-safe. */
+public final class MemoryStore implements BackupStore {
+
+  public final NavigableMap<String, byte[]> objects = new TreeMap<>();
+
+  /** While this is true, all calls fail. */
+  public boolean isAway;
+
+  /** The number of further objects of which only half is stored, without an error. */
+  public int tears;
+
+  public int listings;
+  public int reads;
+
+  @Override
+  public void put(String name, InputStream content, long size) throws IOException {
+    check();
+    byte[] bytes = content.readAllBytes();
+    assertThat(bytes).hasSize((int) size);
+    assertThat(objects.keySet()).doesNotContain(name);
+    objects.put(name, tears > 0 ? Arrays.copyOf(bytes, bytes.length / 2) : bytes);
+    tears = Math.max(0, tears - 1);
+  }
+
+  @Override
+  public InputStream get(String name) throws IOException {
+    check();
+    reads++;
+    byte[] bytes = objects.get(name);
+    if (bytes == null) {
+      throw new NoSuchFileException(name);
+    }
+    return new ByteArrayInputStream(bytes);
+  }
+
+  @Override
+  public List<String> list() throws IOException {
+    check();
+    listings++;
+    return List.copyOf(objects.keySet());
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    check();
+    objects.remove(name);
+  }
+
+  private void check() throws IOException {
+    if (isAway) {
+      throw new IOException("the bucket is away");
+    }
+  }
+
+  /** Returns the names that contain a text, in their order. */
+  public List<String> named(String part) {
+    return objects.keySet().stream().filter(name -> name.contains(part)).toList();
+  }
+
+  @Override
+  public String toString() {
+    return "memory";
+  }
+}
