@@ -5,26 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.raftactors.ApplyContext;
-import org.raftactors.Codecs;
-import org.raftactors.PlainCodecs;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.RaftApplication;
-import org.raftactors.cluster.RaftFlow;
 import org.raftactors.cluster.testkit.TestCluster;
-import org.raftactors.state.DiskMachine;
-import org.raftactors.state.DiskState;
-import org.raftactors.state.StateStore;
 
 /**
  * Fills one node with random values, overwrites them as fast as it can, and holds the peak of the
@@ -43,15 +31,11 @@ import org.raftactors.state.StateStore;
  */
 @EnabledIfSystemProperty(named = "disk.mebibytes", matches = "[1-9]\\d*")
 class DiskToPlanTest {
-  private static final int VALUE_BYTES = 64 << 10;
-  private static final int IN_FLIGHT = 64;
   private static final Duration SAMPLE_EVERY = Duration.ofMillis(200);
 
   private final long dataBytes = Long.getLong("disk.mebibytes", 0) << 20;
   private final int partitions = Integer.parseInt(System.getProperty("disk.partitions", "1"));
   private final int overwrites = Integer.parseInt(System.getProperty("disk.overwrites", "4"));
-  private final int keys = (int) (dataBytes / VALUE_BYTES);
-  private final SplittableRandom random = new SplittableRandom(1);
 
   /** Settings, and the multiple of the data that the manual plans for them. */
   private record Plan(Config settings, double factor) {
@@ -66,24 +50,11 @@ class DiskToPlanTest {
     }
   }
 
-  private static final class Values implements DiskMachine<byte[], String, String> {
-    @Override
-    public String apply(ApplyContext context, byte[] command, DiskState state) {
-      state.of(keyOf(command)).put("value", PlainCodecs.BYTES, command);
-      return "";
-    }
-
-    @Override
-    public String query(String key, DiskState state) {
-      return "";
-    }
-  }
-
   @Test
   void overwrittenData_needsAtMostTheDiskThatTheManualPlans() {
     Plan plan = Plan.named(System.getProperty("disk.settings", "default"));
     try (TestCluster cluster =
-        TestCluster.builderPerSystem(DiskToPlanTest::application)
+        TestCluster.builderPerSystem(RandomValues::application)
             .nodes(1)
             .settings(plan.settings())
             .settings("raft-actors.node.partitions = " + partitions)
@@ -92,7 +63,8 @@ class DiskToPlanTest {
       NodeId node = cluster.nodes().get(0);
       DiskWatch watch = new DiskWatch(cluster.directory(node), dataBytes);
       AtomicLong acknowledged = new AtomicLong();
-      CompletableFuture<Done> load = write(cluster, node, acknowledged);
+      CompletableFuture<Done> load =
+          new RandomValues(dataBytes).write(cluster, node, overwrites, acknowledged);
       // Each command has a deadline, so the load ends. Snapshots and compactions go on after it.
       await()
           .pollInSameThread()
@@ -108,37 +80,5 @@ class DiskToPlanTest {
       assertThat(watch.rowsFactor()).as("the rows, which cannot be compressed").isGreaterThan(0.9);
       assertThat(watch.peakFactor()).as("the peak").isLessThanOrEqualTo(plan.factor());
     }
-  }
-
-  private CompletableFuture<Done> write(TestCluster cluster, NodeId node, AtomicLong acknowledged) {
-    ActorSystem<?> system = cluster.system(node);
-    return Source.range(0, Math.multiplyExact(1 + overwrites, keys) - 1)
-        .map(this::command)
-        .via(
-            RaftFlow.of(cluster.client(node, application(system)))
-                .withMaxInFlight(IN_FLIGHT)
-                .withDeadline(Duration.ofMinutes(5))
-                .commands())
-        .runForeach(committed -> acknowledged.addAndGet(VALUE_BYTES), system)
-        .toCompletableFuture();
-  }
-
-  /** The first commands fill all keys, and the later commands overwrite random keys. */
-  private byte[] command(int number) {
-    byte[] command = new byte[VALUE_BYTES];
-    random.nextBytes(command);
-    ByteBuffer.wrap(command).putInt(number < keys ? number : random.nextInt(keys));
-    return command;
-  }
-
-  private static String keyOf(byte[] command) {
-    return "k" + ByteBuffer.wrap(command).getInt();
-  }
-
-  private static RaftApplication<byte[], String, String> application(ActorSystem<?> system) {
-    return RaftApplication.of(
-        new Codecs<>(PlainCodecs.BYTES, PlainCodecs.TEXT, PlainCodecs.TEXT)
-            .withKeys(DiskToPlanTest::keyOf),
-        StateStore.get(system).factory(new Values()));
   }
 }
