@@ -1,0 +1,2 @@
+/** The log archive in random schedules: its store, its faults and its judges. */
+package org.raftactors.cluster.nodesim.archive;
