@@ -2,6 +2,7 @@ package org.raftactors.actor;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,15 @@ import org.raftactors.snapshot.HostedProgress;
  */
 final class UnansweredRequests {
 
+  /**
+   * The place of a read in the order of the handing over. The host empties it, because the reply
+   * address of a local caller keeps the answer, and the shell may get no further message for long.
+   */
+  private static final class Place {
+    @Nullable Read read;
+    @Nullable Place next;
+  }
+
   /** Progress of the host. Written by the host, until the shell ends it. */
   static final class Progress {
     private static final long ENDED = Long.MAX_VALUE;
@@ -30,6 +40,7 @@ final class UnansweredRequests {
     private final AtomicLong returnedCalls = new AtomicLong();
     private final AtomicBoolean inOtherCall = new AtomicBoolean();
     private volatile HostedProgress hosted = HostedProgress.NONE;
+    private Place lastServed = new Place();
 
     /** At least as new as all that the host has told the shell. */
     HostedProgress hosted() {
@@ -58,7 +69,12 @@ final class UnansweredRequests {
     /** The same for the next read. */
     boolean mayAnswerRead() {
       long before = servedReads.getPlain();
-      return before != ENDED && servedReads.compareAndSet(before, before + 1);
+      if (before == ENDED || !servedReads.compareAndSet(before, before + 1)) {
+        return false;
+      }
+      lastServed = Objects.requireNonNullElse(lastServed.next, lastServed);
+      lastServed.read = null;
+      return true;
     }
 
     /** The state machine has returned from one more call. */
@@ -80,8 +96,9 @@ final class UnansweredRequests {
 
   private final Progress progress = new Progress();
   private final ArrayDeque<ApplyBatch> batches = new ArrayDeque<>();
-  private final ArrayDeque<Read> reads = new ArrayDeque<>();
+  private final ArrayDeque<Place> reads = new ArrayDeque<>();
   private final DrainRate readRate = new DrainRate();
+  private Place lastAdded = progress.lastServed;
   private long removedReads;
   private long measuredReads;
   private long seenMoves;
@@ -104,7 +121,11 @@ final class UnansweredRequests {
   }
 
   void add(Read read) {
-    reads.add(read);
+    Place place = new Place();
+    place.read = read;
+    lastAdded.next = place; // The message that hands the read over publishes this to the host.
+    lastAdded = place;
+    reads.add(place);
   }
 
   /** Number of reads that the host has not answered. */
@@ -150,8 +171,9 @@ final class UnansweredRequests {
     if (served != Progress.ENDED) {
       forgetServedReads(served);
     }
-    for (Read read : reads) {
-      Answers.reject(read, RejectCause.REPLICA_STOPPED, null, retryAfter);
+    for (Place place : reads) {
+      Answers.reject(
+          Objects.requireNonNull(place.read), RejectCause.REPLICA_STOPPED, null, retryAfter);
     }
     reads.clear();
   }

@@ -126,12 +126,13 @@ public final class ClientEngine {
     if (refusal != null) {
       return CompletableFuture.completedFuture(counted(owner, refusal.asProposalResult()));
     }
+    CompletableFuture<ProposalResult<byte[]>> answer = proposal.answer;
     if (rounds == null) {
       routing.propose(proposal);
     } else {
       rounds.propose(proposal);
     }
-    return proposal.answer.thenApply(
+    return answer.thenApply(
         result -> {
           if (rounds != null) {
             rounds.answered(proposal);

@@ -281,7 +281,7 @@ final class PartitionClient {
 
     @Override
     public void complete(PendingProposal proposal, ProposalResult<byte[]> result) {
-      completions.add(() -> proposal.answer.complete(result));
+      completions.add(() -> proposal.deliver(result));
     }
 
     @Override

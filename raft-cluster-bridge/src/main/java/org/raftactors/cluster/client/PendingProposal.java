@@ -1,5 +1,6 @@
 package org.raftactors.cluster.client;
 
+import org.raftactors.UnknownReason;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
@@ -18,12 +19,16 @@ final class PendingProposal extends Addressed {
 
   static final long NO_ROUND = 0;
 
+  private static final CompletableFuture<ProposalResult<byte[]>> DELIVERED =
+      CompletableFuture.completedFuture(new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST));
+
   final Payload command;
 
   /** Monotonic nanoseconds. */
   final long deadline;
 
-  final CompletableFuture<ProposalResult<byte[]>> answer = new CompletableFuture<>();
+  /** Read it before the proposal is handed on, since {@link #deliver} replaces it. */
+  CompletableFuture<ProposalResult<byte[]>> answer = new CompletableFuture<>();
 
   /** Its place in the order of the pipeline. */
   long number;
@@ -60,6 +65,13 @@ final class PendingProposal extends Addressed {
     super(keys, position, partition);
     this.command = command;
     this.deadline = deadline;
+  }
+
+  /** Gives the result away, because the batch keeps this proposal until its last answer. */
+  void deliver(ProposalResult<byte[]> result) {
+    CompletableFuture<ProposalResult<byte[]>> waiting = answer;
+    answer = DELIVERED;
+    waiting.complete(result);
   }
 
   boolean isInFlightWith(ProposalBatch attempt) {
