@@ -9,6 +9,7 @@ import org.raftactors.Propose;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.UnknownReason;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.remoting.LargeMessages;
 
 /**
@@ -19,12 +20,12 @@ import org.raftactors.remoting.LargeMessages;
 final class ProposalAnswers {
 
   /** Artery's frames have 32 KiB at the least. One result that is larger goes alone. */
-  static final int MAX_BYTES = 24 << 10;
+  static final StepBound MAX_BYTES = new StepBound("bytes in an answer to a batch", 24 << 10, 1);
 
   private static final int BYTES_BESIDES_RESULT = 64;
 
   /** Each refusal has a detail of its own, and one message carries at most eight details. */
-  private static final int BYTES_OF_REFUSAL = MAX_BYTES / 8;
+  private static final int BYTES_OF_REFUSAL = MAX_BYTES.usual() / 8;
 
   private static final ProposalResult<byte[]> LOST =
       new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
@@ -66,7 +67,9 @@ final class ProposalAnswers {
     } else if (waiter instanceof Propose propose) {
       Answers.tell(propose.replyTo(), result);
     } else if (waiter instanceof SingleCommand single) {
-      Answers.tell(single.propose().replyTo(), result);
+      if (!offer(single, result, sizeOf(result))) {
+        Answers.tell(single.replyTo(), LOST);
+      }
     } else {
       add((PartOfBatch) waiter, (ProposalResult<byte[]>) result);
     }
@@ -77,14 +80,12 @@ final class ProposalAnswers {
   }
 
   private void add(PartOfBatch command, ProposalResult<byte[]> result) {
-    long size = BYTES_BESIDES_RESULT;
-    if (result instanceof Committed<byte[]> committed) {
-      size += committed.result().length;
-    } else if (result instanceof Rejection no
+    long size = BYTES_BESIDES_RESULT + sizeOf(result);
+    if (result instanceof Rejection no
         && (large != null || no.cause().equals(RejectCause.KEY_NOT_OWNED))) {
       size += BYTES_OF_REFUSAL;
     }
-    if (!isNext(command) || size > MAX_BYTES - bytes) {
+    if (!isNext(command) || size > MAX_BYTES.get() - bytes) {
       flush();
       first = command;
     }
@@ -107,7 +108,30 @@ final class ProposalAnswers {
       first = null;
       results = new ArrayList<>();
       bytes = 0;
-      Answers.tell(of.replyTo(), of.answer(told));
+      long size = 0;
+      for (ProposalResult<byte[]> result : told) {
+        size += sizeOf(result);
+      }
+      // A hosted request is sent again if its answer is missing, and then gets its kept result.
+      if (!offer(of, of.answer(told), size) && !(of instanceof HostedRequest)) {
+        var lost = told.stream().map(result -> result instanceof Committed<?> ? LOST : result);
+        Answers.tell(of.replyTo(), of.answer(lost.toList()));
+      }
     }
+  }
+
+  /** Sends an answer, and returns false instead if the network has no room for its results. */
+  private boolean offer(WaitingCommand to, Object answer, long resultBytes) {
+    if (large == null) {
+      Answers.tell(to.replyTo(), answer);
+      return true;
+    }
+    return large.offerResults(to.replyTo().unsafeUpcast(), answer, resultBytes);
+  }
+
+  private static long sizeOf(ProposalResult<?> result) {
+    return result instanceof Committed<?> committed && committed.result() instanceof byte[] encoded
+        ? encoded.length
+        : 0;
   }
 }

@@ -25,6 +25,7 @@ import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.codec.MessagePart;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
@@ -54,7 +55,8 @@ public final class LargeMessages implements Extension {
   private static final String ARTERY = "pekko.remote.artery.";
 
   /** Fits Pekko's default frame, which the other side may have. */
-  private static final int MAX_PART_BYTES = 248 << 10;
+  private static final StepBound MAX_PART_BYTES =
+      new StepBound("bytes in a part of a message", 248 << 10, 1024);
 
   /** The largest payload with the fields that a page of the log or an outcome puts around it. */
   private static final int MAX_WRAPPED_BYTES =
@@ -64,7 +66,8 @@ public final class LargeMessages implements Extension {
   private static final int COUNTED_FROM_BYTES = 4 << 10;
 
   /** The mean number of bytes of counted answers for each question whether they have arrived. */
-  private static final int SAMPLE_BYTES = 256 << 10;
+  private static final StepBound SAMPLE_BYTES =
+      new StepBound("bytes in a sample of answers", 256 << 10, 1);
 
   /** Bound of the answers on their way out, and again of the messages that have partly arrived. */
   private final long maxBytes;
@@ -80,7 +83,8 @@ public final class LargeMessages implements Extension {
   private final long frameRoom;
   private final long largeFrameRoom;
   private final Reassembly arriving;
-  private final QueuedAnswers queued;
+  private final QueuedAnswers queuedReads;
+  private final QueuedAnswers queuedResults;
   private final AtomicLong leavingBytes = new AtomicLong();
 
   private LargeMessages(ActorSystem<?> system) {
@@ -89,7 +93,9 @@ public final class LargeMessages implements Extension {
     this.maxBytes = Math.min(128 << 20, process.maxHeapBytes() / 8);
     this.maxReadBytes = maxBytes / 4;
     this.arriving = new Reassembly(maxBytes);
-    this.queued = new QueuedAnswers(2 * maxReadBytes);
+    this.queuedReads = new QueuedAnswers(2 * maxReadBytes);
+    // A result that finds no room may be lost, so this room is ample and has no upper limit.
+    this.queuedResults = new QueuedAnswers(process.maxHeapBytes() / 4);
     Config config = system.settings().config();
     boolean remoting = system.address().hasGlobalScope();
     this.frameRoom = remoting ? room(config, "maximum-frame-size") : Long.MAX_VALUE;
@@ -206,28 +212,53 @@ public final class LargeMessages implements Extension {
    * @param busy sent instead if too much is on its way
    */
   public <T> void answerRead(ActorRef<T> to, T answer, long payloadBytes, T tooLarge, T busy) {
-    boolean isCounted =
-        payloadBytes >= COUNTED_FROM_BYTES
-            && !exceedsFrame(payloadBytes)
-            && to.path().address().hasGlobalScope();
     boolean isSent =
-        isCounted
-            ? answerInAFrame(to, answer, payloadBytes)
+        isCounted(to, payloadBytes)
+            ? answerInAFrame(to, answer, payloadBytes, queuedReads)
             : answer(to, answer, payloadBytes, tooLarge, maxReadBytes);
     if (!isSent) {
       to.tell(busy);
     }
   }
 
+  /**
+   * Sends outcomes of commands that fit a frame, unless too many results wait for the network.
+   *
+   * @param <T> answers
+   * @param to the asker
+   * @param answer the message
+   * @param payloadBytes size of its results
+   * @return false if nothing was sent
+   */
+  public <T> boolean offerResults(ActorRef<T> to, T answer, long payloadBytes) {
+    if (!isCounted(to, payloadBytes)) {
+      to.tell(answer);
+    } else if (!answerInAFrame(to, answer, payloadBytes, queuedResults)) {
+      log.warn(
+          "results of {} bytes are not sent to {}: the results that wait for the network have"
+              + " used up their share of the heap",
+          payloadBytes,
+          to.path().address());
+      return false;
+    }
+    return true;
+  }
+
+  private boolean isCounted(ActorRef<?> to, long payloadBytes) {
+    return payloadBytes >= COUNTED_FROM_BYTES
+        && !exceedsFrame(payloadBytes)
+        && to.path().address().hasGlobalScope();
+  }
+
   /** A question after each answer would cost too much, so a random sample stands for all. */
-  private <T> boolean answerInAFrame(ActorRef<T> to, T answer, long bytes) {
+  private <T> boolean answerInAFrame(ActorRef<T> to, T answer, long bytes, QueuedAnswers queued) {
     Address asker = to.path().address();
     if (!queued.hasRoom(asker)) {
       return false;
     }
     to.tell(answer);
-    if (process.random().nextInt(SAMPLE_BYTES) < bytes) {
-      long counted = Math.max(bytes, SAMPLE_BYTES);
+    if (process.random().nextInt(SAMPLE_BYTES.get()) < bytes) {
+      long counted = Math.max(bytes, SAMPLE_BYTES.get());
       queued.add(asker, counted);
       var unused = receiverBeside(to).whenComplete((any, failure) -> queued.remove(asker, counted));
     }
@@ -327,7 +358,7 @@ public final class LargeMessages implements Extension {
     String manifest = Serializers.manifestFor(serializer, message);
     byte[] whole = serialization.serialize(message).get();
     long id = process.randomUuid().getLeastSignificantBits();
-    int size = (int) Math.min(frameRoom, MAX_PART_BYTES);
+    int size = (int) Math.min(frameRoom, MAX_PART_BYTES.get());
     for (int offset = 0; ; offset += size) {
       int end = Math.min(whole.length, offset + size);
       byte[] bytes = Arrays.copyOfRange(whole, offset, end);

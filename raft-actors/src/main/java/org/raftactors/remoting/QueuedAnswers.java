@@ -5,9 +5,9 @@ import java.util.Map;
 import org.apache.pekko.actor.Address;
 
 /**
- * The bytes of answers to reads that fit a frame, and have not reached their askers yet. Remoting
- * bounds its queues by messages only, so these answers could fill the heap and a slow link. One
- * asker gets half of the room at most. Thread-safe; nothing is durable.
+ * The bytes of answers that fit a frame, and have not reached their askers yet. Remoting bounds its
+ * queues by messages only, so these answers could fill the heap and a slow link. One asker gets
+ * half of the room at most. Thread-safe; nothing is durable.
  */
 final class QueuedAnswers {
 

@@ -75,7 +75,7 @@ class ProposalAnswersTest {
   @Test
   void answers_areSplit_whenTheyDoNotFitOneMessage() {
     ProposeBatch batch = batch(1, 10);
-    int third = ProposalAnswers.MAX_BYTES / 3;
+    int third = ProposalAnswers.MAX_BYTES.get() / 3;
     for (int place = 0; place < 5; place++) {
       answers.tell(new BatchedCommand(batch, place, null), committed(third));
     }

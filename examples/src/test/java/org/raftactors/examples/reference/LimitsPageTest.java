@@ -38,6 +38,7 @@ class LimitsPageTest {
       | Size of a command while a node runs release 0.1.0 | 252 KiB, which fits one frame of Pekko's remoting | The command is rejected with `TOO_LARGE`. Larger results do not reach that node. |
       | Size of a result that goes to another node | {MessagePart#MAX_PAYLOAD_BYTES bytes} | A write gets `RESULT_LOST`, and a read gets `answer-too-large`. |
       | Large results on their way to other nodes | an eighth of the heap, and at most 128 MiB; reads may use a quarter of that | A write gets `RESULT_LOST`, and a read is retried. |
+      | Results that fit a frame and wait for the network | an eighth of the heap for each receiving process, and a quarter in all | A plain write gets `RESULT_LOST`, and a request with an id or in a session is retried. |
       | Size of one write to the store | {raft-actors.persistence.rocksdb.store.max-queued-bytes} (`max-queued-bytes`) | The store fails the write with `TOO_LARGE`. |
       | Type name of a command | {hosted/Command#MAX_TYPE_BYTES} bytes of UTF-8 | The name is refused. |
       | Deadline of a request | {RaftClient#LONGEST} | The deadline is shortened to the limit. |
