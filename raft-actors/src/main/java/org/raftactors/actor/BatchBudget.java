@@ -4,6 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -15,10 +16,11 @@ import org.raftactors.process.ProcessEnvironment;
 public final class BatchBudget implements Extension {
 
   /** A batch ends after the entry with which it has produced this much. */
-  static final long BATCH_BYTES = 4 << 20;
+  static final StepBound BATCH_BYTES = new StepBound("bytes that a batch produces", 4 << 20, 1);
 
   /** Batches are counted in such steps, so that small batches share no variable between threads. */
-  static final long STEP_BYTES = 128 << 10;
+  static final StepBound STEP_BYTES =
+      new StepBound("bytes in which batches are counted", 128 << 10, 1);
 
   private static final int PART_OF_HEAP = 8;
   private static final long MOST_BYTES = 256 << 20;
@@ -68,7 +70,7 @@ public final class BatchBudget implements Extension {
       produced += Math.max(0, bytes - rows);
       rows = bytes;
       count();
-      return rows < STEP_BYTES || used.get() <= memory;
+      return rows < STEP_BYTES.get() || used.get() <= memory;
     }
 
     void addResult(long bytes) {
@@ -78,7 +80,7 @@ public final class BatchBudget implements Extension {
     }
 
     private void count() {
-      long held = (rows + results) / STEP_BYTES * STEP_BYTES;
+      long held = (rows + results) / STEP_BYTES.get() * STEP_BYTES.get();
       if (held != counted) {
         used.addAndGet(held - counted);
         counted = held;
@@ -90,7 +92,8 @@ public final class BatchBudget implements Extension {
      * entries that have begun.
      */
     public boolean isFull() {
-      return produced >= STEP_BYTES && (produced >= BATCH_BYTES || used.get() > memory / 2);
+      return produced >= STEP_BYTES.get()
+          && (produced >= BATCH_BYTES.get() || used.get() > memory / 2);
     }
 
     /** Gives the memory of the batch back, and returns the bytes that the batch has produced. */

@@ -15,6 +15,7 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.process.Stages;
 import org.raftactors.reshape.Birth;
@@ -31,7 +32,8 @@ import org.raftactors.snapshot.UnusableSnapshotException;
  * machine. Part of a start; holds one page of entries, on one thread at a time.
  */
 final class HostedReplay<C, Q, R> {
-  private static final int PAGE_BYTES = 4 << 20;
+  private static final StepBound PAGE_BYTES =
+      new StepBound("bytes in a page of a replay of requests", 4 << 20, 1);
 
   /**
    * A state to begin with.
@@ -157,7 +159,7 @@ final class HostedReplay<C, Q, R> {
     var unused =
         incarnation
             .journalReader()
-            .read(new Effect.Fetch(null, index, goal, PAGE_BYTES), durable)
+            .read(new Effect.Fetch(null, index, goal, PAGE_BYTES.get()), durable)
             .thenAcceptAsync(entries -> replay(index, entries), blocking)
             .whenComplete(
                 (none, failure) -> {

@@ -15,6 +15,7 @@ import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.sleep.WakeCause;
+import org.raftactors.core.step.StepBound;
 
 /**
  * Proposes, at a leader, the entries that fire the timers in the log. One round at a time: wait
@@ -24,8 +25,9 @@ import org.raftactors.core.sleep.WakeCause;
  */
 final class TimerFiring {
   private static final long NEVER = Long.MAX_VALUE;
-  private static final int ROUND_TIMERS = 1_024;
-  private static final long ROUND_BYTES = 1 << 20;
+  private static final StepBound ROUND_TIMERS = new StepBound("timers in a round", 1_024, 1);
+  private static final StepBound ROUND_BYTES =
+      new StepBound("bytes in a round of timers", 1 << 20, 1);
 
   /** The time of the log may leap ahead of the monotonic one. */
   private static final long LONGEST_WAIT_MILLIS = 60_000;
@@ -65,7 +67,9 @@ final class TimerFiring {
       long logMillis = core.logTimeMillis(now);
       if (nextDueMillis <= logMillis) {
         asking = true;
-        incarnation.host().tell(new HostMessage.FindDue(logMillis, ROUND_TIMERS, ROUND_BYTES));
+        incarnation
+            .host()
+            .tell(new HostMessage.FindDue(logMillis, ROUND_TIMERS.get(), ROUND_BYTES.get()));
       } else {
         schedule(nextDueMillis, Math.min(nextDueMillis - logMillis, LONGEST_WAIT_MILLIS));
       }

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.core.invariant.Invariant;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.step.StepBound;
 
 /**
  * Hands committed entries to the state machine: level-triggered, in index order, each once (rule
@@ -20,7 +21,7 @@ final class ApplyPipeline {
   /**
    * Batches that are read back at once: around each reading, some of the journal is read in vain.
    */
-  private static final int BATCHES_PER_FETCH = 8;
+  private static final StepBound BATCHES_PER_FETCH = new StepBound("batches in a fetch", 8, 1);
 
   private record Handed(long lastIndex, long bytes) {}
 
@@ -243,7 +244,7 @@ final class ApplyPipeline {
   private int fetchBytes() {
     long batch = state.settings.maxApplyBatchBytes();
     long room = state.settings.maxApplyBacklogBytes() - handedBytes;
-    long wanted = Math.max(batch, Math.min(BATCHES_PER_FETCH * batch, room));
+    long wanted = Math.max(batch, Math.min(BATCHES_PER_FETCH.get() * batch, room));
     return (int) Math.min(wanted, Integer.MAX_VALUE);
   }
 

@@ -11,6 +11,7 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ConfigurationFormat;
 import org.raftactors.core.reshape.AttachmentFormat;
 import org.raftactors.core.reshape.FenceChange;
+import org.raftactors.core.step.StepBound;
 
 /**
  * The leader's intake: admits or refuses, gathers, and turns what gathered into one batch of
@@ -23,7 +24,8 @@ import org.raftactors.core.reshape.FenceChange;
 final class Proposals {
 
   /** So much is a batch of its own, even if an earlier one is not committed. */
-  static final int FULL_BATCH_BYTES = 64 << 10;
+  static final StepBound FULL_BATCH_BYTES =
+      new StepBound("bytes of a full batch of proposals", 64 << 10, 1);
 
   /** A batch that is not committed, and the time at which its first command was admitted. */
   private record OpenBatch(long lastIndex, int commands, long since) {}
@@ -68,7 +70,7 @@ final class Proposals {
 
   /** Returns whether what gathered should leave with the next write. */
   boolean mayForm() {
-    return mayFormEarly() || gatheredBytes >= FULL_BATCH_BYTES;
+    return mayFormEarly() || gatheredBytes >= FULL_BATCH_BYTES.get();
   }
 
   void propose(Proposal proposal, boolean transferring) {

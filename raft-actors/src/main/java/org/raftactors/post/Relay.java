@@ -22,6 +22,7 @@ import org.raftactors.core.hosted.Body;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.process.Stages;
 import org.raftactors.util.BackOff;
 
@@ -52,8 +53,9 @@ public final class Relay {
     void stalled(Letter letter, String reason);
   }
 
-  private static final int MOST_LETTERS = 512;
-  private static final long HEAVIEST_QUEUE = 1 << 20;
+  private static final StepBound MOST_LETTERS = new StepBound("letters in an entry", 512, 4);
+  private static final StepBound HEAVIEST_QUEUE =
+      new StepBound("bytes in a queue of letters", 1 << 20, 512);
   private static final BackOff PAUSES = BackOff.of(Duration.ofMillis(10), Duration.ofSeconds(2));
 
   private final Host host;
@@ -86,7 +88,7 @@ public final class Relay {
     this.carrier = carrier;
     this.shared = shared;
     this.allKeys = new KeyRange(carrier.rangeOf("").space(), 0, -1);
-    this.mostDelivered = takesBatches ? MOST_LETTERS : 1;
+    this.mostDelivered = takesBatches ? MOST_LETTERS.get() : 1;
     this.heaviestEntry = Math.min(Letter.MAX_WEIGHT, maxEntryBytes);
   }
 
@@ -145,7 +147,7 @@ public final class Relay {
       return;
     }
     settling = true;
-    List<Letter> marks = delivered.first(MOST_LETTERS);
+    List<Letter> marks = delivered.first(MOST_LETTERS.get());
     when(
         carrier.propose(marks.get(0).from(), Body.carrying(Kind.SETTLE, marks)),
         done -> {
@@ -235,7 +237,7 @@ public final class Relay {
     }
 
     Lane add(Letter letter, boolean inDoubt) {
-      if (lagging || queue.weight >= HEAVIEST_QUEUE || shared.isFull()) {
+      if (lagging || queue.weight >= HEAVIEST_QUEUE.get() || shared.isFull()) {
         return lag();
       }
       queue.add(letter);
@@ -259,7 +261,7 @@ public final class Relay {
         return;
       }
       busy = true;
-      if (delivered.weight >= HEAVIEST_QUEUE) {
+      if (delivered.weight >= HEAVIEST_QUEUE.get()) {
         rest(); // Marks must not pile up while this partition is slow.
       } else if ((scanning || lagging) && shared.isFull()) {
         lag().rest();

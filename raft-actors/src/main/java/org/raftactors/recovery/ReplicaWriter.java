@@ -19,6 +19,7 @@ import org.raftactors.core.membership.ConfigurationFormat;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.AttachmentFormat;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;
 import org.raftactors.snapshot.AppliedDigest;
@@ -36,7 +37,8 @@ import org.raftactors.snapshot.Snapshots;
  */
 public final class ReplicaWriter {
 
-  private static final int EVENT_BYTES = 1 << 20;
+  private static final StepBound EVENT_BYTES =
+      new StepBound("bytes in an event of a recovered log", 1 << 20, 1);
 
   private final ActorSystem<?> system;
   private final PartitionSettings settings;
@@ -78,7 +80,7 @@ public final class ReplicaWriter {
         List<LogEntry> batch = new ArrayList<>();
         long bytes = 0;
         for (long index = previous.index() + 1;
-            index <= log.last().index() && bytes < EVENT_BYTES;
+            index <= log.last().index() && bytes < EVENT_BYTES.get();
             index++) {
           LogEntry entry = withOwnMembers(entries.next(index), index >= undoneFrom);
           batch.add(entry);

@@ -32,6 +32,7 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.reshape.Attachment;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.post.Declined;
 import org.raftactors.post.OfflinePost;
@@ -58,7 +59,8 @@ import org.raftactors.snapshot.WriteDigest;
 public final class Replay<C, Q, R> implements Closeable {
 
   /** The most bytes of entries in a batch. A batch that produces much ends earlier. */
-  private static final long BATCH_BYTES = 1 << 20;
+  private static final StepBound BATCH_BYTES =
+      new StepBound("bytes in a batch of a replay of the log", 1 << 20, 1);
 
   private final ReplicaSpec spec;
   private final OfflinePost context;
@@ -166,7 +168,7 @@ public final class Replay<C, Q, R> implements Closeable {
     timestampMillis = Math.max(timestampMillis, entry.timestampMillis());
     batchBytes += entry.sizeBytes();
     open = entry;
-    if (changesFence || batchBytes >= BATCH_BYTES || batch.isFull()) {
+    if (changesFence || batchBytes >= BATCH_BYTES.get() || batch.isFull()) {
       endBatch();
     }
   }

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.util.Hashes;
 
 /**
@@ -19,7 +20,8 @@ import org.raftactors.util.Hashes;
  */
 final class SnapshotOutput extends OutputStream {
 
-  static final long SYNC_EVERY_BYTES = 4 << 20;
+  static final StepBound SYNC_EVERY_BYTES =
+      new StepBound("bytes between the syncs of a snapshot", 4 << 20, 64);
 
   private final SnapshotStore.Draft draft;
   private final BooleanSupplier cancelled;
@@ -72,7 +74,7 @@ final class SnapshotOutput extends OutputStream {
     hash.update(bytes.duplicate());
     written += bytes.remaining();
     draft.append(bytes);
-    if (written - syncedAt >= SYNC_EVERY_BYTES) {
+    if (written - syncedAt >= SYNC_EVERY_BYTES.get()) {
       draft.sync();
       syncedAt = written;
     }

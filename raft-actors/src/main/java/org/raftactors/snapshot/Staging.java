@@ -93,7 +93,7 @@ final class Staging implements Closeable {
 
   void append(byte[] bytes, int offset, int length) throws IOException {
     draft.append(ByteBuffer.wrap(bytes, offset, length));
-    if (draft.size() - syncedAt >= SnapshotOutput.SYNC_EVERY_BYTES) {
+    if (draft.size() - syncedAt >= SnapshotOutput.SYNC_EVERY_BYTES.get()) {
       draft.sync();
       syncedAt = draft.size();
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import org.raftactors.core.hosted.HostedImage.LaneRow;
 import org.raftactors.core.hosted.HostedImage.ReceiptRow;
 import org.raftactors.core.hosted.HostedImage.RecordRow;
+import org.raftactors.core.step.StepBound;
 
 /**
  * Writes an image as sections of whole rows, and holds one section in memory at a time.
@@ -13,7 +14,8 @@ import org.raftactors.core.hosted.HostedImage.RecordRow;
  * @param <X> the failure of the sink
  */
 final class ImageWriter<X extends Exception> {
-  private static final int SECTION_BYTES = 64 * 1024;
+  private static final StepBound SECTION_BYTES =
+      new StepBound("bytes in a section of a table", 64 * 1024, 1);
 
   private final HostedImage.Sink<X> sink;
   private ByteBuffer out = ByteBuffer.allocate(256);
@@ -113,7 +115,7 @@ final class ImageWriter<X extends Exception> {
   /** Writes the tag and the fields, and leaves room for the rest of the row. */
   private void begin(RowKind kind, int restBytes, long... fields) throws X {
     int size = 1 + Long.BYTES * fields.length + restBytes;
-    if (kind.section != section || out.position() + size > SECTION_BYTES) {
+    if (kind.section != section || out.position() + size > SECTION_BYTES.get()) {
       flush();
       section = kind.section;
     }

@@ -1,6 +1,7 @@
 package org.raftactors.core.write;
 
 import java.util.Arrays;
+import org.raftactors.core.step.StepBound;
 
 /**
  * A sparse map from log index to the journal event that holds it, and to how much was written
@@ -10,10 +11,11 @@ import java.util.Arrays;
 public final class SequenceIndex {
 
   /** Events between two pairs: bounds what a seek reads in vain. */
-  static final int STRIDE = 64;
+  static final StepBound STRIDE = new StepBound("events in a stride of the log", 64, 4);
 
   /** Written bytes between two pairs: bounds the same for large events. */
-  static final long STRIDE_BYTES = 1 << 20;
+  static final StepBound STRIDE_BYTES =
+      new StepBound("bytes in a stride of the log", 1 << 20, 1024);
 
   private static final SequenceIndex EMPTY =
       new SequenceIndex(new long[0], new long[0], new long[0]);
@@ -70,8 +72,8 @@ public final class SequenceIndex {
     }
     boolean due =
         keep == 0
-            || sequenceNumber - sequenceNumbers[keep - 1] >= STRIDE
-            || writtenBytes - bytesBefore[keep - 1] >= STRIDE_BYTES;
+            || sequenceNumber - sequenceNumbers[keep - 1] >= STRIDE.get()
+            || writtenBytes - bytesBefore[keep - 1] >= STRIDE_BYTES.get();
     if (!hasEntries || !due) {
       return keep == indexes.length ? this : slice(0, keep, keep);
     }

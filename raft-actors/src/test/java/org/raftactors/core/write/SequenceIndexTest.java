@@ -35,11 +35,11 @@ class SequenceIndexTest {
       for (int i = 1; i <= eventOf.size(); i++) {
         assertThat(eventOf.get(i - 1) - index.startFor(i))
             .as("seed %d, index %d", seed, i)
-            .isBetween(0L, SequenceIndex.STRIDE - 1L);
+            .isBetween(0L, SequenceIndex.STRIDE.get() - 1L);
         assertThat(copy.startFor(i)).isEqualTo(index.startFor(i));
       }
       assertThat((long) index.indexes().length)
-          .isLessThanOrEqualTo(1 + EVENTS / SequenceIndex.STRIDE);
+          .isLessThanOrEqualTo(1 + EVENTS / SequenceIndex.STRIDE.get());
     }
   }
 
@@ -62,7 +62,7 @@ class SequenceIndexTest {
   void index_addsPairsByBytes_forLargeEvents() {
     SequenceIndex index = SequenceIndex.empty();
     for (int i = 0; i < 10; i++) {
-      index = index.after(i, true, i + 1, i * SequenceIndex.STRIDE_BYTES / 2);
+      index = index.after(i, true, i + 1, i * SequenceIndex.STRIDE_BYTES.get() / 2);
     }
     assertThat(index.indexes()).containsExactly(1, 3, 5, 7, 9);
   }

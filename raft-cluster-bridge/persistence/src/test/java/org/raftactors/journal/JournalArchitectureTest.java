@@ -3,6 +3,7 @@ package org.raftactors.journal;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
+import org.raftactors.core.step.StepBound;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -64,11 +65,13 @@ class JournalArchitectureTest {
     return name.startsWith("org.raftactors.") && !name.startsWith(MODULE + ".");
   }
 
+  /** A {@link StepBound} is only a constant, so it gives no access to the other modules. */
   private static boolean isInternal(JavaClass used) {
     JavaClass type = used.getBaseComponentType();
     String file = type.getName().replaceAll("\\$.*", "").replace('.', '/');
     String folder = type.getPackageName().replace('.', '/');
     return isOfAnotherModule(type)
+        && !type.isEquivalentTo(StepBound.class)
         && (type.isAnnotatedWith(InternalApi.class)
             || !(API.contains(file + ".java") || API.contains(folder + "/*.java")));
   }

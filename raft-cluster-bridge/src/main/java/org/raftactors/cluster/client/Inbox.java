@@ -4,6 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
@@ -23,7 +24,7 @@ final class Inbox {
   }
 
   private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(Inbox.class));
-  private static final int BATCH = 256;
+  private static final StepBound BATCH = new StepBound("tasks in a turn of a client", 256, 1);
 
   private final Executor executor;
   private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
@@ -52,7 +53,7 @@ final class Inbox {
   }
 
   private void drain() {
-    int batch = Math.min(size.get(), BATCH);
+    int batch = Math.min(size.get(), BATCH.get());
     Runnable[] after = new Runnable[batch];
     for (int i = 0; i < batch; i++) {
       after[i] = handled(tasks.remove());

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.raftactors.core.step.StepBound;
 
 /**
  * Bounds the bytes of commands that one client has on the link to one other node, for all
@@ -39,15 +40,16 @@ final class WriteLink {
     void wake(boolean isSilent);
   }
 
-  private static final long LEAST_WINDOW = 64 << 10;
+  private static final int LEAST_WINDOW = 64 << 10;
   private static final long FIRST_WINDOW = 512 << 10;
-  private static final long MOST_WINDOW = 32 << 20;
+  private static final StepBound MOST_WINDOW =
+      new StepBound("bytes in the window of a client", 32 << 20, LEAST_WINDOW);
   private static final int RECEIPTS_IN_A_WINDOW = 4;
 
   private final long timeout;
   private final Surroundings surroundings;
   private final Set<Waiter> waiting = new LinkedHashSet<>();
-  private long window = FIRST_WINDOW;
+  private long window = Math.min(FIRST_WINDOW, MOST_WINDOW.get());
   private boolean isWatching;
   private long heardAt = Long.MIN_VALUE;
 
@@ -128,7 +130,7 @@ final class WriteLink {
       long inTime = (long) ((double) queued * timeout / took);
       window = Math.max(LEAST_WINDOW, Math.min(window, inTime));
     } else if (took < timeout / 2 && (window < FIRST_WINDOW || !waiting.isEmpty())) {
-      window = Math.min(MOST_WINDOW, window + Math.min(window, upTo - measured));
+      window = Math.min(MOST_WINDOW.get(), window + Math.min(window, upTo - measured));
     }
     measured = upTo;
     arrived(upTo);

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.raftactors.core.step.StepBound;
 
 /**
  * Facts as compressed CBOR, in parts that fit any frame of remoting. Unknown fields are ignored.
@@ -21,7 +22,7 @@ import java.util.zip.GZIPOutputStream;
 public final class FactsFormat {
 
   /** Pekko allows no frames below 32 KiB. */
-  static final int PART_BYTES = 24 << 10;
+  static final StepBound PART_BYTES = new StepBound("bytes in a part of the facts", 24 << 10, 1024);
 
   /** Most parts that a reader fetches: enough for far more replicas than a node can hold. */
   public static final int MOST_PARTS = 256;
@@ -47,8 +48,8 @@ public final class FactsFormat {
     }
     byte[] bytes = buffer.toByteArray();
     List<byte[]> parts = new ArrayList<>();
-    for (int from = 0; from < bytes.length; from += PART_BYTES) {
-      parts.add(Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + PART_BYTES)));
+    for (int from = 0; from < bytes.length; from += PART_BYTES.get()) {
+      parts.add(Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + PART_BYTES.get())));
     }
     return parts;
   }

@@ -34,6 +34,7 @@ import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.Role;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
 import org.raftactors.process.ProcessEnvironment;
@@ -51,7 +52,8 @@ public final class HandOver {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   /** The number of leadership transfers that are in progress at the same time. */
-  private static final int AT_ONCE = 128;
+  private static final StepBound AT_ONCE =
+      new StepBound("transfers in a step of a hand-over", 128, 2);
 
   /** Partitions that get a line of their own in the log. */
   private static final int NAMED_IN_LOG = 16;
@@ -208,7 +210,7 @@ public final class HandOver {
 
   private CompletionStage<Done> run() {
     List<CompletableFuture<Done>> lanes =
-        Stream.generate(CompletableFuture<Done>::new).limit(AT_ONCE).toList();
+        Stream.generate(CompletableFuture<Done>::new).limit(AT_ONCE.get()).toList();
     lanes.forEach(this::next);
     return CompletableFuture.allOf(lanes.toArray(CompletableFuture[]::new))
         .thenApply(

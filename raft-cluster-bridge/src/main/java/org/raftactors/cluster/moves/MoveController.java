@@ -49,6 +49,7 @@ import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.cluster.system.SystemQuery;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
@@ -128,7 +129,8 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   private static final int LOOK_EVERY = 5;
 
   /** Most changes of the map between two ticks. */
-  private static final int MOST_COMMANDS = 8;
+  private static final StepBound MOST_COMMANDS =
+      new StepBound("changes of the map in a tick", 8, 1);
 
   /** Most partitions that are asked between two ticks. */
   private static final int MOST = 32;
@@ -348,7 +350,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     List<SystemCommand> before = proposed;
     proposed = new ArrayList<>();
     ClusterMap map = confirmed;
-    for (int i = 0; i < MOST_COMMANDS; i++) {
+    for (int i = 0; i < MOST_COMMANDS.get(); i++) {
       Optional<Intent.Step> next = planning.step(map);
       if (next.isEmpty()) {
         break;

@@ -22,12 +22,16 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.core.step.StepBound;
 
 /** Asks the nodes that are heard for their reports. Keeps nothing, and its stages never fail. */
 public record ReportPolls(
     ActorSystem<?> system, NodeState state, Addresses addresses, NodePlacement placement) {
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+  private static final StepBound PAGE =
+      new StepBound("partitions in a page of a poll", NodeReport.MOST_ASKED, 2);
 
   /** Gives this node's {@link NodePlacement} new reports. */
   public CompletionStage<Reports> refresh() {
@@ -66,7 +70,7 @@ public record ReportPolls(
     if (rest.isEmpty()) {
       return CompletableFuture.completedStage(found);
     }
-    List<MappedPartition> page = rest.subList(0, Math.min(rest.size(), NodeReport.MOST_ASKED));
+    List<MappedPartition> page = rest.subList(0, Math.min(rest.size(), PAGE.get()));
     return poll(nodes, page.stream().map(MappedPartition::id).toList(), false)
         .thenComposeAsync(
             reports -> {

@@ -40,6 +40,7 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.Whereabouts;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.util.BackOff;
 
@@ -50,7 +51,7 @@ import org.raftactors.util.BackOff;
 final class RollbackGuard {
 
   /** Each event of the notes holds all: older ones are deleted now and then. */
-  private static final int DELETE_EVERY = 64;
+  private static final StepBound DELETE_EVERY = new StepBound("notes between two deletions", 64, 1);
 
   /** Intervals between two looks for journals that were not there yet. */
   private static final int LOOK_EVERY = 20;
@@ -125,7 +126,7 @@ final class RollbackGuard {
                 found -> self.tell(new NodeCommand.NotesLoaded(found)),
                 sequenceNr -> {
                   self.tell(new NodeCommand.NotesWritten());
-                  if (sequenceNr % DELETE_EVERY == 0) {
+                  if (sequenceNr % DELETE_EVERY.get() == 0) {
                     // If it fails, the next one deletes these, too.
                     var unused = cleanup.deleteEventsTo(NotesActor.PERSISTENCE_ID, sequenceNr - 1);
                   }

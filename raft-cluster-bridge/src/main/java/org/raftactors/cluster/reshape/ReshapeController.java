@@ -36,6 +36,7 @@ import org.raftactors.cluster.system.Plan;
 import org.raftactors.cluster.system.PlanStep;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemAnswer;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.process.ProcessEnvironment;
@@ -77,7 +78,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   /** Questions under way at once: those to a node share a bounded queue with its votes. */
-  private static final int MOST_QUESTIONS = 256;
+  private static final StepBound MOST_QUESTIONS = new StepBound("open questions of plans", 256, 8);
 
   private final TimerScheduler<Event> timers;
   private final NodeSettings settings;
@@ -199,7 +200,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
       if (!state.presence().isPresent(node.id())) {
         attempt.absent(node.id());
         decide(id);
-      } else if (questions < MOST_QUESTIONS && attempt.ask(node.id())) {
+      } else if (questions < MOST_QUESTIONS.get() && attempt.ask(node.id())) {
         inquire(plan, node);
       }
     }

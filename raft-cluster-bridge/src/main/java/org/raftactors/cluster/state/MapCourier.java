@@ -16,6 +16,7 @@ import org.raftactors.cluster.state.MapMessage.Request;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.core.step.StepBound;
 
 /**
  * Fetches the map for this node's clients while its replica of the system partition lags, and hands
@@ -29,7 +30,7 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
   public static final String NAME = "maps";
 
   /** Fits the smallest frame of remoting. */
-  static final int PART_BYTES = 16 * 1024;
+  static final StepBound PART_BYTES = new StepBound("bytes in a part of a map", 16 * 1024, 512);
 
   /** Repetitions of one request, after which another node is asked. */
   private static final int MOST_REPETITIONS = 6;
@@ -101,7 +102,8 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
       long version = from == 0 ? offerAfter(request.version()) : request.version();
       byte[] whole = offers.get(version);
       if (whole != null && from >= 0 && from < whole.length) {
-        byte[] bytes = Arrays.copyOfRange(whole, from, Math.min(whole.length, from + PART_BYTES));
+        byte[] bytes =
+            Arrays.copyOfRange(whole, from, Math.min(whole.length, from + PART_BYTES.get()));
         request.replyTo().tell(new Part(version, from, whole.length, bytes, self));
       }
     }

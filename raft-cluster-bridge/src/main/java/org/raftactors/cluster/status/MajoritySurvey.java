@@ -32,6 +32,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -43,7 +44,7 @@ import org.raftactors.process.ProcessEnvironment;
 final class MajoritySurvey {
 
   /** Partitions that are asked at once: far fewer than remoting queues for one node. */
-  private static final int BATCH = 256;
+  private static final StepBound BATCH = new StepBound("partitions in a step of a survey", 256, 4);
 
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
@@ -107,9 +108,9 @@ final class MajoritySurvey {
     CompletionStage<?> told =
         all(telling.stream().map(state.isLarge() ? this::fetchAtRest : this::fetchDisk));
     CompletionStage<?> done = state.isLarge() ? told : CompletableFuture.completedStage(telling);
-    for (int from = 0; from < partitions.size(); from += BATCH) {
+    for (int from = 0; from < partitions.size(); from += BATCH.get()) {
       List<MappedPartition> batch =
-          partitions.subList(from, Math.min(from + BATCH, partitions.size()));
+          partitions.subList(from, Math.min(from + BATCH.get(), partitions.size()));
       done =
           done.thenComposeAsync(
                   before -> all(batch.stream().map(this::judge)), system.executionContext())

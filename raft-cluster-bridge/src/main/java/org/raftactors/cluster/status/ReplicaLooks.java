@@ -17,6 +17,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.client.StatusQuestion;
 import org.raftactors.cluster.explain.ReplicaFacts;
+import org.raftactors.core.step.StepBound;
 
 /** Asks replicas how they are, and asks again those that have a backlog. Keeps nothing. */
 record ReplicaLooks(
@@ -25,7 +26,7 @@ record ReplicaLooks(
   private static final Duration PATIENCE = Duration.ofMillis(1_500);
 
   /** Questions under way at once: those to another node share a bounded queue with its votes. */
-  private static final int AT_ONCE = 500;
+  private static final StepBound AT_ONCE = new StepBound("replicas in a step of a look", 500, 4);
 
   /** The facts of those that answer. */
   CompletionStage<List<ReplicaFacts>> look() {
@@ -59,7 +60,7 @@ record ReplicaLooks(
       return CompletableFuture.completedStage(List.of());
     }
     List<CompletableFuture<Optional<PartitionStatus>>> asked =
-        ids.stream().limit(AT_ONCE).map(this::describe).toList();
+        ids.stream().limit(AT_ONCE.get()).map(this::describe).toList();
     return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
         .thenComposeAsync(
             done -> describe(ids.subList(asked.size(), ids.size())), system.executionContext())

@@ -30,6 +30,7 @@ import org.raftactors.cluster.work.OutboxFormat.Scan;
 import org.raftactors.cluster.work.OutboxFormat.Settle;
 import org.raftactors.cluster.work.OutboxFormat.Step;
 import org.raftactors.core.post.Packet;
+import org.raftactors.core.step.StepBound;
 
 /**
  * A part of a state machine that sends messages from one key to another, even across partitions.
@@ -59,8 +60,10 @@ public final class Outbox<M, A> {
   private static final int HEAVIEST_LETTER = 16 * 1024;
   private static final long HEAVIEST_OUTBOX = 32L * 1024 * 1024;
 
-  private static final int MOST_PER_PAGE = 256;
-  private static final int HEAVIEST_PAGE = 64 * 1024;
+  private static final StepBound MOST_PER_PAGE =
+      new StepBound("letters in a page of an outbox", 256, 2);
+  private static final StepBound HEAVIEST_PAGE =
+      new StepBound("bytes in a page of an outbox", 64 * 1024, 64);
   private static final Pair AFTER_ALL = new Pair("\uffff".repeat(HEAVIEST_LETTER), "");
 
   /**
@@ -270,8 +273,9 @@ public final class Outbox<M, A> {
     }
     List<Letter> page = new ArrayList<>();
     long pageWeight = 0;
-    for (List<Letter> letters : waiting.page(scan.first(), AFTER_ALL, MOST_PER_PAGE + 1).values()) {
-      if (page.size() == MOST_PER_PAGE || pageWeight >= HEAVIEST_PAGE) {
+    for (List<Letter> letters :
+        waiting.page(scan.first(), AFTER_ALL, MOST_PER_PAGE.get() + 1).values()) {
+      if (page.size() == MOST_PER_PAGE.get() || pageWeight >= HEAVIEST_PAGE.get()) {
         return OutboxPacket.of(new Page(true, page));
       }
       page.add(letters.get(0));

@@ -7,6 +7,7 @@ import org.raftactors.cluster.work.OutboxFormat.Pair;
 import org.raftactors.cluster.work.OutboxFormat.Receipt;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
+import org.raftactors.core.step.StepBound;
 
 /**
  * Shows an outbox to the audit that also serves messages on disk. An outbox has no hash over all
@@ -15,7 +16,8 @@ import org.raftactors.core.post.Packet;
  */
 record OutboxAudit(Outbox<?, ?> outbox) {
 
-  private static final int MOST_PER_PAGE = 256;
+  private static final StepBound MOST_PER_PAGE =
+      new StepBound("pairs in a page of an audit", 256, 2);
 
   /** The hash of a waiting letter in an answer. The hashes of received letters are even. */
   private static final long WAITS = 1;
@@ -38,7 +40,7 @@ record OutboxAudit(Outbox<?, ?> outbox) {
       first = new Pair(last.key(), last.other() + '\0');
     }
     List<Letter> page = new ArrayList<>();
-    for (Pair each : outbox.pairsFrom(first, received, MOST_PER_PAGE)) {
+    for (Pair each : outbox.pairsFrom(first, received, MOST_PER_PAGE.get())) {
       Pair pair = received ? each.reversed() : each;
       page.add(Letter.none(pair.key(), pair.other()));
     }

@@ -146,7 +146,9 @@ class DiagnosisTest {
 
     List<byte[]> parts = FactsFormat.write(facts);
 
-    assertThat(parts).hasSizeGreaterThan(1).allMatch(part -> part.length <= FactsFormat.PART_BYTES);
+    assertThat(parts)
+        .hasSizeGreaterThan(1)
+        .allMatch(part -> part.length <= FactsFormat.PART_BYTES.get());
     assertThat(FactsFormat.read(parts)).isEqualTo(facts);
     assertThatThrownBy(() -> FactsFormat.read(parts.subList(0, 1)))
         .hasMessageContaining("not the facts of a node");

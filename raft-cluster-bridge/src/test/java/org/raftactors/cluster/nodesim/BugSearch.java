@@ -23,6 +23,8 @@ import org.raftactors.cluster.nodesim.planted.Results;
 import org.raftactors.cluster.nodesim.planted.Switches;
 import org.raftactors.cluster.nodesim.planted.Switches.Played;
 import org.raftactors.cluster.nodesim.planted.Traits;
+import org.raftactors.cluster.nodesim.resources.HeavySchedules;
+import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Storm;
 import org.raftactors.cluster.nodesim.state.OnDisk;
@@ -111,6 +113,9 @@ public final class BugSearch implements Callable<List<String>> {
   /** The state is on disk only in the schedules with transfers, which some bugs need. */
   private static Schedule draw(long seed) {
     Schedule plain = Run.draw(seed);
+    if (HeavySchedules.isDue(seed)) {
+      return Scarcity.addTo(plain);
+    }
     Schedule onDisk = OnDisk.addTo(plain);
     return onDisk.shape().settings().containsKey(Bank.SETTING) ? onDisk : plain;
   }

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.state.OnDisk;
 
@@ -51,7 +52,7 @@ class NodeSimulationTest {
     List<String> failures = new ArrayList<>();
     Path journal = Files.writeString(output("schedules-from-" + firstSeed + ".txt"), "");
     for (long seed = firstSeed; seed < firstSeed + schedules; seed++) {
-      Schedule schedule = chosenSteps(OnDisk.addTo(Run.draw(seed)));
+      Schedule schedule = chosenSteps(Scarcity.addTo(OnDisk.addTo(Run.draw(seed))));
       if (schedule.steps().stream().noneMatch(step -> step.action().name().matches(WITH))
           && STEPS == null) {
         continue;

@@ -36,6 +36,9 @@ import org.raftactors.cluster.nodesim.operator.Operator;
 import org.raftactors.cluster.nodesim.process.Trace;
 import org.raftactors.cluster.nodesim.process.Violation;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.resources.HeavyRun;
+import org.raftactors.cluster.nodesim.resources.HeavySchedules;
+import org.raftactors.cluster.nodesim.resources.Shippers;
 import org.raftactors.cluster.nodesim.rush.Rush;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Guests;
@@ -112,7 +115,11 @@ final class Run {
           });
       Violation violation = null;
       try {
-        new Run(world, schedule).perform();
+        if (HeavySchedules.has(schedule)) {
+          HeavyRun.perform(world, schedule, Shippers::new);
+        } else {
+          new Run(world, schedule).perform();
+        }
       } catch (Violation found) {
         violation = found;
       } catch (RuntimeException | AssertionError e) {

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.actor.BatchContext;
 import org.raftactors.actor.FinalResults;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.EndedIds;
 import org.raftactors.monitoring.StuckReplicas;
 import org.raftactors.persistence.rocksdb.internal.FullCompaction;
@@ -41,6 +42,7 @@ class ArchitectureTest {
           EndedIds.class.getName(),
           FullCompaction.class.getName(),
           StateStorePurges.class.getName(),
+          StepBound.class.getName(),
           StuckReplicas.class.getName());
 
   @ArchTest

@@ -2,6 +2,7 @@ package org.raftactors.journal.connection;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import org.raftactors.core.step.StepBound;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,7 +20,8 @@ import org.slf4j.LoggerFactory;
 public final class Connection implements Extension {
 
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
-  private static final int RECOVERIES_OF_A_PARTITION = 8;
+  private static final StepBound RECOVERIES_OF_A_PARTITION =
+      new StepBound("open reads of the recoveries of a partition", 8, 2);
   private static final int ADVISED_PARTITIONS = 64;
 
   private static final class Id extends ExtensionId<Connection> {
@@ -57,9 +59,9 @@ public final class Connection implements Extension {
     this.bodies = new Bodies(system);
     this.setup = JournalSetup.of(system);
     this.entities = new Turns(1, system.executionContext());
-    this.recoveries = new Turns(RECOVERIES_OF_A_PARTITION, system.executionContext());
+    this.recoveries = new Turns(RECOVERIES_OF_A_PARTITION.get(), system.executionContext());
     // One further recovery stands by, so that no turn to read stays unused.
-    this.firstReads = new Turns(RECOVERIES_OF_A_PARTITION + 1, system.executionContext());
+    this.firstReads = new Turns(RECOVERIES_OF_A_PARTITION.get() + 1, system.executionContext());
     this.snapshots = new Turns(1, system.executionContext());
     this.permits = RecoveryPermits.of(system);
     HarmfulSettings.of(system.settings().config(), settings).forEach(LOG::warn);

@@ -8,25 +8,22 @@ import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.setup.Setup;
 import org.raftactors.journal.machine.Command;
 
-/** The clock, the randomness and the steps of the plugins, which a simulation replaces. */
+/** The clock and the randomness of the plugins, which a simulation replaces. */
 public final class JournalSetup extends Setup {
 
   private static final JournalSetup REAL = new JournalSetup(System::nanoTime, UUID::randomUUID);
 
   private final LongSupplier nanoTime;
   private final Supplier<UUID> ids;
-  private final int deletionStep;
   private final Duration longestSave;
 
   /** Takes a monotonic clock, and a source of ids that no other process gives. */
   public JournalSetup(LongSupplier nanoTime, Supplier<UUID> ids) {
-    this(nanoTime, ids, Command.DeleteEvents.MOST, Duration.ofHours(1));
+    this(nanoTime, ids, Duration.ofHours(1));
   }
 
-  /** Also takes a smaller {@link #deletionStep} and a shorter {@link #longestSave}. */
-  public JournalSetup(
-      LongSupplier nanoTime, Supplier<UUID> ids, int deletionStep, Duration longestSave) {
-    this.deletionStep = deletionStep;
+  /** Also takes a shorter {@link #longestSave}. */
+  public JournalSetup(LongSupplier nanoTime, Supplier<UUID> ids, Duration longestSave) {
     this.longestSave = longestSave;
     this.nanoTime = nanoTime;
     this.ids = ids;
@@ -45,11 +42,6 @@ public final class JournalSetup extends Setup {
   /** Gives a new random id. */
   public UUID newId() {
     return ids.get();
-  }
-
-  /** Gives the greatest number of events or snapshots whose rows one command removes. */
-  public int deletionStep() {
-    return deletionStep;
   }
 
   /** Gives the time after which an unfinished save of a snapshot counts as abandoned. */

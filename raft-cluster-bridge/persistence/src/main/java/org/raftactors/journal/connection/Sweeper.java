@@ -112,7 +112,7 @@ final class Sweeper {
     savesSeenAt.keySet().retainAll(found.saves());
     found.saves().forEach(save -> savesSeenAt.putIfAbsent(save, setup.nanoTime()));
     List<Command> commands = new ArrayList<>(abandonedSaves());
-    found.hidden().forEach(id -> commands.add(new Command.Sweep(id, setup.deletionStep())));
+    found.hidden().forEach(id -> commands.add(new Command.Sweep(id, Command.Sweep.STEP.get())));
     if (commands.isEmpty()) {
       tidy = slices;
       pause();

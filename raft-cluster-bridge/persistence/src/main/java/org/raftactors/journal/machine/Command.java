@@ -1,5 +1,6 @@
 package org.raftactors.journal.machine;
 
+import org.raftactors.core.step.StepBound;
 import java.util.List;
 import java.util.UUID;
 import org.apache.pekko.util.ByteString;
@@ -87,7 +88,7 @@ public sealed interface Command {
   record DeleteEvents(String id, long to) implements OfEntity {
 
     /** This bound decides how stored commands are applied, so it must never change. */
-    public static final int MOST = 1000;
+    public static final StepBound MOST = new StepBound("events that a deletion removes", 1000, 1);
 
     @Override
     public void writeTo(Out out) {
@@ -193,6 +194,10 @@ public sealed interface Command {
    * be left.
    */
   record Sweep(String id, int limit) implements OfEntity {
+
+    /** The limit that the plugins and the sweeper send. */
+    public static final StepBound STEP = new StepBound("events in a sweep", 1000, 1);
+
     @Override
     public void writeTo(Out out) {
       out.number(10).text(id).number(limit);

@@ -1,5 +1,6 @@
 package org.raftactors.journal.machine;
 
+import org.raftactors.core.step.StepBound;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.Codec;
@@ -9,7 +10,7 @@ import org.raftactors.state.Rows;
 final class EventRows {
 
   // A sweep reads each event to learn its tags. This bound decides how commands are applied.
-  private static final long BYTES_IN_A_SWEEP = 4 << 20;
+  private static final StepBound BYTES_IN_A_SWEEP = new StepBound("bytes in a sweep", 4 << 20, 1);
 
   private record Head(long highest, long deletedTo) {
     static final Codec<Head> CODEC =
@@ -62,7 +63,7 @@ final class EventRows {
       return Answer.Plain.DONE;
     }
     long reached =
-        remove(id, head.deletedTo + 1, to, Command.DeleteEvents.MOST, Long.MAX_VALUE, rows);
+        remove(id, head.deletedTo + 1, to, Command.DeleteEvents.MOST.get(), Long.MAX_VALUE, rows);
     rows.put(Names.head(id), Head.CODEC, new Head(head.highest, reached));
     return reached == to ? Answer.Plain.DONE : Answer.Plain.MORE;
   }
@@ -100,7 +101,8 @@ final class EventRows {
   /** Removes the first hidden events, and gives what is left. */
   static Hidden sweep(Hidden hidden, int limit, Rows rows) {
     long last = hidden.lastEvent();
-    long reached = remove(hidden.id(), hidden.firstEvent(), last, limit, BYTES_IN_A_SWEEP, rows);
+    long reached =
+        remove(hidden.id(), hidden.firstEvent(), last, limit, BYTES_IN_A_SWEEP.get(), rows);
     return reached == last ? hidden.withEvents(0, 0) : hidden.withEvents(reached + 1, last);
   }
 

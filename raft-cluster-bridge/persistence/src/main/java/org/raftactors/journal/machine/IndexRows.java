@@ -10,13 +10,15 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.Codec;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 
 /** Keeps the indexes of each slice, and merges those of several slices into a page. */
 final class IndexRows {
 
-  private static final int MOST_IN_A_PAGE = 10_000;
+  private static final StepBound MOST_IN_A_PAGE =
+      new StepBound("changes in a page of an index", 10_000, 4);
   private static final Codec<Long> STAMP =
       In.codec("the newest stamp of a slice", (stamp, out) -> out.number(stamp), In::number);
   static final Change NOTHING = new Change(0, List.of(), ByteString.emptyByteString());
@@ -65,8 +67,8 @@ final class IndexRows {
   }
 
   static Answer page(Query.ReadPage query, DiskState state) {
-    int limit = Math.min(query.limit(), MOST_IN_A_PAGE);
-    long maxBytes = Math.min(query.maxBytes(), JournalMachine.PAGE_BYTES);
+    int limit = Math.min(query.limit(), MOST_IN_A_PAGE.get());
+    long maxBytes = Math.min(query.maxBytes(), JournalMachine.PAGE_BYTES.get());
     NavigableMap<Long, Pointer> lowest = new TreeMap<>();
     query.slices().stream().forEach(slice -> keepLowest(query, state, slice, limit, lowest));
     List<Stored> changes = new ArrayList<>();

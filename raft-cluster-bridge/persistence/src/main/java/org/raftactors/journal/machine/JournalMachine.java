@@ -1,5 +1,6 @@
 package org.raftactors.journal.machine;
 
+import org.raftactors.core.step.StepBound;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
 import org.raftactors.state.DiskMachine;
@@ -15,7 +16,7 @@ public final class JournalMachine implements DiskMachine<Command, Query, Answer>
           .withKeys(command -> Slices.key(command.slice()), query -> Slices.key(query.slice()));
 
   /** An answer takes no further change once it has this many bytes. */
-  static final int PAGE_BYTES = 1 << 20;
+  static final StepBound PAGE_BYTES = new StepBound("bytes in a page of the journal", 1 << 20, 256);
 
   @Override
   public Answer apply(ApplyContext context, Command command, DiskState state) {

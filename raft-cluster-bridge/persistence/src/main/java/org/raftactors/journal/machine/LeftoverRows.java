@@ -1,5 +1,6 @@
 package org.raftactors.journal.machine;
 
+import org.raftactors.core.step.StepBound;
 import java.util.ArrayList;
 import java.util.List;
 import org.raftactors.state.DiskState;
@@ -9,7 +10,8 @@ import org.raftactors.state.Rows;
 /** Finds and sweeps the rows that no read shows: hidden rows, and the parts of unfinished saves. */
 final class LeftoverRows {
 
-  private static final int MOST_IN_AN_ANSWER = 100;
+  private static final StepBound MOST_IN_AN_ANSWER =
+      new StepBound("leftovers in an answer", 100, 2);
 
   private LeftoverRows() {}
 
@@ -30,7 +32,8 @@ final class LeftoverRows {
       Rows rows = state.of(Slices.key(slice));
       rows.scan(
           Names.allHidden(),
-          row -> hidden.size() < MOST_IN_AN_ANSWER && hidden.add(row.value(Hidden.CODEC).id()));
+          row ->
+              hidden.size() < MOST_IN_AN_ANSWER.get() && hidden.add(row.value(Hidden.CODEC).id()));
       addSaves(Names.allUnfinishedSaves(), rows, saves);
     }
     return new Answer.Leftovers(hidden, saves);
@@ -44,6 +47,7 @@ final class LeftoverRows {
 
   private static void addSaves(RowRange marks, Rows rows, List<Command.DropSave> saves) {
     rows.scan(
-        marks, row -> saves.size() < MOST_IN_AN_ANSWER && saves.add(Names.saveOf(row.nameBytes())));
+        marks,
+        row -> saves.size() < MOST_IN_AN_ANSWER.get() && saves.add(Names.saveOf(row.nameBytes())));
   }
 }

@@ -22,7 +22,7 @@ final class Portion {
   }
 
   boolean isFull() {
-    return changes.size() >= limit || bytes >= JournalMachine.PAGE_BYTES;
+    return changes.size() >= limit || bytes >= JournalMachine.PAGE_BYTES.get();
   }
 
   List<Stored> changes() {

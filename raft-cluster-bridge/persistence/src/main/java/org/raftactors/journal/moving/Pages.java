@@ -1,5 +1,6 @@
 package org.raftactors.journal.moving;
 
+import org.raftactors.core.step.StepBound;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -11,6 +12,8 @@ import org.raftactors.journal.moving.Side.Event;
 final class Pages {
 
   static final int EVENTS = 256;
+
+  private static final StepBound PAGE = new StepBound("events in a page of an import", EVENTS, 4);
 
   private final Side side;
   private final String id;
@@ -33,11 +36,11 @@ final class Pages {
     List<Event> page = List.of();
     // A short page is not the end, since pekko-persistence-jdbc may end a replay at a gap.
     while (page.isEmpty() && from <= to) {
-      List<Event> read = side.events(id, from, to, EVENTS);
+      List<Event> read = side.events(id, from, to, PAGE.get());
       requireRising(read.stream().filter(isWanted).toList());
       long last = read.stream().mapToLong(Event::number).max().orElse(to);
       // The last number is read again, since the limit may have cut off a second event with it.
-      from = read.size() >= EVENTS && last > from ? last : last + 1;
+      from = read.size() >= PAGE.get() && last > from ? last : last + 1;
       page = read.stream().filter(event -> event.number() < from).filter(isWanted).toList();
     }
     return page;

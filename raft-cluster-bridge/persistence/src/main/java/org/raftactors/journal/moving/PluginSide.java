@@ -1,5 +1,6 @@
 package org.raftactors.journal.moving;
 
+import org.raftactors.core.step.StepBound;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
@@ -50,7 +51,8 @@ import scala.jdk.javaapi.OptionConverters;
  */
 sealed class PluginSide implements Side permits OtherCluster {
 
-  private static final int EVENTS_IN_A_WRITE = 100;
+  private static final StepBound EVENTS_IN_A_WRITE =
+      new StepBound("events in a write of an export", 100, 1);
   private static final String WIDEST_GAP_OF_JDBC = "replayBatchSize";
   private static final String PLACEHOLDER = "a deleted event";
 
@@ -213,7 +215,7 @@ sealed class PluginSide implements Side permits OtherCluster {
     int begin = 0;
     for (int end = 1; end <= events.size(); end++) {
       if (end == events.size()
-          || end - begin == EVENTS_IN_A_WRITE
+          || end - begin == EVENTS_IN_A_WRITE.get()
           || events.get(end).number() != events.get(end - 1).number() + 1) {
         write(events.subList(begin, end).stream().map(PluginSide::tagged).toList());
         begin = end;

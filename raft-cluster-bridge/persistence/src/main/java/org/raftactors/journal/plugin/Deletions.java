@@ -44,7 +44,7 @@ public final class Deletions {
   /** Takes the connection of the actor system. */
   public Deletions(Connection connection) {
     this.connection = connection;
-    this.step = connection.setup().deletionStep();
+    this.step = Math.min(Command.Sweep.STEP.get(), Command.DeleteEvents.MOST.get());
     this.snapshotStep = Math.min(step, SNAPSHOTS_IN_A_COMMAND);
   }
 

@@ -2,6 +2,7 @@ package org.raftactors.journal.plugin;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import org.raftactors.core.step.StepBound;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
@@ -20,7 +21,8 @@ import org.raftactors.journal.machine.Stored;
  */
 final class Replays {
 
-  private static final int EVENTS_IN_A_PAGE = 1000;
+  private static final StepBound EVENTS_IN_A_PAGE =
+      new StepBound("events in a page of a replay", 1000, 8);
 
   private record FirstPage(long from, Answer.Events page) {}
 
@@ -44,7 +46,7 @@ final class Replays {
     return connection.replaying(
         id,
         () ->
-            read(id, from, Long.MAX_VALUE, EVENTS_IN_A_PAGE)
+            read(id, from, Long.MAX_VALUE, EVENTS_IN_A_PAGE.get())
                 .thenApply(
                     page -> {
                       connection.failedWriters().drop(id);
@@ -74,7 +76,7 @@ final class Replays {
   }
 
   private CompletionStage<Answer.Events> read(String id, long from, long to, long max) {
-    var query = new Query.Replay(id, from, to, (int) Math.min(max, EVENTS_IN_A_PAGE));
+    var query = new Query.Replay(id, from, to, (int) Math.min(max, EVENTS_IN_A_PAGE.get()));
     return connection.requests().read(query).thenApply(Answer.Events.class::cast);
   }
 

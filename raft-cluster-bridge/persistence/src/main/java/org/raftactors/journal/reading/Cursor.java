@@ -1,5 +1,6 @@
 package org.raftactors.journal.reading;
 
+import org.raftactors.core.step.StepBound;
 import java.util.BitSet;
 import java.util.List;
 import org.raftactors.journal.machine.Stored;
@@ -8,7 +9,7 @@ import org.raftactors.journal.machine.Stored;
 public abstract sealed class Cursor permits EntityCursor, SlicesCursor {
 
   /** A batch takes no further change once it has this many bytes. */
-  static final int BATCH_BYTES = 64 << 10;
+  static final StepBound BATCH_BYTES = new StepBound("bytes in a batch of a query", 64 << 10, 1);
 
   final SharedPoll poll;
   private final BitSet slices;

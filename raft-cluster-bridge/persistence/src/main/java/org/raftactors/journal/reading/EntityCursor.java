@@ -1,5 +1,6 @@
 package org.raftactors.journal.reading;
 
+import org.raftactors.core.step.StepBound;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,8 @@ import org.raftactors.journal.machine.Stored;
  */
 public final class EntityCursor extends Cursor {
 
-  private static final int MOST_EVENTS = 1000;
+  private static final StepBound MOST_EVENTS =
+      new StepBound("events in a read of a query", 1000, 4);
 
   private final String id;
   private final boolean isLive;
@@ -75,7 +77,7 @@ public final class EntityCursor extends Cursor {
     }
     List<Stored> batch = firstBatchOf(page.events());
     boolean isCut = batch.size() < page.events().size();
-    limit = isCut ? batch.size() : Math.min(MOST_EVENTS, Math.max(limit, 2 * batch.size()));
+    limit = isCut ? batch.size() : Math.min(MOST_EVENTS.get(), Math.max(limit, 2 * batch.size()));
     seenStamp = clockBeforeRead;
     hasMore = isCut || page.more();
     next = Math.max(next, (hasMore ? batch.get(batch.size() - 1).number() : page.highest()) + 1);
@@ -87,7 +89,7 @@ public final class EntityCursor extends Cursor {
 
   private static List<Stored> firstBatchOf(List<Stored> events) {
     int count = 0;
-    for (long bytes = 0; count < events.size() && bytes < BATCH_BYTES; count++) {
+    for (long bytes = 0; count < events.size() && bytes < BATCH_BYTES.get(); count++) {
       bytes += events.get(count).size();
     }
     return List.copyOf(events.subList(0, count));

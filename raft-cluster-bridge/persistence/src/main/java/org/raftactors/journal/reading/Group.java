@@ -1,5 +1,6 @@
 package org.raftactors.journal.reading;
 
+import org.raftactors.core.step.StepBound;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
@@ -20,7 +21,8 @@ import org.raftactors.journal.machine.Stored;
  */
 final class Group {
 
-  private static final int MOST_CHANGES = 500;
+  private static final StepBound MOST_CHANGES =
+      new StepBound("changes in a read of a query", 500, 4);
   private static final int BYTES_OF_A_SMALL_CHANGE = 100;
 
   final Watch watch;
@@ -133,7 +135,7 @@ final class Group {
       isReading = true;
       askedForLarge = atLeastOne;
       int share = cursor.poll.share();
-      int limit = Math.min(MOST_CHANGES, 1 + share / BYTES_OF_A_SMALL_CHANGE);
+      int limit = Math.min(MOST_CHANGES.get(), 1 + share / BYTES_OF_A_SMALL_CHANGE);
       var query =
           new Query.ReadPage(
               selection.index(), selection.name(), changed, complete, to, limit, share, atLeastOne);

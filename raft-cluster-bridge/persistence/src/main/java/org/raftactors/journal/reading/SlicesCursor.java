@@ -126,7 +126,7 @@ public final class SlicesCursor extends Cursor {
     long covered = covered();
     long bytes = 0;
     for (Group next = first();
-        next.firstOffset() <= covered && bytes < BATCH_BYTES;
+        next.firstOffset() <= covered && bytes < BATCH_BYTES.get();
         next = first()) {
       Stored change = next.take();
       position = change.offset();

@@ -1,5 +1,6 @@
 package org.raftactors.journal.reading;
 
+import org.raftactors.core.step.StepBound;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
@@ -27,7 +28,8 @@ import org.raftactors.journal.machine.Slices;
  */
 final class Watch {
 
-  private static final int READS_AT_ONCE = 4;
+  private static final StepBound READS_AT_ONCE =
+      new StepBound("open reads of the queries of a partition", 4, 1);
   private static final ReadLevel RECENT = ReadLevel.stale(Duration.ofSeconds(2));
 
   // These causes last for one request, but the next request has another token or another route.
@@ -241,7 +243,7 @@ final class Watch {
   }
 
   private boolean hasRoom() {
-    return reads < READS_AT_ONCE && !readsWaitForRound;
+    return reads < READS_AT_ONCE.get() && !readsWaitForRound;
   }
 
   private void serveQueue() {

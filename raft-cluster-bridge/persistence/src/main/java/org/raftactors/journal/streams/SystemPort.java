@@ -1,5 +1,6 @@
 package org.raftactors.journal.streams;
 
+import org.raftactors.core.step.StepBound;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,8 @@ final class SystemPort implements Port {
   private static final long END_OF_A_PROBLEM_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long FIRST_WARNING_NANOS = Duration.ofSeconds(10).toNanos();
   private static final long NEXT_WARNING_NANOS = Duration.ofMinutes(1).toNanos();
-  private static final int TASKS_IN_A_TURN = 64;
+  private static final StepBound TASKS_IN_A_TURN =
+      new StepBound("tasks in a turn of the queries", 64, 1);
 
   private final Connection connection;
   private final ActorSystem<?> system;
@@ -63,7 +65,7 @@ final class SystemPort implements Port {
   }
 
   private void runTasks() {
-    for (int i = 0; i < TASKS_IN_A_TURN; i++) {
+    for (int i = 0; i < TASKS_IN_A_TURN.get(); i++) {
       try {
         tasks.remove().run();
       } catch (RuntimeException e) {

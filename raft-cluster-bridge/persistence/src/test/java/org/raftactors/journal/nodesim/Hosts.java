@@ -1,5 +1,7 @@
 package org.raftactors.journal.nodesim;
 
+import org.raftactors.cluster.nodesim.resources.SmallSteps;
+import org.raftactors.journal.machine.Command;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,6 +55,11 @@ final class Hosts {
     this.site = site;
     this.remotes = new Remotes(site, "a", site::serving);
     site.world().prepareProcesses(Hosts::prepare);
+    int step = site.world().random("deletion step").nextInt(DELETION_STEPS.size());
+    site.part(SmallSteps.class).set(Command.Sweep.STEP.name(), DELETION_STEPS.get(step));
+    // A longer deletion needs a format level to be atomic, which an absent node may prevent.
+    site.part(SmallSteps.class)
+        .set(Command.DeleteEvents.MOST.name(), Command.DeleteEvents.MOST.usual());
     site.onNewMachine(
         machine -> {
           machine.settings().put(JournalSchedules.MODE, JournalSchedules.modeOf(site.shape()));
@@ -64,10 +71,7 @@ final class Hosts {
     RandomGenerator random = process.random();
     process.install(
         new JournalSetup(
-            process::nanoTime,
-            () -> new UUID(random.nextLong(), random.nextLong()),
-            DELETION_STEPS.get(random.nextInt(DELETION_STEPS.size())),
-            LONGEST_SAVE));
+            process::nanoTime, () -> new UUID(random.nextLong(), random.nextLong()), LONGEST_SAVE));
   }
 
   private CompletionStage<Started> start(NodeProcess process) {

@@ -1,5 +1,7 @@
 package org.raftactors.journal.nodesim;
 
+import org.raftactors.cluster.nodesim.resources.HeavySchedules;
+import org.raftactors.cluster.nodesim.resources.HeavyRun;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -76,7 +78,11 @@ final class JournalRun {
     try (World world = new World(schedule.seed())) {
       Violation violation = null;
       try {
-        new JournalRun(world, schedule).perform();
+        if (HeavySchedules.has(schedule)) {
+          HeavyRun.perform(world, schedule, Crowd::new);
+        } else {
+          new JournalRun(world, schedule).perform();
+        }
       } catch (Violation found) {
         violation = found;
       } catch (RuntimeException | AssertionError e) {

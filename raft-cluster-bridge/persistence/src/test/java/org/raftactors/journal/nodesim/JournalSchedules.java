@@ -90,7 +90,7 @@ final class JournalSchedules {
     if (random.nextInt(3) > 0) {
       addLosses(steps, usual.rounds(), random);
     }
-    return new Schedule(seed, shape, usual.rounds(), List.copyOf(steps));
+    return Crowd.sometimesInsteadOf(new Schedule(seed, shape, usual.rounds(), List.copyOf(steps)));
   }
 
   /** A loss is left out while it could take a majority, so each storm has an attempt. */

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.planted.Patch;
 import org.raftactors.cluster.nodesim.planted.Switches;
+import org.raftactors.cluster.nodesim.planted.Traits;
 import org.raftactors.cluster.nodesim.process.Violation;
 
 /**
@@ -73,6 +74,9 @@ class PlantedJournalBugsTest {
     private static Optional<String> find(NodeBug bug) {
       for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
         var schedule = JournalSchedules.draw(seed);
+        if (!bug.fits(new Traits(schedule))) {
+          continue;
+        }
         var played = Switches.with(List.of(bug.name()), () -> JournalRun.of(schedule));
         Violation violation = played.outcome().violation();
         if (violation != null

@@ -1,9 +1,11 @@
 package org.raftactors.cluster.nodesim.network;
 
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.World;
@@ -12,12 +14,19 @@ import org.raftactors.cluster.nodesim.process.World;
  * The messages from one process to one address, which arrive in order or not at all. During an
  * outage, a connection either drops its messages or keeps them for a while, as the buffers of TCP
  * and of Artery do. Messages that were kept reach whichever process has the address by then.
+ *
+ * <p>Messages wait in the sender's process while the bandwidth is used up, or while the receiver
+ * does not read its sockets. The caller bounds that queue.
  */
 final class Connection {
 
   private static final long RETRY_NANOS = 200_000_000;
 
-  private record Message(long sent, long due, Consumer<Endpoint> delivery) {}
+  /** A socket takes as much as the line sends in this time. */
+  private static final long SOCKET_NANOS = 10_000_000;
+
+  private record Message(
+      long sent, long due, String kind, int bytes, Consumer<Endpoint> delivery) {}
 
   private final Network network;
   private final World world;
@@ -25,7 +34,10 @@ final class Connection {
   private final Port port;
   private final Supplier<@Nullable Endpoint> receiver;
   private final long longestKept;
+  private final Queue<Message> unsent = new ArrayDeque<>();
   private final Queue<Message> queue = new ArrayDeque<>();
+  private long unsentBytes;
+  private long busyUntil;
 
   /** The time for which messages are kept in the current outage, or -1 if there is no outage. */
   private long kept = -1;
@@ -41,16 +53,81 @@ final class Connection {
 
   /** Sends a message, whose delivery runs as a task of the receiving process. */
   void send(Consumer<Endpoint> delivery) {
-    send(0, delivery);
+    send("", 0, delivery);
   }
 
-  /** Sends a message whose size counts if the receiver's bandwidth is limited. */
-  void send(int bytes, Consumer<Endpoint> delivery) {
+  /** Sends a message whose size counts against the bandwidth. */
+  void send(String kind, int bytes, Consumer<Endpoint> delivery) {
+    from.process().heap().handles(bytes);
+    unsent.add(new Message(world.now(), 0, kind, bytes, delivery));
+    unsentBytes += bytes;
+    if (unsent.size() == 1) {
+      fillTheSocket();
+    }
+  }
+
+  /** Returns the number of messages that wait in the sender, also for the end of an outage. */
+  int waitingMessages() {
+    return unsent.size() + (kept < 0 ? 0 : queue.size());
+  }
+
+  /** Returns the size of these messages. */
+  long waitingBytes() {
+    return unsentBytes + (kept < 0 ? 0 : queue.stream().mapToLong(Message::bytes).sum());
+  }
+
+  /** Adds the size of these messages to the sums of their kinds. */
+  void addWaiting(Map<String, Long> sums) {
+    Stream.concat(unsent.stream(), kept < 0 ? Stream.empty() : queue.stream())
+        .forEach(message -> sums.merge(message.kind, (long) message.bytes, Long::sum));
+  }
+
+  /** Returns the time for which the oldest unsent message has waited. */
+  long backlogNanos() {
+    return unsent.isEmpty() ? 0 : world.now() - unsent.element().sent;
+  }
+
+  /** Drops the unsent messages. The connection must not be used again. */
+  void close() {
+    unsent.clear();
+    unsentBytes = 0;
+  }
+
+  private void fillTheSocket() {
     Endpoint to = receiver.get();
-    long delay = network.delay(from.machine(), to == null ? "" : to.machine(), port);
+    while (!unsent.isEmpty()) {
+      long wait =
+          to != null && to.isFull(port) ? RETRY_NANOS : busyUntil - SOCKET_NANOS - world.now();
+      if (wait > 0) {
+        world.after(wait, this::resume);
+        return;
+      }
+      Message next = unsent.remove();
+      unsentBytes -= next.bytes;
+      transmit(next, to);
+    }
+  }
+
+  private void resume() {
+    if (from.process().isRunning()) {
+      fillTheSocket();
+    } else if (from.process().isAlive()) {
+      world.after(RETRY_NANOS, this::resume);
+    }
+  }
+
+  private void transmit(Message message, @Nullable Endpoint to) {
+    String machine = to == null ? "" : to.machine();
+    busyUntil =
+        Math.max(busyUntil, world.now())
+            + network.timeToSend(from.machine(), machine, port, message.bytes);
+    long delay = network.delay(from.machine(), machine, port);
     if (delay >= 0) {
-      delay += to == null ? 0 : network.transmit(to.machine(), bytes);
-      queue.add(new Message(world.now(), world.now() + delay, delivery));
+      delay += busyUntil - world.now();
+      delay += port == Port.REMOTING ? network.transmit(machine, message.bytes) : 0;
+      queue.add(
+          new Message(
+              world.now(), world.now() + delay, message.kind, message.bytes, message.delivery));
       if (queue.size() == 1) {
         world.after(delay, this::pump);
       }
@@ -65,7 +142,8 @@ final class Connection {
     }
     kept = -1;
     while (!queue.isEmpty() && queue.element().due <= world.now()) {
-      to.receive(port, queue.remove().delivery);
+      Message next = queue.remove();
+      to.receive(port, next.bytes, next.delivery);
     }
     if (!queue.isEmpty()) {
       world.after(queue.element().due - world.now(), this::pump);

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
@@ -25,11 +26,13 @@ import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.Remoting;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.codec.PeerMessage;
 import org.raftactors.stream.FollowLog;
 
 /**
  * The model of Artery in one process. It sends the bytes that the real serializers produce, and has
- * Artery's limit on the size of a message and its rules for quarantined processes.
+ * Artery's limits on the size of a message and on the length of a queue, and its rules for
+ * quarantined processes.
  */
 public final class Endpoint implements Remoting {
 
@@ -54,6 +57,8 @@ public final class Endpoint implements Remoting {
   private final Map<Address, Connection> connections = new HashMap<>();
   private final Map<Port, Queue<Consumer<Endpoint>>> inboxes = new EnumMap<>(Port.class);
 
+  private final Map<Port, Long> unreadBytes = new EnumMap<>(Port.class);
+
   /** The process that was last heard at each address. */
   private final Map<Address, UniqueAddress> known = new HashMap<>();
 
@@ -63,6 +68,7 @@ public final class Endpoint implements Remoting {
   private @Nullable ExtendedActorSystem system;
   private @Nullable Serialization serialization;
   private long frameBytes;
+  private int longestQueue;
 
   Endpoint(Network network, SimulatedProcess process, String machine, Address address) {
     this.network = network;
@@ -79,6 +85,11 @@ public final class Endpoint implements Remoting {
     serialization = SerializationExtension.get(system);
     frameBytes =
         system.settings().config().getBytes("pekko.remote.artery.advanced.maximum-frame-size");
+    longestQueue =
+        system
+            .settings()
+            .config()
+            .getInt("pekko.remote.artery.advanced.outbound-message-queue-size");
   }
 
   @Override
@@ -105,6 +116,18 @@ public final class Endpoint implements Remoting {
 
   public Network network() {
     return network;
+  }
+
+  /** Tells whether the actor system has started. */
+  public boolean isServed() {
+    return system != null;
+  }
+
+  /** Returns the size of the messages that wait in the queues of remoting, by their kinds. */
+  public Map<String, Long> waitingBytes() {
+    Map<String, Long> sums = new TreeMap<>();
+    connections.values().forEach(connection -> connection.addWaiting(sums));
+    return sums;
   }
 
   public ExtendedActorSystem system() {
@@ -150,8 +173,15 @@ public final class Endpoint implements Remoting {
     if (world.trace().isDetailed()) {
       world.trace().remark(process.name(), "-> " + recipient + " " + message);
     }
-    connection(address)
-        .send(envelope.bytes.length, network.watched(message, to -> to.deliver(envelope)));
+    Connection connection = connection(address);
+    if (connection.waitingMessages() < longestQueue) {
+      connection.send(
+          kindOf(message),
+          envelope.bytes.length,
+          network.watched(message, to -> to.deliver(envelope)));
+    } else {
+      world.count("message dropped by a full queue of remoting");
+    }
   }
 
   /**
@@ -165,6 +195,12 @@ public final class Endpoint implements Remoting {
       hash += spread ^ (spread >>> 29);
     }
     return hash;
+  }
+
+  private static String kindOf(Object message) {
+    return (message instanceof PeerMessage peer ? peer.message() : message)
+        .getClass()
+        .getSimpleName();
   }
 
   private Connection connection(Address address) {
@@ -226,8 +262,14 @@ public final class Endpoint implements Remoting {
     }
   }
 
+  /** Tells whether this process stands still, and the sockets of a port take no more. */
+  boolean isFull(Port port) {
+    return !process.isRunning() && unreadBytes.getOrDefault(port, 0L) >= network.socketBytes();
+  }
+
   /** Queues a delivery. One task of this process takes the deliveries of a port in their order. */
-  void receive(Port port, Consumer<Endpoint> delivery) {
+  void receive(Port port, int bytes, Consumer<Endpoint> delivery) {
+    unreadBytes.merge(port, (long) bytes, Long::sum);
     Queue<Consumer<Endpoint>> inbox = inboxes.computeIfAbsent(port, each -> new ArrayDeque<>());
     inbox.add(delivery);
     if (inbox.size() == 1) {
@@ -239,6 +281,7 @@ public final class Endpoint implements Remoting {
                 next.accept(this);
               }
             }
+            process.heap().handles(unreadBytes.put(port, 0L));
           });
     }
   }

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim.network;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,9 +32,20 @@ public final class Network {
    *
    * @param loss the share of messages that are lost, where 1 is a cut
    * @param delayNanos the longest time that is added to the way of a message
+   * @param bytesPerSecond the bandwidth that each connection has left, or 0 for the usual bandwidth
    */
   public record Fault(
-      Set<String> from, Set<String> to, Set<Port> ports, double loss, long delayNanos) {
+      Set<String> from,
+      Set<String> to,
+      Set<Port> ports,
+      double loss,
+      long delayNanos,
+      long bytesPerSecond) {
+
+    /** Creates a fault that leaves the bandwidth as it is. */
+    public Fault(Set<String> from, Set<String> to, Set<Port> ports, double loss, long delayNanos) {
+      this(from, to, ports, loss, delayNanos, 0);
+    }
 
     /** Returns a cut of both ports in one direction. */
     public static Fault cut(Set<String> from, Set<String> to) {
@@ -74,6 +86,8 @@ public final class Network {
   private final Set<UniqueAddress> downedByResolvers = new HashSet<>();
   private final Set<UniqueAddress> downedByJoins = new HashSet<>();
   private final Map<String, Line> lines = new HashMap<>();
+  private long bytesPerSecond;
+  private long socketBytes = 4 << 20;
   private long lastRepair;
   private BiFunction<Object, Consumer<Endpoint>, Consumer<Endpoint>> watcher =
       (message, delivery) -> delivery;
@@ -93,6 +107,38 @@ public final class Network {
     }
     process.onEnd(() -> listening.remove(address));
     return endpoint;
+  }
+
+  /** Limits the bandwidth of each connection, which is otherwise infinite. */
+  public void setBandwidth(long usualBytesPerSecond) {
+    bytesPerSecond = usualBytesPerSecond;
+  }
+
+  /** Sets the bytes that the sockets of a port take while their process does not read them. */
+  public void setSocketBytes(long bytes) {
+    socketBytes = bytes;
+  }
+
+  long socketBytes() {
+    return socketBytes;
+  }
+
+  /** Returns the time in which a connection sends some bytes. */
+  long timeToSend(String from, String to, Port port, int bytes) {
+    long nanos = bytesPerSecond == 0 ? 0 : bytes * 1_000_000_000L / bytesPerSecond;
+    for (Fault fault : faults) {
+      if (fault.bytesPerSecond > 0 && fault.hits(from, to, port)) {
+        nanos = Math.max(nanos, bytes * 1_000_000_000L / fault.bytesPerSecond);
+      }
+    }
+    return nanos;
+  }
+
+  /** Returns the endpoints of all living processes, in the order of their names. */
+  public List<Endpoint> endpoints() {
+    return listening.values().stream()
+        .sorted(Comparator.comparing(each -> each.process().name()))
+        .toList();
   }
 
   /** Makes all messages of remoting to a machine share one line. */
@@ -158,10 +204,15 @@ public final class Network {
         .noneMatch(port -> isCut(one, other, port) || isCut(other, one, port));
   }
 
-  /** Tells whether traffic from one machine to another is partly lost, or delayed for long. */
+  /** Tells whether traffic from one machine to another is partly lost, delayed or throttled. */
   public boolean isSlow(String from, String to) {
     return faults.stream()
-        .filter(fault -> fault.loss < 1 && (fault.loss > 0 || fault.delayNanos > HARMLESS_DELAY))
+        .filter(
+            fault ->
+                fault.loss < 1
+                    && (fault.loss > 0
+                        || fault.delayNanos > HARMLESS_DELAY
+                        || fault.bytesPerSecond > 0))
         .anyMatch(fault -> fault.from.contains(from) && fault.to.contains(to));
   }
 

@@ -18,13 +18,16 @@ import org.raftactors.link.ReplicaLinks;
 
 /**
  * The model of the replication links of one process. A link opens shortly after its first use, and
- * closes when its peer has ended or has not answered for the time-out of the real links.
+ * closes when its peer has ended or has not answered for the time-out of the real links. Their
+ * pings wait in the same queue as the messages, so a long backlog counts as silence.
  */
 public final class SimulatedLinks implements ReplicaLinks {
 
   private static final long TIMEOUT = 2_000_000_000L;
   private static final long DOUBTFUL_AFTER = TIMEOUT / 4;
   private static final long RECONNECT_PAUSE = 1_000_000_000L;
+
+  private static final long PROMPT_BYTES = 256 << 10;
 
   private record Attachment(long group, ReplicaId replica) {}
 
@@ -56,6 +59,7 @@ public final class SimulatedLinks implements ReplicaLinks {
         silentSince = world.now();
       }
       if (open != null && (peer == null || silentFor(TIMEOUT))) {
+        open.close();
         open = null;
       } else if (open == null && world.now() >= notBefore) {
         notBefore = world.now() + RECONNECT_PAUSE;
@@ -68,7 +72,8 @@ public final class SimulatedLinks implements ReplicaLinks {
     }
 
     private boolean silentFor(long nanos) {
-      return silentSince >= 0 && world.now() - silentSince > nanos;
+      return (silentSince >= 0 && world.now() - silentSince > nanos)
+          || (open != null && open.backlogNanos() > nanos);
     }
 
     @Override
@@ -83,16 +88,26 @@ public final class SimulatedLinks implements ReplicaLinks {
       if (world.trace().isDetailed()) {
         world.trace().remark(endpoint.process().name(), "=> " + to + " " + message);
       }
-      open.send(
-          endpoint
-              .network()
-              .watched(message, receiver -> receiver.links().deliver(PeerFrames.decode(bytes))));
+      long waiting = open.waitingBytes();
+      if (waiting == 0 || waiting + bytes.length <= maxPendingBytes()) {
+        open.send(
+            "",
+            bytes.length,
+            endpoint
+                .network()
+                .watched(message, receiver -> receiver.links().deliver(PeerFrames.decode(bytes))));
+      } else {
+        world.count("message dropped by a full queue of a link");
+      }
       return true;
     }
 
     @Override
     public boolean sendPromptly(PeerMessage message) {
-      return isOpen() && !silentFor(DOUBTFUL_AFTER) && send(message);
+      return isOpen()
+          && !silentFor(DOUBTFUL_AFTER)
+          && open.waitingBytes() <= PROMPT_BYTES
+          && send(message);
     }
 
     @Override
@@ -118,6 +133,8 @@ public final class SimulatedLinks implements ReplicaLinks {
   private final LinkAddress address;
   private final Map<LinkAddress, SimulatedLink> links = new HashMap<>();
   private final Map<Attachment, ActorRef<RaftPartition.Command>> replicas = new HashMap<>();
+
+  private long maxPendingBytes;
 
   SimulatedLinks(Endpoint endpoint) {
     this.endpoint = endpoint;
@@ -146,6 +163,18 @@ public final class SimulatedLinks implements ReplicaLinks {
   @Override
   public void detach(long group, ReplicaId replica, ActorRef<RaftPartition.Command> actor) {
     replicas.remove(new Attachment(group, replica), actor);
+  }
+
+  private long maxPendingBytes() {
+    if (maxPendingBytes == 0) {
+      maxPendingBytes =
+          endpoint
+              .system()
+              .settings()
+              .config()
+              .getBytes("raft-actors.replication-link.max-pending-bytes");
+    }
+    return maxPendingBytes;
   }
 
   private void deliver(PeerMessage message) {

@@ -19,7 +19,8 @@ import javax.tools.ToolProvider;
 public final class Patch {
 
   private static final Path OWN = Path.of("src/main/java/org/raftactors");
-  private static final Path LIBRARY = Path.of("../raft-actors").resolve(OWN);
+  private static final Path LIBRARY =
+      Path.of(Files.exists(Path.of("../raft-actors")) ? ".." : "../..", "raft-actors").resolve(OWN);
   private static final Path STATE = Path.of("state").resolve(OWN);
 
   private final Map<String, String> sources = new TreeMap<>();

@@ -27,8 +27,6 @@ import org.raftactors.testkit.actors.SlicedTask;
  */
 public final class SimulatedProcess extends ProcessEnvironment implements Executor {
 
-  private static final long HEAP_BYTES = 512L << 20;
-
   /** Keeps the times of timers that are meant to fire never from overflowing. */
   private static final long LONGEST_DELAY = Long.MAX_VALUE / 8;
 
@@ -43,6 +41,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
       this.due = due;
       this.task = task;
       this.armed = world.after(clock.until(due), this::fire);
+      heap.hold(this, task);
     }
 
     private void fire() {
@@ -55,6 +54,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
         armed = world.after(clock.until(due), this::fire);
       } else {
         over = true;
+        heap.release(this);
         world.runIn(SimulatedProcess.this, task);
       }
     }
@@ -63,6 +63,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
     public boolean cancel() {
       boolean pending = !over;
       over = true;
+      heap.release(this);
       armed.cancel();
       return pending;
     }
@@ -73,6 +74,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
   private final MachineClock clock;
   private final FileSystem files;
   private final RandomGenerator random;
+  private final Heap heap;
   private final List<Runnable> held = new ArrayList<>();
   private final List<Runnable> onEnd = new ArrayList<>();
   private final List<Setup> setups = new ArrayList<>(List.of(asSetup()));
@@ -93,6 +95,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
     this.clock = clock;
     this.files = files;
     this.random = world.random("process " + name);
+    this.heap = new Heap(this, world.heapJudge());
     world.prepare(this);
   }
 
@@ -102,6 +105,10 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
 
   public String name() {
     return name;
+  }
+
+  public Heap heap() {
+    return heap;
   }
 
   public boolean isAlive() {
@@ -198,6 +205,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
     if (alive && paused) {
       held.add(task);
     } else if (alive) {
+      heap.runsATask();
       world.runIn(this, task);
     }
   }
@@ -309,7 +317,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
 
   @Override
   public long maxHeapBytes() {
-    return HEAP_BYTES;
+    return heap.maxBytes();
   }
 
   @Override

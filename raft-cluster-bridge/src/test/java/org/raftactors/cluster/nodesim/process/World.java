@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.testkit.actors.EventLoop;
 import org.raftactors.testkit.actors.Randoms;
 import org.raftactors.testkit.actors.SlicedTask;
@@ -34,6 +35,7 @@ public final class World implements AutoCloseable {
   private final ClassLoader loaderBefore = Thread.currentThread().getContextClassLoader();
   private @Nullable SimulatedProcess current;
   private @Nullable Violation violation;
+  private Heap.@Nullable Judge heapJudge;
   private Consumer<SimulatedProcess> preparation = process -> {};
 
   /** Begins a run at time zero, and captures the log of this JVM until the world is closed. */
@@ -140,6 +142,15 @@ public final class World implements AutoCloseable {
     preparation = code;
   }
 
+  /** Gives each further process the heap that a judge demands, and lets the judge sample it. */
+  public void judgeHeaps(Heap.Judge judge) {
+    heapJudge = judge;
+  }
+
+  Heap.@Nullable Judge heapJudge() {
+    return heapJudge;
+  }
+
   void prepare(SimulatedProcess process) {
     preparation.accept(process);
   }
@@ -176,6 +187,7 @@ public final class World implements AutoCloseable {
         }
       }
     } finally {
+      StepBound.lowerAll(null);
       log.close();
       Thread.currentThread().setContextClassLoader(loaderBefore);
     }

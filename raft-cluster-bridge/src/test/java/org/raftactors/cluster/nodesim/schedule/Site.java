@@ -14,6 +14,7 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.store.SimulatedStores;
 
 /** The machines of a run and their network, and what the schedule has done to them. */
@@ -80,6 +81,7 @@ public final class Site {
     this.network = new Network(world, shape.networkNanos());
     this.fewestVoters = shape.nodes();
     onNewMachine(logs::follow);
+    Scarcity.applyTo(this);
   }
 
   /** Adds the machines of the shape, with the settings for founding a cluster. */

@@ -49,6 +49,7 @@ public final class StateDisk {
   /** Gives a process that has not started its actor system the store. */
   public void attach(SimulatedProcess process) {
     disk.follow(this::space);
+    disk.watchBatches(process.heap()::writesRows);
     for (Fault fault : Fault.values()) {
       failuresOfEarlierProcesses.put(fault, disk.failures(fault));
     }

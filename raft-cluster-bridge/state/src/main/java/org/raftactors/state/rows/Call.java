@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeySpace;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.post.Declined;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
@@ -22,7 +23,7 @@ final class Call implements DiskState {
   }
 
   /** Listing keys steps over this many rows of a key before it seeks the next key. */
-  private static final int ROWS_BEFORE_SEEK = 16;
+  private static final StepBound ROWS_BEFORE_SEEK = new StepBound("rows before a seek", 16, 1);
 
   final Access access;
   final Reader reader;
@@ -182,7 +183,7 @@ final class Call implements DiskState {
           keys.add(Layout.keyOf(address));
           nextKey = Layout.afterKey(address);
           steps = 0;
-        } else if (++steps == ROWS_BEFORE_SEEK) {
+        } else if (++steps == ROWS_BEFORE_SEEK.get()) {
           return nextKey;
         }
       }

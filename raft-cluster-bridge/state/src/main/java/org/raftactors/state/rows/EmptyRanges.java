@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.step.StepBound;
 
 /**
  * Remembers, for a whole node, ranges in which scans have found many deleted rows and no living
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class EmptyRanges {
 
   /** Passing over fewer deleted rows costs about as much as skipping them with a new cursor. */
-  static final int LEAST_DELETIONS = 32;
+  static final StepBound LEAST_DELETIONS =
+      new StepBound("deleted rows that make an empty range", 32, 2);
 
   /** Longer addresses are rounded inward, so that no range takes much of the memory. */
   static final int LONGEST_ADDRESS = 256 << 10;
@@ -131,13 +133,15 @@ final class EmptyRanges {
   private void keep(byte[] start, byte[] end, long deletions, boolean lowest, boolean highest) {
     byte[] from = start.length > LONGEST_ADDRESS ? roundUp(start) : start;
     byte[] to = end.length > LONGEST_ADDRESS ? Arrays.copyOf(end, LONGEST_ADDRESS) : end;
-    if ((deletions < LEAST_DELETIONS / 2 && !lowest && !highest) || !Layout.isBefore(from, to)) {
+    if ((deletions < LEAST_DELETIONS.get() / 2 && !lowest && !highest)
+        || !Layout.isBefore(from, to)) {
       return;
     }
     if (bytes >= MOST_BYTES) {
       forgetCheapHalf();
     }
-    Range range = new Range(from, to, Math.max(deletions, LEAST_DELETIONS / 2), lowest, highest);
+    Range range =
+        new Range(from, to, Math.max(deletions, LEAST_DELETIONS.get() / 2), lowest, highest);
     ranges.put(from, range);
     bytes += range.bytes();
     used = true;

@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.state.storage.Database;
 import org.raftactors.state.storage.Reader;
 
@@ -12,7 +13,8 @@ import org.raftactors.state.storage.Reader;
 final class FrozenRows implements AutoCloseable {
 
   /** A cursor keeps all data files of the node on the disk, also after they have been compacted. */
-  static final int BYTES_OF_A_CURSOR = 8 << 20;
+  static final StepBound BYTES_OF_A_CURSOR =
+      new StepBound("bytes that a cursor of a snapshot reads", 8 << 20, 1);
 
   private final Access access;
   private final Database.View view;
@@ -56,7 +58,7 @@ final class FrozenRows implements AutoCloseable {
     long bytes = 0;
     try (Reader.Cursor rows = reader.cursor(start, end, false)) {
       while (rows.next()) {
-        if (bytes >= BYTES_OF_A_CURSOR) {
+        if (bytes >= BYTES_OF_A_CURSOR.get()) {
           return rows.key();
         }
         byte[] value = rows.value();

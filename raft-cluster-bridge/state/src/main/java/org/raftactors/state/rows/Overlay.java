@@ -96,7 +96,7 @@ final class Overlay {
   /** Deletes a range that is not empty. */
   void deleteRange(byte[] start, byte[] end) {
     // The write of the batch may turn the range into single deletions.
-    bytes += OVERHEAD + (long) Write.MOST_SINGLE_DELETIONS * start.length;
+    bytes += OVERHEAD + (long) Write.MOST_SINGLE_DELETIONS.get() * start.length;
     hash += WriteHash.ofRange(start, end);
     for (byte[] address : List.copyOf(rows.subMap(start, end).keySet())) {
       change(address, null);

@@ -85,10 +85,10 @@ final class OverlayReader implements Reader {
           return true;
         }
         firstDeleted = firstDeleted == null ? current : firstDeleted;
-        if (++deletions % EmptyRanges.LEAST_DELETIONS == 0) {
+        if (++deletions % EmptyRanges.LEAST_DELETIONS.get() == 0) {
           byte[] lowest = descending ? current : firstDeleted;
           byte[] highest = descending ? firstDeleted : current;
-          overlay.emptied().add(lowest, Layout.after(highest), EmptyRanges.LEAST_DELETIONS);
+          overlay.emptied().add(lowest, Layout.after(highest), EmptyRanges.LEAST_DELETIONS.get());
         }
         skipEmptiedAround(current);
       }

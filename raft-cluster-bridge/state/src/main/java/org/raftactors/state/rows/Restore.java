@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.raftactors.KeySpace;
 import org.raftactors.StorageFailure;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.state.storage.Database;
 import org.raftactors.state.storage.Fault;
 
@@ -21,7 +22,8 @@ import org.raftactors.state.storage.Fault;
  */
 record Restore(Spaces spaces, long clock, long copiedBytes) {
 
-  private static final int BATCH_BYTES = 1 << 20;
+  private static final StepBound BATCH_BYTES =
+      new StepBound("bytes in a batch of a restore", 1 << 20, 1);
 
   private static final int LEAST_FLUSHED_BYTES = 1 << 20;
 
@@ -88,7 +90,7 @@ record Restore(Spaces spaces, long clock, long copiedBytes) {
     public void add(byte[] address, byte[] value) {
       rows.add(Map.entry(address, value));
       bytes += address.length + value.length;
-      if (bytes >= BATCH_BYTES) {
+      if (bytes >= BATCH_BYTES.get()) {
         finish();
       }
     }

@@ -21,6 +21,7 @@ import org.raftactors.ReplicaContext;
 import org.raftactors.actor.BatchContext;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
 
@@ -38,8 +39,10 @@ final class RowsPost implements Post {
     <T> T write(ApplyContext context, Function<Call, T> command);
   }
 
-  private static final int MOST_SCANNED = 2_000;
-  private static final long HEAVIEST_DUE = 1 << 20;
+  private static final StepBound MOST_SCANNED =
+      new StepBound("letters that a scan passes", 2_000, 4);
+  private static final StepBound HEAVIEST_DUE =
+      new StepBound("bytes of the letters of a batch", 1 << 20, 1);
 
   private final ReplicaContext replica;
   private final Reads reads;
@@ -89,7 +92,7 @@ final class RowsPost implements Post {
     rows.put(WAITING, letter);
     ofEntry.add(item);
     dueWeight += letter.weight();
-    if (dueWeight > HEAVIEST_DUE) {
+    if (dueWeight > HEAVIEST_DUE.get()) {
       due = null;
     } else if (due != null && !heldBack) {
       due.add(letter);
@@ -337,7 +340,7 @@ final class RowsPost implements Post {
     boolean pass(Letter letter) {
       last = letter.mark();
       passed += 1 + letter.body().length / 1024;
-      isFull = passed >= MOST_SCANNED;
+      isFull = passed >= MOST_SCANNED.get();
       return !isFull;
     }
   }

@@ -63,7 +63,7 @@ record SkippingReader(Reader database, EmptyRanges empty) implements Reader {
         }
       }
       // Three stretches lie around two empty ranges, which can be joined.
-      if (deletions >= EmptyRanges.LEAST_DELETIONS || stretches > 2) {
+      if (deletions >= EmptyRanges.LEAST_DELETIONS.get() || stretches > 2) {
         byte[] below = descending ? found : row;
         byte[] above = descending ? row : found;
         empty.add(

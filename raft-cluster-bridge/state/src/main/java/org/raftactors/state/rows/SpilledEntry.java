@@ -3,6 +3,7 @@ package org.raftactors.state.rows;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.state.storage.Database;
 import org.raftactors.state.storage.Reader;
 
@@ -13,7 +14,8 @@ import org.raftactors.state.storage.Reader;
  */
 final class SpilledEntry implements AutoCloseable {
 
-  private static final int UNDO_STEP_BYTES = 1 << 20;
+  private static final StepBound UNDO_STEP_BYTES =
+      new StepBound("bytes in a step of undoing an entry", 1 << 20, 1);
 
   @SuppressWarnings("ArrayRecordComponent") // never changed or compared
   private record Span(byte[] start, byte[] end) {
@@ -74,7 +76,7 @@ final class SpilledEntry implements AutoCloseable {
         hasNow = exists ? now.next() : hasNow;
         hasOld = old.next();
       }
-      if (repairs.bytes() >= UNDO_STEP_BYTES) {
+      if (repairs.bytes() >= UNDO_STEP_BYTES.get()) {
         stored.spill(repairs);
       }
     }

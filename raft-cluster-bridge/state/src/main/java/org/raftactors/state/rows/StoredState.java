@@ -2,6 +2,7 @@ package org.raftactors.state.rows;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.step.StepBound;
 
 /**
  * A state as of the end of its last batch, and the writing of its record. A temporary state has no
@@ -13,7 +14,8 @@ final class StoredState {
    * A batch that changes nothing is not written, since a crash only makes the replica apply it
    * again. The stored index lags by fewer than this many entries.
    */
-  static final int MOST_UNWRITTEN_ENTRIES = 1024;
+  static final StepBound MOST_UNWRITTEN_ENTRIES =
+      new StepBound("entries without a write of the rows", 1024, 1);
 
   private static final long NO_RECORD = -1;
 
@@ -73,7 +75,7 @@ final class StoredState {
         || next.clock() != record.clock()
         || !next.spaces().equals(record.spaces())
         || writtenIndex == NO_RECORD
-        || next.index() - writtenIndex >= MOST_UNWRITTEN_ENTRIES) {
+        || next.index() - writtenIndex >= MOST_UNWRITTEN_ENTRIES.get()) {
       write(next, rows, dropped);
     }
     record = next;

@@ -2,6 +2,7 @@ package org.raftactors.state.rows;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.state.storage.Database;
 import org.raftactors.state.storage.Reader;
 
@@ -13,10 +14,11 @@ final class Write implements AutoCloseable {
    * the range tombstones in memory, which are sorted anew after each addition. So a state machine
    * that deletes a small range with each command would otherwise slow down the whole node.
    */
-  static final int MOST_SINGLE_DELETIONS = 256;
+  static final StepBound MOST_SINGLE_DELETIONS =
+      new StepBound("rows that are deleted singly", 256, 1);
 
   /** The number of rows that a range tombstone is taken to hide. */
-  private static final int ROWS_OF_A_TOMBSTONE = 4 * MOST_SINGLE_DELETIONS;
+  private static final int ROWS_OF_A_TOMBSTONE = 4 * MOST_SINGLE_DELETIONS.usual();
 
   private final Database database;
   private final Database.Batch batch;
@@ -44,7 +46,7 @@ final class Write implements AutoCloseable {
 
   /** Deletes the rows that the database has in a range, which nobody else may write meanwhile. */
   void deleteRange(byte[] start, byte[] end) {
-    if (deleteRows(start, end) > MOST_SINGLE_DELETIONS) {
+    if (deleteRows(start, end) > MOST_SINGLE_DELETIONS.get()) {
       hidden.add(new EmptyRanges.Range(start, end, ROWS_OF_A_TOMBSTONE));
     }
   }
@@ -59,11 +61,11 @@ final class Write implements AutoCloseable {
   private int deleteRows(byte[] start, byte[] end) {
     List<byte[]> found = new ArrayList<>();
     try (Reader.Cursor rows = new SkippingReader(database, empty).cursor(start, end, false)) {
-      while (found.size() <= MOST_SINGLE_DELETIONS && rows.next()) {
+      while (found.size() <= MOST_SINGLE_DELETIONS.get() && rows.next()) {
         found.add(rows.key());
       }
     }
-    if (found.size() > MOST_SINGLE_DELETIONS) {
+    if (found.size() > MOST_SINGLE_DELETIONS.get()) {
       // Beginning at the first row keeps the tombstones of a queue from overlapping each other.
       batch.deleteRange(found.get(0), end);
     } else {

@@ -285,6 +285,7 @@ public final class MemoryDatabase implements Database {
 
   private final class MemoryBatch extends Handle implements Batch {
     private final List<Consumer<NavigableMap<byte[], byte[]>>> steps = new ArrayList<>();
+    private long bytes;
     private boolean written;
 
     MemoryBatch() {
@@ -293,11 +294,13 @@ public final class MemoryDatabase implements Database {
 
     @Override
     public void put(byte[] key, byte[] value) {
+      bytes += key.length + value.length;
       steps.add(map -> map.put(key, value));
     }
 
     @Override
     public void delete(byte[] key) {
+      bytes += key.length;
       steps.add(map -> map.remove(key));
     }
 
@@ -316,6 +319,7 @@ public final class MemoryDatabase implements Database {
           throw new IllegalStateException("The batch has been written already");
         }
         written = true;
+        disk.beforeBatch(bytes);
         change(steps, false);
       }
     }

@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ public final class MemoryDisk {
   private final Map<Fault, Long> failures = new EnumMap<>(Fault.class);
   private @Nullable MemoryDatabase opening;
   private Supplier<Space> space = () -> Space.ENOUGH;
+  private LongConsumer batchWatcher = bytes -> {};
   private boolean damaged;
   private boolean keepsDamaged;
   private int readsUntilFailure = -1;
@@ -130,6 +132,11 @@ public final class MemoryDisk {
     space = room;
   }
 
+  /** From now on, tells a watcher the size of each batch just before the batch is written. */
+  public synchronized void watchBatches(LongConsumer watcher) {
+    batchWatcher = watcher;
+  }
+
   /** Tells whether the disk has less than enough room. */
   public synchronized boolean lacksRoom() {
     return space.get() != Space.ENOUGH;
@@ -211,6 +218,10 @@ public final class MemoryDisk {
     if (writesUntilFailure >= 0 && writesUntilFailure-- == 0) {
       throw failure(Fault.OTHER, "a write has failed");
     }
+  }
+
+  void beforeBatch(long bytes) {
+    batchWatcher.accept(bytes);
   }
 
   void add(Change change) {

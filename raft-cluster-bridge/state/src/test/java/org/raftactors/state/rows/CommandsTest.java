@@ -46,7 +46,7 @@ class CommandsTest {
   @Test
   void batchWithoutChanges_isNotWritten_untilTheStoredIndexLagsFar() {
     replica.fill(1);
-    for (int i = 1; i < StoredState.MOST_UNWRITTEN_ENTRIES; i++) {
+    for (int i = 1; i < StoredState.MOST_UNWRITTEN_ENTRIES.get(); i++) {
       replica.apply(state -> state.raiseClock(0)).end();
     }
     assertThat(node.database.writes).isEqualTo(1);
@@ -70,7 +70,7 @@ class CommandsTest {
     assertThat(node.database.steps).isLessThan(10);
     replica.end();
 
-    assertThat(node.database.steps).isLessThan(Write.MOST_SINGLE_DELETIONS + 10);
+    assertThat(node.database.steps).isLessThan(Write.MOST_SINGLE_DELETIONS.get() + 10);
     assertThat(node.database.tombstones).isEqualTo(1);
     assertThat(node.rows()).isEqualTo(1);
   }
@@ -96,7 +96,7 @@ class CommandsTest {
 
   @Test
   void largeSnapshot_hasEachRow_acrossItsCursors() throws IOException {
-    String value = "v".repeat(FrozenRows.BYTES_OF_A_CURSOR / 2);
+    String value = "v".repeat(FrozenRows.BYTES_OF_A_CURSOR.get() / 2);
     replica.put("a", "1", value).put("a", "2", value).put("a", "3", "v").put("a", "4", "v").end();
 
     TestReplica copy = node.start(2).restore(4, replica.snapshot());

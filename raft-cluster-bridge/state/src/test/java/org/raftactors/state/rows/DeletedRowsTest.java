@@ -70,7 +70,7 @@ class DeletedRowsTest {
   void largeDeletedRange_isNotReadAgain_whileNewRowsAreFound() {
     TestNode node = new TestNode();
     TestReplica replica = node.start(1);
-    for (int row = 0; row <= Write.MOST_SINGLE_DELETIONS; row++) {
+    for (int row = 0; row <= Write.MOST_SINGLE_DELETIONS.get(); row++) {
       replica.put("queue", "n" + row, "old").put("refilled", "n" + row, "old");
     }
     replica.end();

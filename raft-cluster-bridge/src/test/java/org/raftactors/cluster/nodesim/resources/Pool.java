@@ -1,0 +1,47 @@
+package org.raftactors.cluster.nodesim.resources;
+
+import java.util.List;
+
+/**
+ * A use of the heap that has a bound of its own. It consists of the objects of some classes, which
+ * are its <em>holders</em>, and of all that they refer to. Shared data counts for the first pool.
+ */
+public enum Pool {
+  KEPT_RESULTS("org.raftactors.core.hosted.KeptResults"),
+  TABLES("org.raftactors.core.hosted.HostedTable"),
+  OPEN_BATCH("org.raftactors.state.rows.OpenBatch", "org.raftactors.actor.HostAnswers"),
+  /** This bound applies to each holder by itself. */
+  REPLICA("org.raftactors.actor.RunningReplica"),
+  CLIENT("org.raftactors.cluster.client."),
+  PARTS("org.raftactors.remoting.Reassembly"),
+  QUERIES("org.raftactors.journal.reading.", "org.raftactors.journal.streams."),
+  MAILBOXES("org.apache.pekko.dispatch.Envelope"),
+  /** This pool and the next two wait in the queues of remoting, whose model counts the bytes. */
+  QUEUED_ANSWERS_TO_READS,
+  QUEUED_RESULTS,
+  OTHER_QUEUED_MESSAGES,
+  /** Whatever belongs to no other pool. The data of a renamed holder shows up here. */
+  REST;
+
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+  private final List<String> holders;
+
+  /** Takes the names of classes, and of packages with a final point. */
+  Pool(String... holders) {
+    this.holders = List.of(holders);
+  }
+
+  /** Returns the pool of the queued messages of a kind, which is the simple name of a class. */
+  static Pool ofQueued(String kind) {
+    return switch (kind) {
+      case "Answered" -> QUEUED_ANSWERS_TO_READS;
+      case "Committed", "BatchResults", "HostedResult" -> QUEUED_RESULTS;
+      default -> OTHER_QUEUED_MESSAGES;
+    };
+  }
+
+  boolean isHeldBy(String className) {
+    return holders.stream()
+        .anyMatch(name -> name.endsWith(".") ? className.startsWith(name) : className.equals(name));
+  }
+}

@@ -1,0 +1,54 @@
+package org.raftactors.cluster.nodesim.resources;
+
+import org.raftactors.testkit.actors.SlicedTask;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.core.step.StepBound;
+
+/** The values of the product's {@link StepBound}s in one run, until its world is closed. */
+public final class SmallSteps {
+
+  /** Counts the bounds that runs have met and lowered. */
+  public static final String DRAWN = "lowered step bound";
+
+  private final World world;
+  private final boolean draws;
+  private final Thread owner = Thread.currentThread();
+  private final Map<String, Integer> values = new HashMap<>();
+
+  SmallSteps(World world, boolean draws) {
+    this.world = world;
+    this.draws = draws;
+    if (draws) {
+      StepBound.lowerAll(this::valueOf);
+    }
+  }
+
+  /** Fixes the value of a bound. Call this before any process starts. */
+  public void set(String name, int value) {
+    values.put(name, value);
+    world.trace().remark("schedule", name + ": " + value);
+    StepBound.lowerAll(this::valueOf);
+  }
+
+  private int valueOf(StepBound bound) {
+    if (!Thread.currentThread().equals(owner) && SlicedTask.current() == null) {
+      return bound.usual(); // Another test has left a real actor system running.
+    }
+    Integer value = values.get(bound.name());
+    if (value == null && draws) {
+      world.count(DRAWN);
+      set(bound.name(), small(world.random(bound.name()), bound.least(), bound.usual()));
+      return valueOf(bound);
+    }
+    return value == null ? bound.usual() : value;
+  }
+
+  /** Draws a value near the lower limit, or as often a value of any order of magnitude. */
+  static int small(RandomGenerator random, int least, int most) {
+    double top = random.nextBoolean() ? Math.min(most, 3.0 * least) : most;
+    return (int) Math.round(least * Math.pow(top / least, random.nextDouble()));
+  }
+}
