@@ -374,9 +374,10 @@ public final class RaftCluster {
    * @return the decision
    */
   public CompletionStage<ClusterChange> stay(NodeId node) {
+    // The node may be gone in a newer map than this node has, and that map refuses the change.
     return change(
         node,
-        known -> known.standing() == NodeStanding.LEAVING ? known.as(NodeStanding.UP) : known,
+        known -> known.standing() == NodeStanding.JOINING ? known : known.as(NodeStanding.UP),
         null);
   }
 
@@ -510,11 +511,17 @@ public final class RaftCluster {
     if (isUnknown(node)) {
       return noSuchNode(node);
     }
+    // A node that has only the initial map learns during the request which nodes there are.
     return change(
-        map -> {
-          MappedNode known = map.node(node);
-          return known == null ? Optional.empty() : command.apply(map, known);
-        });
+            map -> {
+              MappedNode known = map.node(node);
+              return known == null ? Optional.empty() : command.apply(map, known);
+            })
+        .thenCompose(
+            outcome ->
+                outcome instanceof ClusterChange.Accepted && isUnknown(node)
+                    ? noSuchNode(node)
+                    : CompletableFuture.completedStage(outcome));
   }
 
   private CompletionStage<ClusterChange> change(
