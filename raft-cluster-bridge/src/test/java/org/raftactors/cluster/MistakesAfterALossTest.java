@@ -51,7 +51,7 @@ class MistakesAfterALossTest {
                   assertThat(done(asked.explain()).findings())
                       .filteredOn(each -> each.code().matches("move-waits|reshape-waits"))
                       .hasSize(2)
-                      .allMatch(each -> each.remedy().contains("`remove`")));
+                      .allMatch(each -> each.remedy().matches(".*`remove (moving|kept)`.*")));
 
       assertThat(done(partitions.remove("moving"))).isEqualTo(new PartitionChange.Done(moving));
       assertThat(done(partitions.remove("kept"))).isEqualTo(new PartitionChange.Done(kept));

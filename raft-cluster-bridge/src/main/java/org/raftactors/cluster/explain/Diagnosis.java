@@ -59,6 +59,7 @@ public final class Diagnosis {
         new NetworkRules(survey, node.id(), findings).apply();
         new HostRules(survey, node, findings).apply();
         new MembershipRules(survey, node, system, only.isEmpty(), findings).apply();
+        new DrainRules(survey, node, counted, findings).apply();
         new TableRules(node.id(), findings).apply(survey.facts(node.id()));
         survey.facts(node.id()).messages().ifPresent(new MessageRules(node.id(), findings)::apply);
       }

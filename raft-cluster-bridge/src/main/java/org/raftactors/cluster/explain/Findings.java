@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.Finding.Severity;
@@ -26,6 +25,9 @@ final class Findings {
 
   private record Key(
       Code code, Severity severity, Optional<NodeId> node, Object cause, String remedy) {}
+
+  /** The words of a finding that another finding quotes. */
+  record Problem(String text, String remedy) {}
 
   /** A finding that is being worded; {@link #remedy} adds it. */
   final class Draft {
@@ -73,6 +75,10 @@ final class Findings {
       }
     }
 
+    private boolean isWarning(Set<Code> codes) {
+      return severity != Severity.INFO && codes.contains(code);
+    }
+
     private Finding finding(String remedy) {
       List<PartitionId> all = partitions.stream().distinct().toList();
       String more =
@@ -104,22 +110,19 @@ final class Findings {
 
   /** Tells whether one of these problems was found for the replica of a partition on a node. */
   boolean hasWarningAt(NodeId node, PartitionId partition, Set<Code> codes) {
-    return warnings(codes)
+    return drafts.values().stream()
+        .filter(draft -> draft.isWarning(codes))
         .anyMatch(
             draft -> draft.node.equals(Optional.of(node)) && draft.partitions.contains(partition));
   }
 
-  /** The text of the first of these problems that was found for any of some partitions. */
-  Optional<String> firstWarning(Set<Code> codes, Predicate<PartitionId> partitions) {
-    return warnings(codes)
-        .filter(draft -> draft.partitions.stream().anyMatch(partitions))
-        .map(draft -> draft.text)
+  /** The first of these problems that was found for any of some partitions. */
+  Optional<Problem> firstWarning(Set<Code> codes, Predicate<PartitionId> partitions) {
+    return drafts.entrySet().stream()
+        .filter(each -> each.getValue().isWarning(codes))
+        .filter(each -> each.getValue().partitions.stream().anyMatch(partitions))
+        .map(each -> new Problem(each.getValue().text, each.getKey().remedy()))
         .findFirst();
-  }
-
-  private Stream<Draft> warnings(Set<Code> codes) {
-    return drafts.values().stream()
-        .filter(draft -> draft.severity != Severity.INFO && codes.contains(draft.code));
   }
 
   /** All findings, the most urgent first. */

@@ -135,12 +135,15 @@ final class Group {
         && (status.role() == Role.LEADER || status.commitIndex() >= mapped.settledIndex());
   }
 
-  /** A move changes the voters only through a leader, so the first voters elect the first one. */
+  /**
+   * A move changes the voters only through a leader, so the first voters elect the first leader,
+   * and a voter that is to leave still counts.
+   */
   private List<ReplicaId> votersByTheMap() {
     return mapped.settledIndex() == 0 && mapped.move().isPresent()
         ? mapped.genesis().voters()
         : mapped.replicas().stream()
-            .filter(each -> each.role() == ReplicaRole.VOTER)
+            .filter(each -> each.role() != ReplicaRole.LEARNER)
             .map(MappedReplica::id)
             .toList();
   }

@@ -1,26 +1,24 @@
 package org.raftactors.cluster.explain;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding.Severity;
+import org.raftactors.cluster.explain.Findings.Problem;
 import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
-import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
 
 /**
- * Finds out whether a node that leaves, is replaced or is drained gets there by itself. It runs
- * after the rules for partitions, whose findings it uses.
+ * Finds out whether a node that leaves or is replaced gets there by itself. It runs after the rules
+ * for partitions, whose findings it uses.
  *
  * @param seesAll false if the findings concern only one partition
  */
@@ -41,11 +39,9 @@ record MembershipRules(
   void apply() {
     if (node.state() == ClusterNode.State.LEAVING) {
       leaving();
-      return;
-    } else if (node.drained()) {
-      drained();
+    } else {
+      replaced();
     }
-    replaced();
   }
 
   private Findings.Draft found(Severity severity, Code code, String predicate) {
@@ -59,36 +55,23 @@ record MembershipRules(
 
   private void leaving() {
     long left = survey.map().partitions().all().stream().filter(each -> holds(each.id())).count();
-    Optional<String> standstill = standstill();
+    Optional<Problem> standstill = standstill();
     String advice =
-        seesAll ? "Wait" : "Use `explain` without a partition to see whether it can finish";
+        seesAll ? "Wait." : "Use `explain` without a partition to see whether it can finish.";
     found(
             standstill.isPresent() ? Severity.WARNING : Severity.INFO,
             Code.NODE_LEAVING,
             "is leaving, and has %s left to move%s"
                 .formatted(
                     Words.count(left, "replica"),
-                    standstill.map(cause -> ". It cannot finish: " + cause).orElse("")))
+                    standstill.map(cause -> ". It cannot finish: " + cause.text()).orElse("")))
         .figure("replicas", left)
         .remedy(
-            "%s, or keep it with the command `stay %s`."
-                .formatted(standstill.isPresent() ? wayOn() : advice, node.id()));
+            "%s To keep the node instead, use the command `stay %s`."
+                .formatted(standstill.map(Problem::remedy).orElse(advice), node.id()));
   }
 
-  private String wayOn() {
-    boolean hasBadDisk =
-        survey.nodes().stream()
-            .filter(each -> !each.id().equals(node.id()))
-            .flatMap(each -> survey.facts(each.id()).disk().stream())
-            .anyMatch(disk -> disk.verdict().isSlow() || !disk.verdict().takesWrites());
-    return "Remove that cause"
-        + (hasBadDisk
-            ? " (if it is a disk, repair the bad disk or free space on it, add a node, or lower the"
-                + " replication factor)"
-            : "");
-  }
-
-  private Optional<String> standstill() {
+  private Optional<Problem> standstill() {
     // Only a limited number of moves are open at a time, so a stuck move holds up later moves.
     boolean awaitsItsTurn =
         survey.placement().unbegun().stream()
@@ -96,13 +79,25 @@ record MembershipRules(
                 wait ->
                     holds(wait.partition()) && wait.obstacle().equals(Intent.Obstacle.TURN.name()));
     return findings
-        .firstWarning(STANDSTILLS, this::holds)
+        .firstWarning(STANDSTILLS, this::dependsOn)
         .or(
             () ->
-                system.leader().isEmpty()
-                    ? Optional.of("the system partition has no leader")
-                    : system.lackOfRoom())
+                (system.leader().isEmpty()
+                        ? Optional.of("the system partition has no leader")
+                        : system.lackOfRoom())
+                    .map(cause -> new Problem(cause, "Remove that cause.")))
         .or(() -> findings.firstWarning(Set.of(Code.MOVE_WAITS), any -> awaitsItsTurn));
+  }
+
+  /** A node also waits for the system partition, and for both partitions of a split or merge. */
+  private boolean dependsOn(PartitionId id) {
+    MappedPartition partition = survey.map().partition(id);
+    return id.equals(ClusterMap.SYSTEM)
+        || holds(id)
+        || (partition != null
+            && partition.plan().stream()
+                .flatMap(plan -> plan.partitions().stream())
+                .anyMatch(this::holds));
   }
 
   /** The cluster lets a replaced node leave as soon as the map allows that. */
@@ -124,56 +119,5 @@ record MembershipRules(
             .remedy("Remove that cause; then the replacement goes on by itself.");
       }
     }
-  }
-
-  private void drained() {
-    List<PartitionId> kept =
-        node.leaders() == 0
-            ? List.of()
-            : survey.map().partitions().all().stream()
-                .filter(this::hasNoOtherLeader)
-                .map(MappedPartition::id)
-                .toList();
-    String undrain = "After its maintenance, use the command `undrain " + node.id() + "`.";
-    if (kept.isEmpty()) {
-      found(
-              Severity.INFO,
-              Code.NODE_DRAINED,
-              "is drained, "
-                  + (node.leaders() == 0
-                      ? "so it gives every leadership away"
-                      : "but still leads " + Words.count(node.leaders(), "partition")))
-          .remedy(undrain);
-    } else {
-      found(
-              Severity.WARNING,
-              Code.NODE_DRAINED,
-              "is drained, but cannot give away %s: no other voter is on a node that runs and may lead, and whose disk takes writes"
-                  .formatted(Words.some(kept)))
-          .remedy(
-              "Start or undrain the nodes of the other voters, repair their disks, raise the"
-                  + " replication factor, or use"
-                  + " the command `move`. "
-                  + undrain);
-    }
-  }
-
-  private boolean hasNoOtherLeader(MappedPartition partition) {
-    MappedReplica own = partition.replicaOn(node.id());
-    return own != null
-        && own.role() == ReplicaRole.VOTER
-        && partition.replicas().stream()
-            .filter(each -> each.role() == ReplicaRole.VOTER)
-            .filter(
-                each ->
-                    survey.facts(each.node()).disk().map(NodeFacts.Disk::verdict).stream()
-                        .allMatch(
-                            disk ->
-                                partition.id().equals(ClusterMap.SYSTEM)
-                                    ? disk.stores()
-                                    : disk.takesWrites()))
-            .map(each -> survey.map().node(each.node()))
-            .noneMatch(
-                other -> other != null && other.mayLead() && survey.answer(other.id()).runs());
   }
 }

@@ -2,11 +2,9 @@ package org.raftactors.cluster.explain;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.Group.Member;
 import org.raftactors.cluster.placement.Intent;
-import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
@@ -18,9 +16,6 @@ record PlacementRules(
     Group system,
     List<PlacementFacts.Unbegun> waits,
     Findings findings) {
-
-  private static final Set<Code> UNABLE =
-      Set.of(Code.STATE_MACHINE_HUNG, Code.STATE_MACHINE_BLOCKED);
 
   void apply() {
     describe(group).ifPresentOrElse(this::moving, this::atRest);
@@ -55,11 +50,9 @@ record PlacementRules(
         .toList();
   }
 
-  /** The cause of a wait, and what ends it. */
-  private record Hindrance(String cause, String remedy) {}
-
   private void moving(String way) {
-    Optional<Hindrance> hindrance = hindrance();
+    Optional<Hindrance> hindrance =
+        new MoveHindrances(survey, group, system, findings).find(arriving(group));
     if (hindrance.isPresent()) {
       String cause = hindrance.get().cause();
       findings
@@ -69,9 +62,7 @@ record PlacementRules(
           .in(group.id())
           .cause(List.of(way, cause))
           .remedy(
-              "Remove that cause; then the move goes on by itself. "
-                  + besideABadDisk()
-                  + hindrance.get().remedy());
+              "Remove that cause; then the move goes on by itself." + hindrance.get().waysOut());
     } else {
       findings
           .info(Code.MOVING, "A replica of %s moves %s".formatted(group.id(), way))
@@ -81,126 +72,11 @@ record PlacementRules(
     }
   }
 
-  private Optional<Hindrance> hindrance() {
-    if (system.leader().isEmpty()) {
-      return Optional.of(
-          new Hindrance(
-              "the system partition, which directs moves, has no leader", withoutMajority(system)));
-    } else if (group.leader().isEmpty()) {
-      return Optional.of(new Hindrance("the partition has no leader", withoutMajority(group)));
-    }
-    return system
-        .lackOfRoom()
-        .or(group::lackOfRoom)
-        .map(cause -> new Hindrance(cause, "Until then, the move cannot be given up either."))
-        .or(
-            () ->
-                arriving(group).stream()
-                    .flatMap(each -> group.delay(each).or(() -> inability(each)).stream())
-                    .findFirst()
-                    .map(this::withItsWayOut))
-        .or(this::ofTheRemainingVoters)
-        .or(
-            () ->
-                group
-                    .mapped()
-                    .move()
-                    .flatMap(move -> survey.placement().waitOf(move.id()))
-                    .map(this::withItsWayOut));
-  }
-
-  /** Names what lets a node leave if the partition would then depend on a bad disk. */
-  private String besideABadDisk() {
-    boolean leaves =
-        group.mapped().replicas().stream()
-            .map(each -> survey.map().node(each.node()))
-            .anyMatch(node -> node != null && node.standing() == NodeStanding.LEAVING);
-    boolean hasBadDisk =
-        group.mapped().replicas().stream()
-            .filter(each -> each.role() == ReplicaRole.VOTER)
-            .flatMap(each -> survey.facts(each.node()).disk().stream())
-            .anyMatch(disk -> disk.verdict().isSlow() || !disk.verdict().takesWrites());
-    if (!leaves || !hasBadDisk) {
-      return "";
-    }
-    boolean canShrink = !group.isSystem() && survey.map().factorOf(group.mapped()) > 1;
-    return "To finish the leave, repair the bad disk or free space on it, or add a node%s. "
-        .formatted(
-            canShrink
-                ? ", or lower the replication factor with the command "
-                    + group.mapped().factorCommand()
-                : "");
-  }
-
-  /** The way out for a partition whose majority does not come back. */
-  static String withoutMajority(Group group) {
-    return "If a majority is gone for good, "
-        + group
-            .mapped()
-            .name()
-            .map(
-                name ->
-                    "the command `remove` deletes the partition, and `recover` keeps what is left.")
-            .orElse("only the command `recover` helps.");
-  }
-
-  private Optional<String> inability(Member member) {
-    return findings.hasWarningAt(member.node(), group.id(), UNABLE)
-        ? Optional.of("the state machine on " + member.node() + " hangs or is blocked")
-        : Optional.empty();
-  }
-
-  /** Only a move whose new voter still learns can be cancelled. */
-  private Hindrance withItsWayOut(String cause) {
-    List<MappedReplica> replicas = group.mapped().replicas();
-    if (replicas.stream()
-        .anyMatch(each -> each.role() == ReplicaRole.VOTER && !group.votes(each.id()))) {
-      return new Hindrance(
-          cause,
-          "A move that makes no progress is given up after raft-actors.node.repair-after, or later"
-              + " if it has failed before."
-              + (group.isSystem() ? "" : " The command `cancel` gives it up now."));
-    }
-    List<MappedReplica> going =
-        replicas.stream()
-            .filter(each -> each.role() != ReplicaRole.VOTER && group.votes(each.id()))
-            .toList();
-    if (going.isEmpty()) {
-      return new Hindrance(cause, "This step of the move cannot be cancelled.");
-    }
-    MappedNode node = survey.map().node(going.get(0).node());
-    return new Hindrance(
-        cause,
-        "If a node is gone for good, start a new node that replaces it. Then, or after"
-            + " raft-actors.node.repair-after, a voter that stores nothing is given up instead."
-            + (node != null && node.standing() == NodeStanding.LEAVING
-                ? " After the command `stay %s`, a voter with a bad disk is given up at once."
-                    .formatted(node.id())
-                : ""));
-  }
-
-  /** A leader changes its voters only if a majority of the new ones answers it. */
-  private Optional<Hindrance> ofTheRemainingVoters() {
-    List<Member> remaining =
-        group.mapped().replicas().stream()
-            .filter(each -> each.role() == ReplicaRole.VOTER)
-            .flatMap(each -> group.member(each.id()).stream())
-            .toList();
-    List<String> causes =
-        remaining.stream()
-            .flatMap(each -> group.blockage(each).or(() -> group.snapshotTrouble(each)).stream())
-            .toList();
-    return causes.isEmpty() || 2 * causes.size() < remaining.size()
-        ? Optional.empty()
-        : Optional.of(
-            withItsWayOut("the voters that stay would be no majority, since " + Words.all(causes)));
-  }
-
   private void atRest() {
     boolean told = lacksNodes();
     for (PlacementFacts.Unbegun wait : waits) {
       if (!told || !wait.obstacle().equals(Intent.Obstacle.NO_NODE.name())) {
-        WaitRules.add(wait, findings);
+        WaitRules.add(wait, group, findings);
       }
     }
   }
@@ -235,9 +111,10 @@ record PlacementRules(
           .figure("voters", staying)
           .figure("votersWanted", wanted)
           .remedy(
-              "Start or add a node, or lower the number with the command "
-                  + group.mapped().factorCommand()
-                  + ".");
+              staying == 0
+                  ? "Start or add a node."
+                  : "Start or add a node, or lower the number with the command %s."
+                      .formatted(Hindrance.factorCommand(group.mapped(), staying)));
     }
     return !hasTarget;
   }

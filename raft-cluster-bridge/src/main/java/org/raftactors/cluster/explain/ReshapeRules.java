@@ -12,7 +12,7 @@ import org.raftactors.cluster.system.Plan;
 record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, Findings findings) {
 
   void apply() {
-    Optional<String> obstacle = obstacle();
+    Optional<Hindrance> obstacle = obstacle();
     String text =
         "The cluster works on %s%s. %s%s"
             .formatted(
@@ -20,6 +20,7 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
                 plan.reason().isEmpty() ? "" : ": " + plan.reason(),
                 phase(),
                 obstacle
+                    .map(Hindrance::cause)
                     .or(() -> survey.placement().waitOf(plan.id()))
                     .map(cause -> ". It waits: " + cause)
                     .orElse(""));
@@ -31,23 +32,29 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
         .figure("plan", plan.id())
         .remedy(
             (obstacle.isPresent() ? "Remove that cause; then it goes on by itself." : "Wait.")
-                + wayOut(obstacle.isPresent()));
+                + wayOut(obstacle));
   }
 
-  private String wayOut(boolean isStuck) {
-    if (plan.phase() == Plan.Phase.PLANNED) {
+  private String wayOut(Optional<Hindrance> obstacle) {
+    // The system partition records that a plan is given up.
+    boolean isDirected = system.leader().isPresent() && system.lackOfRoom().isEmpty();
+    if (plan.phase() == Plan.Phase.PLANNED && isDirected && !awaitsReaders(obstacle)) {
       return plan.kind() == Plan.Kind.REMOVAL
           ? " The partition is removed without its seal after raft-actors.reshaping.give-up-after."
           : " It is given up after raft-actors.reshaping.give-up-after.";
-    } else if (!isStuck) {
+    } else if (obstacle.isEmpty()) {
       return "";
-    } else if (obstacle().filter(text -> text.contains(PlacementFacts.READERS_LAG)).isPresent()) {
+    } else if (awaitsReaders(obstacle)) {
       return " The readers are streams or projections. After"
           + " raft-actors.reshaping.wait-for-readers, the log is deleted and they miss its"
           + " last commands. The wait ends earlier if a lost voter can be replaced.";
     }
-    return " It does not end otherwise, and its partitions are not repaired meanwhile. "
-        + PlacementRules.withoutMajority(groups.get(0));
+    return " Until then it does not end by itself, and its partitions are not repaired."
+        + obstacle.get().waysOut();
+  }
+
+  private static boolean awaitsReaders(Optional<Hindrance> obstacle) {
+    return obstacle.filter(each -> each.cause().contains(PlacementFacts.READERS_LAG)).isPresent();
   }
 
   private String phase() {
@@ -65,36 +72,63 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
   }
 
   /** A child is without a leader at first, and a source that was absorbed needs none. */
-  private Optional<String> obstacle() {
-    if (system.leader().isEmpty()) {
-      return Optional.of("the system partition, which directs it, has no leader");
-    }
-    return groups.stream()
-        .filter(
-            group ->
-                plan.phase() != Plan.Phase.SWITCHED
-                    && group.leader().isEmpty()
-                    && !group.isDeferred())
-        .map(group -> group.id() + " has no leader")
-        .findFirst()
+  private Optional<Hindrance> obstacle() {
+    return Hindrance.withoutLeader(system, "the system partition, which directs it, has no leader")
+        .or(
+            () ->
+                groups.stream()
+                    .filter(group -> plan.phase() != Plan.Phase.SWITCHED && needsALeader(group))
+                    .filter(group -> !group.isDeferred())
+                    .flatMap(
+                        group ->
+                            Hindrance.withoutLeader(group, group.id() + " has no leader").stream())
+                    .findFirst())
         .or(this::targetWithoutMajority)
-        .or(system::lackOfRoom)
-        .or(() -> groups.stream().flatMap(group -> group.lackOfRoom().stream()).findFirst())
+        .or(() -> lackOfRoom().map(cause -> new Hindrance(cause, "")))
+        .or(
+            () ->
+                groups.stream()
+                    .filter(this::needsALeader)
+                    .flatMap(group -> Hindrance.beyondACut(survey, group, system).stream())
+                    .findFirst())
         .or(
             () ->
                 survey
                     .placement()
                     .waitOf(plan.id())
                     .filter(text -> text.startsWith(PlacementFacts.STALLED))
-                    .map(text -> text.substring(PlacementFacts.STALLED.length())));
+                    .map(text -> text.substring(PlacementFacts.STALLED.length()))
+                    .map(cause -> new Hindrance(cause, "")));
+  }
+
+  private boolean needsALeader(Group group) {
+    return switch (plan.phase()) {
+      case DECIDED -> isTheTarget(group);
+      case SWITCHED -> isTheTarget(group) && plan.kind() == Plan.Kind.SPLIT;
+      case PLANNED, ABANDONED, DONE, DROPPED -> true;
+    };
+  }
+
+  private boolean isTheTarget(Group group) {
+    return plan.target().equals(Optional.of(group.id()));
+  }
+
+  private Optional<String> lackOfRoom() {
+    return system
+        .lackOfRoom()
+        .or(() -> groups.stream().flatMap(group -> group.lackOfRoom().stream()).findFirst());
   }
 
   /** The last step needs a majority of the target's nodes. */
-  private Optional<String> targetWithoutMajority() {
+  private Optional<Hindrance> targetWithoutMajority() {
     return groups.stream()
-        .filter(group -> plan.target().equals(Optional.of(group.id())))
+        .filter(this::isTheTarget)
         .filter(group -> !group.isMajority(member -> survey.answer(member.node()).runs()))
-        .map(group -> "no majority of the nodes of " + group.id() + " runs")
+        .map(
+            group ->
+                new Hindrance(
+                    "no majority of the nodes of " + group.id() + " runs",
+                    Hindrance.afterALoss(group)))
         .findFirst();
   }
 }

@@ -11,12 +11,12 @@ final class WaitRules {
 
   private WaitRules() {}
 
-  static void add(PlacementFacts.Unbegun wait, Findings findings) {
+  static void add(PlacementFacts.Unbegun wait, Group group, Findings findings) {
     Advice advice =
         Arrays.stream(Obstacle.values())
             .filter(each -> each.name().equals(wait.obstacle()))
             .findFirst()
-            .map(WaitRules::advice)
+            .map(obstacle -> advice(obstacle, group))
             .orElse(info("Remove that cause."));
     findings
         .of(advice.severity(), advice.code(), wait.text())
@@ -25,7 +25,7 @@ final class WaitRules {
         .remedy(advice.remedy());
   }
 
-  private static Advice advice(Obstacle obstacle) {
+  private static Advice advice(Obstacle obstacle, Group group) {
     return switch (obstacle) {
       case TURN ->
           info(
@@ -37,8 +37,13 @@ final class WaitRules {
       case NO_NODE -> new Advice(Severity.WARNING, Code.TOO_FEW_NODES, "Start or add a node.");
       case NO_ROOM -> warning("Free disk space there, or add a node.");
       case NO_MAJORITY ->
-          warning("Bring its other voters back, repair their disks, or replace their nodes.");
-      case OLDER_RELEASE -> warning("Upgrade all nodes.");
+          warning(
+              "Bring its other voters back, or repair their disks."
+                  + (canChangeItsMembers(group) ? " You can also add a node." : ""));
+      case OLDER_RELEASE ->
+          warning(
+              "Upgrade all nodes. Bring back or replace a node that is down, because its release"
+                  + " may be unknown.");
       case HOT_KEY ->
           new Advice(
               Severity.INFO,
@@ -50,6 +55,11 @@ final class WaitRules {
                   + " raft-actors.reshaping.automatic off.");
       case MOST_PARTITIONS -> warning("Raise raft-actors.reshaping.automatic.max-partitions.");
     };
+  }
+
+  /** Without a majority, no new node can take the place of a voter. */
+  private static boolean canChangeItsMembers(Group group) {
+    return group.leader().isPresent() && group.isMajority(each -> group.blockage(each).isEmpty());
   }
 
   private static Advice info(String remedy) {

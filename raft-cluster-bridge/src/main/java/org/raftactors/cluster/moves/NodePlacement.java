@@ -139,6 +139,14 @@ public final class NodePlacement {
         waits.put(move.id(), target + " has too little disk space for the partition");
       }
     }
+    for (MappedPartition partition : MoveController.moving(maps.get())) {
+      long move = partition.move().orElseThrow().id();
+      if (waits.getOrDefault(move, "").isEmpty() && moves.standsStill(partition)) {
+        waits.put(
+            move,
+            "it has made no progress for %d s or more".formatted(MoveWatch.STALL.toSeconds()));
+      }
+    }
     return waits;
   }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -230,6 +231,14 @@ public final class MoveWatch {
         MoveProgress.lacking(leader, stage.dueIndex),
         stage.idleNanos >= STALL.toNanos(),
         (idle >> Math.min(earlier, MOST_DOUBLINGS)) >= patienceNanos);
+  }
+
+  /** Tells whether the open move of a partition has stalled, with more patience for a restore. */
+  public synchronized boolean standsStill(MappedPartition partition) {
+    Stage stage = stages.get(partition.id());
+    return stage != null
+        && partition.move().equals(Optional.of(stage.move))
+        && stage.idleNanos / (stage.restoring ? RESTORE_FACTOR : 1) >= STALL.toNanos();
   }
 
   /** Returns how many stalled voters of a partition were given up on a node in a row. */

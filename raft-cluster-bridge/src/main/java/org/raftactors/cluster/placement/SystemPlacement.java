@@ -79,22 +79,38 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
         }
         return nodes.canRenew(system, voter)
             ? move(voter.node(), VOTER, voter, nodes.whyLeaving(map.system(), voter))
-            : Optional.empty();
+            : withoutSuccessor(unfit);
       }
     }
     if (fit.size() < wanted) {
       return next.flatMap(
-          node ->
-              move(
-                  node,
-                  VOTER,
-                  null,
-                  "%d of the %d voters that it needs stay".formatted(fit.size(), wanted)));
+              node ->
+                  move(
+                      node,
+                      VOTER,
+                      null,
+                      "%d of the %d voters that it needs stay".formatted(fit.size(), wanted)))
+          .or(() -> withoutSuccessor(unfit));
     }
     return unfit.isEmpty()
         ? offAFullDisk(fit, next, wanted).or(() -> spread(fit, next, wanted))
         : demote(unfit.get(0))
             .map(plain -> plain instanceof Intent.Wait ? offABadDisk().orElse(plain) : plain);
+  }
+
+  /** A node cannot leave until a learner can take its voter. */
+  private Optional<Intent> withoutSuccessor(List<MappedReplica> unfit) {
+    return unfit.stream()
+        .filter(voter -> nodes.isLeaving(voter.node()))
+        .findFirst()
+        .map(
+            voter ->
+                new Intent.Wait(
+                    ClusterMap.SYSTEM,
+                    "is to give up its voter on " + voter.node(),
+                    nodes.whyLeaving(map.system(), voter),
+                    Intent.Obstacle.NO_NODE,
+                    "no other node is up to take one"));
   }
 
   /**

@@ -3,16 +3,20 @@ package org.raftactors.cluster.explain;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.MoveWatch;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SealedState;
 import org.raftactors.cluster.system.SystemCommand;
@@ -55,8 +59,34 @@ class StuckPlansTest {
     apply(new SystemCommand.Assign(0, P1, Optional.empty(), Optional.of(new ReplicaId(3))));
     scene.node(2).kind = NodeAnswer.Kind.SILENT;
 
-    assertThat(warning("move-waits")).contains("no majority", "n2 does not answer", "replaces it");
+    assertThat(warning("move-waits")).contains("no majority", "n2 does not answer", "replaces n2");
     assertThat(warning("node-leaving")).contains("cannot finish", "n2", "`stay n3`");
+  }
+
+  @Test
+  void move_standsStill_afterTenSecondsWithoutProgress() {
+    apply(new SystemCommand.Assign(0, P1, Optional.empty(), Optional.of(new ReplicaId(3))));
+    MappedPartition moving = requireNonNull(scene.map.partition(P1));
+    PartitionStatus leader = scene.answer(1).facts().replicas().get(1).status();
+    MoveWatch watch = new MoveWatch(Duration.ofMinutes(5));
+
+    for (int second = 0; second <= 10; second++) {
+      assertThat(watch.standsStill(moving)).isFalse();
+      watch.leaderSeen(moving, leader, Duration.ofSeconds(second).toNanos());
+    }
+
+    assertThat(watch.standsStill(moving)).isTrue();
+  }
+
+  @Test
+  void recovery_isNotOffered_whileAMajorityCanVote() {
+    apply(new SystemCommand.Assign(0, P1, Optional.empty(), Optional.of(new ReplicaId(3))));
+    scene.withoutLeader();
+    assertThat(warning("move-waits")).doesNotContain("`recover`");
+
+    scene.node(2).kind = NodeAnswer.Kind.SILENT;
+    scene.node(3).kind = NodeAnswer.Kind.SILENT;
+    assertThat(warning("move-waits")).contains("gone for good", "`recover`");
   }
 
   @Test
@@ -80,7 +110,9 @@ class StuckPlansTest {
     String wait = PlacementFacts.STALLED + "n2 has no room";
     scene.node(1).placement = Optional.of(new PlacementFacts(List.of(), Map.of(1L, wait)));
 
-    assertThat(warning("reshape-waits")).contains("It waits: n2 has no room", "does not end");
+    assertThat(warning("reshape-waits"))
+        .contains("It waits: n2 has no room", "does not end")
+        .doesNotContain("`recover`");
   }
 
   @Test
