@@ -32,6 +32,7 @@ import org.raftactors.cluster.nodesim.losses.LossFault;
 import org.raftactors.cluster.nodesim.losses.Losses;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.mail.WithOutbox;
+import org.raftactors.cluster.nodesim.operator.LostAnswer;
 import org.raftactors.cluster.nodesim.operator.Operator;
 import org.raftactors.cluster.nodesim.process.Trace;
 import org.raftactors.cluster.nodesim.process.Violation;
@@ -95,8 +96,8 @@ final class Run {
   /** Draws the schedule of a seed, with its faults and with the calls of the operator. */
   static Schedule draw(long seed) {
     Schedule ordinary = Aftermath.addTo(Operator.addTo(Schedule.draw(seed, ACTIONS)));
-    return WithOutbox.addTo(
-        Guests.addTo(Rush.sometimesInsteadOf(Volleys.addTo(ordinary, ACTIONS))));
+    Schedule hosted = Guests.addTo(Rush.sometimesInsteadOf(Volleys.addTo(ordinary, ACTIONS)));
+    return LostAnswer.addTo(WithOutbox.addTo(hosted));
   }
 
   static Outcome of(Schedule schedule) {

@@ -1,58 +1,262 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import org.raftactors.cluster.nodesim.mail.WithOutbox;
+import com.typesafe.config.Config;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.money.Bank;
+import org.raftactors.cluster.nodesim.money.Pair;
+import org.raftactors.cluster.nodesim.operator.Advice;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.cluster.nodesim.state.OnDisk;
+import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Monitor;
 
 /**
- * Compares the findings of one node with the real state of the machines, disks and network.
- * Findings about plans, load and the progress of single replicas are not compared.
+ * Compares the findings of one node with the real state of the machines, disks and network. Each
+ * code has a rule that tells when its finding cannot be true. A finding about a consequence, such
+ * as a lagging replica, cannot be true for long if none of its possible causes is there.
  */
 final class Claims {
+
+  /** The judge of the log archive compares these findings with the archive. */
+  private static final String OF_THE_ARCHIVE = "log-archive-";
+
+  private static final Map<String, BiPredicate<Claims, Finding>> REFUTATIONS = new TreeMap<>();
+
+  /** Clocks count as different from 5 s on, and are not read at the same moment. */
+  private static final long SAME_TIME_MILLIS = 4_000;
+
+  static {
+    // No schedule has the causes of these findings.
+    refute("certificate connection-refused plain-text older-release", (claims, finding) -> true);
+    refute("states-differ timers-unreadable outbox-on-disk", (claims, finding) -> true);
+    refute("own-pekko-cluster", (claims, finding) -> true);
+
+    refute("other-cluster", (claims, finding) -> claims.isTheOnlyCluster());
+    refute("node-ignored", (claims, finding) -> claims.isTheOnlyCluster() && claims.isAllWell());
+    refute("two-pekko-clusters", (claims, finding) -> !claims.areGuests() && claims.isAllWell());
+    refute("network-cut one-way-cut", (claims, of) -> claims.areConnected(claims.namedIn(of)));
+    refuteAt("node-unreachable", Claims::isReached);
+    refuteAt("node-starting node-stopped", (claims, at) -> claims.site.serving().contains(at));
+    refuteAt("node-rejected node-suspended node-busy", Claims::isWell);
+    refuteAt("clock-offset", Claims::hasTheTimeOfAll);
+    refuteAt("stale-map", Claims::knowsAsMuchAsAll);
+
+    refuteAt(
+        "disk-full disk-failing disk-slow writes-rejected",
+        (claims, at) -> Majorities.hasWorkingDisk(claims.site, at));
+    refuteAt("data-damaged", Claims::hasLostNothing);
+    // These verdicts last until the node writes again.
+    refuteAt("disk-slower-than-peers", (claims, at) -> !claims.hasStalled(at));
+    refuteAt(
+        "snapshots-fail",
+        (claims, at) ->
+            claims.isWell(at) && !claims.hasStalled(at) && !at.room().mayHaveSeemedShortAt(0));
+    refuteAt(
+        "state-store-full state-store-failing",
+        (claims, at) -> !at.state().isUsed() || claims.isWell(at));
+    refuteAt("state-store-damaged", (claims, at) -> !at.state().isUsed() || claims.isAllWell());
+
+    refuteAt(
+        "replica-failed replica-restarting state-machine-hung state-machine-slow", Claims::isWell);
+    refuteIn(
+        "replica-silent replica-starting replica-behind state-machine-blocked state-missing"
+            + " leader-unheard writes-wait no-spare-voter",
+        Claims::isAtRest);
+    refuteIn(
+        "no-majority voters-cut-off doubtful-log-end",
+        (claims, in) -> claims.hasTheNewestMap() && claims.hasMajorityInReach(in));
+    refuteIn(
+        "electing",
+        (claims, in) ->
+            claims.isAtRest(in) || (claims.hasTheNewestMap() && claims.cannotElect(in)));
+    refute("unstable-leader", Claims::hasFewerTerms);
+    refute("overloaded", (claims, finding) -> claims.isAllWell());
+
+    refuteAt(
+        "key-not-owned", (claims, at) -> !sets(at, OnDisk.REFUSALS) && !sets(at, Bank.SETTING));
+    refuteAt("tables-full", (claims, at) -> !sets(at, "raft-actors.tables"));
+    refute("messages-differ", (claims, of) -> claims.isTheOnlyCluster() || !claims.mayStall());
+    refute("messages-unaudited", (claims, finding) -> claims.isTheOnlyCluster());
+    refute("messages-stalled", (claims, finding) -> !claims.mayStall());
+    refute("messages-waiting", (claims, finding) -> !claims.mayStall() && claims.isAllWell());
+
+    refuteAt("application-missing", (claims, at) -> claims.runsWith(at, SecondLedger.SETTING));
+    refuteAt("application-differs", (claims, at) -> !sets(at, SecondLedger.COUNT_SETTING));
+    refute("application-waits", (claims, finding) -> claims.haveTheSameApplications());
+    refute(
+        "settings-differ preferred-zone-differs",
+        (claims, finding) -> claims.agreeOn(finding.text().split(" ", -1)[0]));
+    refute("preferred-zone-unknown", Claims::hasTheZone);
+
+    PlanClaims.CODES.forEach(
+        code ->
+            refute(code, (claims, of) -> new PlanClaims(claims.site, claims.asked).refutes(of)));
+  }
+
+  private static void refute(String codes, BiPredicate<Claims, Finding> isFalse) {
+    List.of(codes.split(" ", -1)).forEach(code -> REFUTATIONS.put(code, isFalse));
+  }
+
+  private static void refuteAt(String codes, BiPredicate<Claims, Machine> isWell) {
+    refute(codes, (claims, finding) -> claims.isAbout(finding, at -> isWell.test(claims, at)));
+  }
+
+  private static void refuteIn(String codes, BiPredicate<Claims, PartitionId> isWell) {
+    refute(
+        codes,
+        (claims, finding) ->
+            finding.partitions().isEmpty()
+                || finding.partitions().stream().anyMatch(in -> isWell.test(claims, in)));
+  }
+
+  /** Tells whether the findings with a code are judged. All other findings count as false. */
+  static boolean hasARuleFor(String code) {
+    return REFUTATIONS.containsKey(code) || code.startsWith(OF_THE_ARCHIVE);
+  }
 
   private final Site site;
   private final Machine asked;
   private final Majorities.View view;
   private final Majorities majorities;
+  private final Troubles troubles;
 
   Claims(Site site, Machine asked) {
     this.site = site;
     this.asked = asked;
     this.view = Majorities.View.of(asked);
     this.majorities = new Majorities(site, view);
+    this.troubles = new Troubles(site);
   }
 
   /** Tells whether the simulation knows that a finding is not true at this moment. */
   boolean refutes(Finding finding) {
-    // A recovery can lose writes, so no finding may suggest it while its majorities work.
-    if (finding.remedy().contains("`recover`")
-        && hasTheNewestMap()
-        && hasMajorityInReach(Majorities.SYSTEM)
-        && finding.partitions().stream().allMatch(this::hasMajorityInReach)) {
-      return true;
-    }
-    return switch (finding.code()) {
-      case "node-unreachable" -> isAbout(finding, this::isReached);
-      case "network-cut", "one-way-cut" -> areConnected(namedIn(finding));
-      case "node-starting", "node-stopped" -> isAbout(finding, site.serving()::contains);
-      case "disk-full", "disk-failing", "disk-slow", "writes-rejected" ->
-          isAbout(finding, each -> Majorities.hasWorkingDisk(site, each));
-      case "data-damaged" -> isAbout(finding, this::hasLostNothing);
-      case "no-majority", "voters-cut-off", "doubtful-log-end" ->
-          hasTheNewestMap() && finding.partitions().stream().anyMatch(this::hasMajorityInReach);
-      case "electing" ->
-          hasTheNewestMap() && finding.partitions().stream().anyMatch(this::cannotElect);
-      // No schedule has the causes of these findings.
-      case "certificate", "connection-refused", "states-differ", "timers-unreadable" -> true;
-      default -> false;
-    };
+    return !hasARuleFor(finding.code())
+        || isHarmful(new Advice(finding))
+        || REFUTATIONS.getOrDefault(finding.code(), (claims, any) -> false).test(this, finding);
+  }
+
+  /** No remedy may offer a loss of writes while the majorities work, or replace a sound node. */
+  private boolean isHarmful(Advice advice) {
+    boolean haveMajorities =
+        advice.risksData()
+            && hasTheNewestMap()
+            && hasMajorityInReach(Majorities.SYSTEM)
+            && advice.partitions().stream().allMatch(this::hasMajorityInReach);
+    return haveMajorities
+        || advice.removable().filter(name -> !isRemovable(name, advice)).isPresent()
+        || advice.ways().stream()
+            .filter(way -> way.kind() == Advice.Kind.REPLACE)
+            .flatMap(way -> troubles.machine(way.arguments().get(0)).stream())
+            .anyMatch(each -> isWell(each) && isAllWell());
+  }
+
+  private boolean isRemovable(String name, Advice advice) {
+    return advice.partitions().stream()
+        .flatMap(id -> Stream.ofNullable(Troubles.mapOf(asked).partition(id)))
+        .anyMatch(each -> each.name().equals(Optional.of(name)) && each.part().isEmpty());
+  }
+
+  private boolean isWell(Machine machine) {
+    return troubles.isWell(machine);
+  }
+
+  private boolean isAllWell() {
+    return troubles.areAllWell();
+  }
+
+  private boolean isAtRest(PartitionId id) {
+    MappedPartition partition = Troubles.mapOf(asked).partition(id);
+    return partition != null && hasTheNewestMap() && troubles.isAtRest(partition);
+  }
+
+  private boolean isTheOnlyCluster() {
+    return site.part(Clusters.class).count() == 1;
+  }
+
+  private boolean areGuests() {
+    return sets(asked, "pekko.cluster.roles");
+  }
+
+  /** The target of an outbox refuses nothing, so only a restore or a recovery stalls its pairs. */
+  private boolean mayStall() {
+    return (WithOutbox.isIn(asked.settings()) && !isTheOnlyCluster())
+        || site.part(Clusters.class).money().pairs().stream().anyMatch(Pair::mayStall);
+  }
+
+  private boolean hasStalled(Machine machine) {
+    return site.marks(machine).contains(Mark.STALLED);
+  }
+
+  private static boolean sets(Machine machine, String path) {
+    return machine.settings().keySet().stream().anyMatch(each -> each.startsWith(path));
+  }
+
+  /** Returns the machines that can answer a question, although they may not have started. */
+  private Stream<Machine> running() {
+    return site.machines().stream()
+        .filter(each -> each.process() != null && each.process().hasNode());
+  }
+
+  private static Config configOf(Machine running) {
+    return running.process().system().settings().config();
+  }
+
+  private boolean runsWith(Machine machine, String path) {
+    return isWell(machine) && configOf(machine).hasPath(path);
+  }
+
+  private boolean haveTheSameApplications() {
+    return isAllWell()
+        && running().map(each -> configOf(each).hasPath(SecondLedger.SETTING)).distinct().count()
+            == 1
+        && running().noneMatch(each -> sets(each, SecondLedger.COUNT_SETTING));
+  }
+
+  private boolean agreeOn(String path) {
+    return running().map(each -> configOf(each).getValue(path).unwrapped()).distinct().count() < 2;
+  }
+
+  private boolean hasTheZone(Finding finding) {
+    String zone = finding.text().split("\"", -1)[1];
+    return isAllWell()
+        && running().anyMatch(each -> zone.equals(each.settings().get("raft-actors.node.zone")));
+  }
+
+  private boolean hasTheTimeOfAll(Machine machine) {
+    return running()
+        .allMatch(
+            each -> Math.abs(each.clock().millis() - machine.clock().millis()) < SAME_TIME_MILLIS);
+  }
+
+  private boolean knowsAsMuchAsAll(Machine machine) {
+    return machine != asked
+        || running().allMatch(each -> Troubles.mapOf(each).version() <= view.version());
+  }
+
+  /** The figure describes the first partition, which cannot have had more terms than its last. */
+  private boolean hasFewerTerms(Finding finding) {
+    long terms = finding.figures().getOrDefault("terms", 0L);
+    PartitionId first = finding.partitions().get(0);
+    return terms < 5
+        || (isAtRest(first)
+            && running()
+                .flatMap(each -> Monitor.get(each.process().system()).replica(first).stream())
+                .allMatch(sample -> sample.status().term() < terms));
   }
 
   /** A finding that should name a node, and names none, is refuted as well. */

@@ -22,6 +22,7 @@ import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.operator.Advice;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
@@ -91,6 +92,7 @@ public final class Explanations {
         if (world.now() - since > PATIENCE.toNanos()) {
           world.fail("explanations", at + " reports what is not true: " + finding);
         }
+        world.count("finding " + finding.code() + " in doubt");
         answersLeft = TRUE_ANSWERS;
       }
       if (answersLeft > 0) {
@@ -102,7 +104,14 @@ public final class Explanations {
   private List<Finding> falseFindings(Machine at) {
     List<Finding> findings =
         ask(at, RaftCluster::explain).map(Explanation::findings).orElse(List.of());
-    return site.serving().contains(at)
+    for (Finding finding : findings) {
+      // A person may act on the first answer, so this advice must not be given even for a moment.
+      if (new Advice(finding).risksDataWithoutALoss()) {
+        world.fail("explanations", at + " advises a step that can lose writes: " + finding);
+      }
+      world.count("finding " + finding.code());
+    }
+    return site.serving().contains(at) && !findings.isEmpty()
         ? findings.stream().filter(new Claims(site, at)::refutes).toList()
         : List.of();
   }

@@ -4,14 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
-import org.raftactors.cluster.LeaderTransfer;
-import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.client.StatusQuestion;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
-import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.core.Role;
@@ -39,31 +36,6 @@ record Leaders(Site site) {
     return of(partition).stream()
         .filter(leader -> controllers.stream().anyMatch(each -> isCut(each, leader)))
         .toList();
-  }
-
-  /** Transfers each leadership that is beyond a cut, and tells whether any has moved. */
-  boolean transferAcrossCuts(PartitionPlan plan) {
-    boolean hasMoved = false;
-    for (PartitionId partition : partitionsOf(plan)) {
-      if (!beyondACut(partition).isEmpty()) {
-        Majorities majorities = new Majorities(site, View.newest(site).orElse(View.NONE));
-        hasMoved |=
-            majorities.groupFor(plan).stream()
-                .filter(majorities.voters(partition)::contains)
-                .anyMatch(voter -> site.serving().contains(voter) && transfer(partition, voter));
-      }
-    }
-    return hasMoved;
-  }
-
-  private boolean transfer(PartitionId partition, Machine to) {
-    var outcome =
-        Calls.sendToNode(
-            to,
-            "transfer " + partition + " to " + to,
-            node -> node.leaders().transfer(partition, new NodeId(to.nodeId())));
-    return site.world().runUntil(outcome::isDone, Duration.ofSeconds(30))
-        && outcome.join() instanceof LeaderTransfer.Done;
   }
 
   private List<PartitionId> partitionsOf(PartitionPlan plan) {

@@ -30,6 +30,7 @@ public final class Maps {
   private static final Pattern REPLICA = Pattern.compile("([^|]+)\\|(\\d+)\\|(\\d+)");
 
   private final Site site;
+  private final Changes changes;
   private final Map<String, MapHistory> clusters = new HashMap<>();
   private final Map<Machine, NodeProcess> followed = new HashMap<>();
   private final Map<Machine, NodeState> states = new HashMap<>();
@@ -37,6 +38,7 @@ public final class Maps {
   /** Watches the machines that are added to a site from now on. */
   public Maps(Site site) {
     this.site = site;
+    this.changes = new Changes(site);
     site.onNewMachine(
         machine -> machine.device().onDurable(batch -> guarded(() -> durable(machine, batch))));
   }
@@ -88,6 +90,7 @@ public final class Maps {
       // After a start, a node mixes the old maps that it replays with the nodes that it knew last.
       if (state.newerWhereabouts().isEmpty()) {
         history.applied(map);
+        changes.applied(state.clusterId(), map);
       }
       history.checkReplicasOf(machine, state, old);
     }

@@ -3,14 +3,17 @@ package org.raftactors.cluster.nodesim.judges;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.raftactors.cluster.ClusterNode;
+import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftCluster;
+import org.raftactors.cluster.nodesim.judges.Consultation.Demand;
+import org.raftactors.cluster.nodesim.judges.Consultation.Goal;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
-import org.raftactors.cluster.nodesim.operator.Calls;
+import org.raftactors.cluster.nodesim.operator.Advice.Way;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
@@ -26,10 +29,12 @@ final class Members {
 
   private final Site site;
   private final World world;
+  private final Predicate<Way> preferred;
 
-  Members(Site site) {
+  Members(Site site, Predicate<Way> preferred) {
     this.site = site;
     this.world = site.world();
+    this.preferred = preferred;
   }
 
   /** Demands that each join and each leave ends, unless it lacks a majority that it needs. */
@@ -39,14 +44,33 @@ final class Members {
         demandTheEndOfLeaving(machine);
       }
     }
-    for (Machine machine : List.copyOf(site.machines())) {
-      if (mustGetIn(machine)) {
-        world.count("join demanded");
-        if (!comesTrue(() -> !mustGetIn(machine)) && !isKeptOut(machine)) {
-          Standstill.fail(site, "plans end", machine + " does not get into its cluster");
-        }
-      }
+    List.copyOf(site.machines()).forEach(this::demandTheJoin);
+  }
+
+  /** A joiner must get in by itself, or else after the advice on one of the known obstacles. */
+  void demandTheJoin(Machine joiner) {
+    if (!mustGetIn(joiner)) {
+      return;
     }
+    world.count("join demanded");
+    if (comesTrue(() -> !mustGetIn(joiner))) {
+      return;
+    } else if (!isKeptOut(joiner)) {
+      Standstill.fail(site, "plans end", joiner + " does not get into its cluster");
+    }
+    // nodes.md, "Adding a node": the operator must learn which node the joiner waits for.
+    Predicate<Finding> concerns =
+        finding ->
+            finding.code().equals("move-waits")
+                ? finding.partitions().contains(Majorities.SYSTEM)
+                : finding.text().contains("does not take in the node " + joiner.nodeId() + " ");
+    Goal goal =
+        new Goal(
+            "the join of " + joiner,
+            Demand.TRUE_ADVICE,
+            () -> withSystemMajority().filter(any -> mustGetIn(joiner)),
+            concerns);
+    new Consultation(site, goal, preferred).follow();
   }
 
   private void demand(BooleanSupplier condition, String otherwise) {
@@ -101,8 +125,7 @@ final class Members {
           && map.nodes().stream().anyMatch(node -> isUnknown(node, joiner, serving))) {
         excuse = "the release of a founder is unknown";
       } else if (map.system().move().isPresent()
-          && site.machines().stream().anyMatch(each -> holdsUpTheMove(each, at, group))
-          && reportsAWaitingMove(at)) {
+          && site.machines().stream().anyMatch(each -> holdsUpTheMove(each, at, group))) {
         excuse = "a move of the system partition waits";
       }
     }
@@ -120,16 +143,6 @@ final class Members {
             .noneMatch(each -> each.process().state().releases().wasHeard(founder.id()));
   }
 
-  /** nodes.md, "Adding a node": the operator must learn which node the joiner waits for. */
-  private static boolean reportsAWaitingMove(Machine at) {
-    return Explanations.ask(at, RaftCluster::explain).stream()
-        .flatMap(explanation -> explanation.findings().stream())
-        .anyMatch(
-            finding ->
-                finding.code().equals("move-waits")
-                    && finding.partitions().contains(Majorities.SYSTEM));
-  }
-
   /** nodes.md, "Adding a node": a joiner does not wait for a new voter that makes no progress. */
   private boolean holdsUpTheMove(Machine machine, Machine at, List<Machine> group) {
     MappedReplica wanted =
@@ -143,30 +156,33 @@ final class Members {
         && (!group.contains(machine) || !hasRoom);
   }
 
-  /** A node that cannot leave, for want of other nodes or of majorities, must be able to stay. */
+  /** A node must leave by itself if the other nodes suffice, and else the advice must help. */
   private void demandTheEndOfLeaving(Machine machine) {
-    NodeId node = new NodeId(machine.nodeId());
     if (comesTrue(() -> !isLeaving(machine))) {
       world.count("leaving ended by itself");
-    } else if (successorsOf(machine).anyMatch(this::isMember)) {
-      // The cluster lets a replaced node leave again, so this ends only when the replicas can move.
-      world.count("replacement waits");
-      if (site.machines().stream()
-          .filter(each -> each != machine && isMember(each))
-          .allMatch(this::works)) {
-        demand(() -> !isLeaving(machine), node + " is not replaced, although all other nodes work");
-      }
+    } else if (hasASuccessor(site, machine) && allWorkBeside(machine)) {
+      demand(
+          () -> !isLeaving(machine), machine + " is not replaced, although all other nodes work");
     } else if (canBeSpared(machine)) {
-      demand(() -> !isLeaving(machine), node + " does not leave, although all other nodes work");
+      demand(() -> !isLeaving(machine), machine + " does not leave, although all other nodes work");
     } else {
-      withSystemMajority()
-          .ifPresent(
-              at -> {
-                var unused = Calls.send(at, "stay " + node, cluster -> cluster.stay(node));
-              });
-      demand(() -> !isLeaving(machine), node + " can neither leave nor stay");
-      world.count("leaving ended by stay");
+      // The operator can always let a node stay, but does not want that for a lost machine.
+      Goal goal =
+          new Goal(
+              "the leave of " + machine,
+              Actions.isGivenUp(site, machine) ? Demand.TRUE_ADVICE : Demand.AN_END,
+              () -> isLeaving(machine) ? withSystemMajority() : Optional.empty(),
+              finding ->
+                  finding.code().equals("node-leaving")
+                      && finding.node().equals(Optional.of(new NodeId(machine.nodeId()))));
+      new Consultation(site, goal, preferred).follow();
     }
+  }
+
+  private boolean allWorkBeside(Machine machine) {
+    return site.machines().stream()
+        .filter(each -> each != machine && isMember(each))
+        .allMatch(this::works);
   }
 
   private boolean canBeSpared(Machine leaving) {
@@ -186,8 +202,9 @@ final class Members {
             .anyMatch(view -> Plans.groupFor(site, view.allPartitions()).contains(machine));
   }
 
-  private Stream<Machine> successorsOf(Machine machine) {
-    return site.machines().stream().filter(each -> replaces(each, machine));
+  static boolean hasASuccessor(Site site, Machine machine) {
+    return site.machines().stream()
+        .anyMatch(each -> replaces(each, machine) && Quorums.isMember(site, each));
   }
 
   private boolean isMember(Machine machine) {
@@ -195,7 +212,7 @@ final class Members {
   }
 
   /** Tells whether a node leaves according to a working majority of the system partition. */
-  boolean isLeaving(Machine machine) {
+  private boolean isLeaving(Machine machine) {
     return withSystemMajority()
         .flatMap(at -> Explanations.ask(at, RaftCluster::nodes))
         .orElse(List.of())

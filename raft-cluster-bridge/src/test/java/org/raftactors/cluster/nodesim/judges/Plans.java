@@ -1,70 +1,80 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiPredicate;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
-import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.PartitionPlan;
+import org.raftactors.cluster.nodesim.judges.Consultation.Demand;
+import org.raftactors.cluster.nodesim.judges.Consultation.Goal;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
+import org.raftactors.cluster.nodesim.losses.Losses;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.operator.Advice.Way;
 import org.raftactors.cluster.nodesim.operator.Calls;
-import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /**
  * Judges that plans end in a calm. A plan whose partitions and system partition have a working
- * majority must end by itself, or after one of the ways out that an operator has. A named partition
- * that has no majority must be removable.
+ * majority must end by itself, or after the operator has followed the advice of {@code explain}. A
+ * named partition that has no majority must be removable.
  */
 public final class Plans {
 
-  /** Something that an operator can try. The attempt is false if it does not apply to the plan. */
-  private record WayOut(String name, BiPredicate<Machine, PartitionPlan> attempt) {}
+  private static final Set<String> CODES =
+      Set.of("move-waits", "moving", "reshape-waits", "reshaping");
+
+  /** The advice on a drain or a repair often starts a machine, so few calms follow it. */
+  private static final int CALMS_FOR_ONE_ADVICE = 5;
 
   private final Site site;
   private final World world;
-  private final Leaders leaders;
-  private final List<Machine> stopped = new ArrayList<>();
-  private final List<WayOut> waysOut =
-      List.of(
-          new WayOut("itself", (at, plan) -> true),
-          new WayOut("cancel", Plans::cancel),
-          new WayOut("stay", (at, plan) -> keepLeavingNodes(at)),
-          new WayOut("remove", Plans::remove),
-          new WayOut("leaveAnyway", this::dismissADeadNode),
-          new WayOut("a new node", this::addNodes));
+  private final Predicate<Way> preferred;
+  private final boolean followsAllAdvice;
 
   public Plans(Site site) {
-    this.site = site;
-    this.world = site.world();
-    this.leaders = new Leaders(site);
+    this(
+        site,
+        any -> true,
+        site.world().random("advice at " + site.world().now()).nextInt(CALMS_FOR_ONE_ADVICE) == 0
+            && site.part(Losses.class).hasLostNothing());
   }
 
-  /** Demands that each open plan, join and leave ends, unless it lacks a majority that it needs. */
+  /** Creates the judge for a directed scenario, whose operator prefers one alternative. */
+  public Plans(Site site, String preferred) {
+    this(site, way -> way.name().equals(preferred), true);
+  }
+
+  private Plans(Site site, Predicate<Way> preferred, boolean followsAllAdvice) {
+    this.site = site;
+    this.world = site.world();
+    this.preferred = preferred;
+    this.followsAllAdvice = followsAllAdvice;
+  }
+
+  /** Demands that each repair, drain, plan, join and leave ends, unless it lacks a majority. */
   public void demandTheirEnd() {
-    new Replacements(site).demand();
+    Demand ofTheRest = followsAllAdvice ? Demand.TRUE_ADVICE : Demand.A_FINDING;
+    new Replacements(site, preferred).demand(ofTheRest);
+    new Drains(site, preferred).demand(ofTheRest);
     for (PartitionPlan plan : View.newest(site).map(View::plans).orElse(List.of())) {
       if (asked(plan).isPresent()) {
         demandTheEnd(plan);
-        stopped.forEach(Machine::release);
-        stopped.clear();
       } else if (isOpen(plan)) {
         world.count("plan without a majority");
+        follow(plan, Demand.TRUE_ADVICE, () -> witnessOfACut(plan));
         demandTheRemoval(plan);
       }
     }
-    new Members(site).demandTheEndOfChanges();
+    new Members(site, preferred).demandTheEndOfChanges();
   }
 
   private boolean isOpen(PartitionPlan plan) {
@@ -74,23 +84,33 @@ public final class Plans {
   }
 
   private void demandTheEnd(PartitionPlan plan) {
-    for (WayOut way : waysOut) {
-      Optional<Machine> at = asked(plan);
-      if (at.isEmpty()
-          || (way.attempt.test(at.get(), plan) && comesTrue(() -> asked(plan).isEmpty()))) {
-        world.count("plan ended by " + way.name);
-        return;
-      }
-      if (leaders.transferAcrossCuts(plan) && comesTrue(() -> asked(plan).isEmpty())) {
-        world.count("plan ended by a transfer");
-        return;
-      }
-      if (leaders.beyondACut(plan).isEmpty()) {
-        asked(plan).ifPresent(still -> Newcomers.demandThatNoneIsDown(site, still, plan));
-      }
+    if (comesTrue(() -> asked(plan).isEmpty())) {
+      world.count("plan ended by itself");
+      return;
+    } else if (new Troubles(site).areAllWell() && !comesTrue(() -> asked(plan).isEmpty())) {
+      Standstill.fail(site, "plans end", plan + " does not end, although all nodes are well");
+    } else if (new Leaders(site).beyondACut(plan).isEmpty()) {
+      asked(plan).ifPresent(still -> Newcomers.demandThatNoneIsDown(site, still, plan));
     }
-    Standstill.fail(
-        site, "plans end", asked(plan) + " still knows " + plan + " after all ways out");
+    follow(plan, Demand.AN_END_WITHOUT_REPAIRS, () -> asked(plan));
+  }
+
+  private void follow(PartitionPlan plan, Demand demand, Supplier<Optional<Machine>> asked) {
+    Predicate<Finding> concerns =
+        finding ->
+            CODES.contains(finding.code()) && finding.partitions().contains(plan.partition());
+    String name = "plan " + plan.id() + " (" + plan.text() + ")";
+    new Consultation(site, new Goal(name, demand, asked, concerns), preferred).follow();
+  }
+
+  /**
+   * Returns a node that reaches all nodes, while a cut lies between the leaders of an open plan.
+   */
+  private Optional<Machine> witnessOfACut(PartitionPlan plan) {
+    if (!isOpen(plan) || new Leaders(site).beyondACut(plan).isEmpty()) {
+      return Optional.empty();
+    }
+    return site.serving().stream().filter(new Troubles(site)::isWell).findFirst();
   }
 
   /**
@@ -109,7 +129,8 @@ public final class Plans {
       }
       world.count("removal without a majority");
       Machine at = listing.get().orElseThrow();
-      var unused = remove(at, nameOf(at, plan).orElseThrow());
+      String name = nameOf(at, plan).orElseThrow();
+      var unused = Calls.send(at, "remove " + name, cluster -> cluster.partitions().remove(name));
       comesTrue(() -> listing.get().isEmpty());
     }
   }
@@ -118,107 +139,12 @@ public final class Plans {
     return Convergence.comesTrue(world, condition, Progress.PATIENCE);
   }
 
-  private static boolean cancel(Machine at, PartitionPlan plan) {
-    var unused =
-        Calls.send(at, "cancel " + plan.id(), cluster -> cluster.partitions().cancel(plan.id()));
-    return true;
-  }
-
-  private boolean keepLeavingNodes(Machine at) {
-    List<Machine> leaving =
-        List.copyOf(site.machines()).stream().filter(new Members(site)::isLeaving).toList();
-    for (Machine machine : at.isUp() ? leaving : List.<Machine>of()) {
-      NodeId node = new NodeId(machine.nodeId());
-      var unused = Calls.send(at, "stay " + node, cluster -> cluster.stay(node));
-    }
-    return !leaving.isEmpty();
-  }
-
-  private static boolean remove(Machine at, PartitionPlan plan) {
-    Optional<String> name = nameOf(at, plan);
-    if (name.isPresent()) {
-      var unused = remove(at, name.get());
-    }
-    return name.isPresent();
-  }
-
-  private static CompletableFuture<PartitionChange> remove(Machine at, String name) {
-    return Calls.send(at, "remove " + name, cluster -> cluster.partitions().remove(name));
-  }
-
   /** The partitions of a named application can be removed only together, so they have no name. */
   private static Optional<String> nameOf(Machine at, PartitionPlan plan) {
     return View.of(at)
         .partition(plan.partition())
         .flatMap(ClusterPartition::name)
         .filter(name -> !name.startsWith("raft-actors.app/"));
-  }
-
-  private boolean dismissADeadNode(Machine at, PartitionPlan plan) {
-    List<Machine> dead = deadNodesOf(at, plan);
-    return !dead.isEmpty() && at.isUp() && NodeCall.leaveAnyway(site, at, dead.get(0));
-  }
-
-  /**
-   * Replaces the dead nodes of the plan's partitions, or else adds a spare node. nodes.md,
-   * "Replacing a node": a node that is still heard must be stopped first.
-   */
-  private boolean addNodes(Machine at, PartitionPlan plan) {
-    List<Machine> dead = deadNodesOf(at, plan);
-    for (Machine machine : dead) {
-      machine.hold();
-      stopped.add(machine);
-      NodeCall.join(site, machine);
-    }
-    if (dead.isEmpty()) {
-      NodeCall.join(site, null);
-    }
-    return true;
-  }
-
-  /**
-   * placement.md, "Nodes with bad disks": a move can wait for a node that is heard but does not
-   * work.
-   */
-  private List<Machine> deadNodesOf(Machine at, PartitionPlan plan) {
-    List<String> nodes =
-        View.of(at).partitions().stream()
-            .filter(each -> each.plan().filter(open -> open.id() == plan.id()).isPresent())
-            .flatMap(each -> each.replicas().stream())
-            .map(replica -> replica.node().value())
-            .toList();
-    List<Machine> unreached = leaders.beyondACut(plan);
-    return site.machines().stream()
-        .filter(each -> nodes.contains(each.nodeId()))
-        .filter(
-            each ->
-                !site.serving().contains(each)
-                    || unreached.contains(each)
-                    || (plan.kind() == PartitionPlan.Kind.MOVE && isHindered(each, plan)))
-        .toList();
-  }
-
-  private boolean isHindered(Machine machine, PartitionPlan plan) {
-    View view = View.newest(site).orElseThrow();
-    return site.marks(machine).contains(Mark.BAD_DISK)
-        || new Majorities(site, view)
-            .groupFor(plan).stream()
-                .anyMatch(other -> !site.network().isSound(other.name(), machine.name()))
-        || (lacksRoom(machine) && onlyEmptiesADismissedNode(view, plan));
-  }
-
-  private static boolean lacksRoom(Machine machine) {
-    return machine.room().isBelowTheReserve() || !machine.room().isEnoughForSnapshots();
-  }
-
-  /** Every other move must end by itself if a voter has no room. */
-  private boolean onlyEmptiesADismissedNode(View view, PartitionPlan plan) {
-    ClusterPartition partition = view.partition(plan.partition()).orElse(null);
-    return partition != null
-        && Newcomers.of(site, site.serving().get(0), partition).isEmpty()
-        && new Majorities(site, view)
-            .voters(plan.partition()).stream()
-                .anyMatch(each -> site.marks(each).contains(Mark.DISMISSED));
   }
 
   /** Returns a node that has the majorities for a plan, and for which the plan is still open. */

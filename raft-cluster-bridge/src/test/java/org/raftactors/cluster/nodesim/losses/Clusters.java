@@ -12,6 +12,7 @@ import org.raftactors.cluster.nodesim.judges.ClusterHistory;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.money.Booking;
+import org.raftactors.cluster.nodesim.money.Money;
 import org.raftactors.cluster.nodesim.schedule.Site;
 
 /**
@@ -77,6 +78,11 @@ public final class Clusters {
   /** Returns the number of clusters that the run has had so far. */
   public int count() {
     return all.size();
+  }
+
+  /** Returns the history of the current cluster's accounts. */
+  public Money money() {
+    return current.history.chronicle().money();
   }
 
   public void checkLinearizability() {

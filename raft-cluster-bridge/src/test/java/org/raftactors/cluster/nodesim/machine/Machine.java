@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -63,6 +65,7 @@ public final class Machine {
   private final Map<String, Object> settings = new TreeMap<>();
   private final List<Consumer<Exit>> exitListeners = new ArrayList<>();
   private final List<Consumer<@Nullable Throwable>> crashListeners = new ArrayList<>();
+  private final List<BiConsumer<String, CompletableFuture<?>>> callListeners = new ArrayList<>();
   private final List<Runnable> lossListeners = new ArrayList<>();
   private final Set<PartitionId> discarded = new TreeSet<>();
   private final Room room = new Room(this);
@@ -194,6 +197,15 @@ public final class Machine {
   /** Tells a listener of each crash of a replica. The cause is null if the replica just stopped. */
   public void onReplicaCrash(Consumer<@Nullable Throwable> listener) {
     crashListeners.add(listener);
+  }
+
+  /** Tells a listener of each call of the operator at this machine, with its coming answer. */
+  public void onCall(BiConsumer<String, CompletableFuture<?>> listener) {
+    callListeners.add(listener);
+  }
+
+  public void called(String what, CompletableFuture<?> answer) {
+    callListeners.forEach(listener -> listener.accept(what, answer));
   }
 
   /** Starts the node. If its last process is still stopping, the start follows the end. */

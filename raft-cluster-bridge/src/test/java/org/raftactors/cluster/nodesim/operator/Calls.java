@@ -69,21 +69,23 @@ public final class Calls {
     NodeProcess node = at.process();
     World world = node.process().world();
     world.trace().add("operator", what + " at " + at);
-    return CompletableFuture.supplyAsync(() -> request.apply(node.node()), node.process())
-        .thenCompose(stage -> stage)
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure != null) {
-                world.fail("answers", what + " at " + at + " failed with " + failure);
-              } else {
-                String outcome = answer.getClass().getSimpleName();
-                Matcher reason = REASON.matcher(answer.toString());
-                String why = reason.lookingAt() ? " as " + reason.group(1) : "";
-                world.count("operator " + what.split(" ", 2)[0] + " " + outcome + why);
-                world.trace().add("operator", what + " at " + at + ": " + outcome);
-                world.trace().remark("operator", answer.toString());
-              }
-            });
+    CompletableFuture<T> call =
+        CompletableFuture.supplyAsync(() -> request.apply(node.node()), node.process())
+            .thenCompose(stage -> stage);
+    at.called(what, call);
+    return call.whenComplete(
+        (answer, failure) -> {
+          if (failure != null) {
+            world.fail("answers", what + " at " + at + " failed with " + failure);
+          } else {
+            String outcome = answer.getClass().getSimpleName();
+            Matcher reason = REASON.matcher(answer.toString());
+            String why = reason.lookingAt() ? " as " + reason.group(1) : "";
+            world.count("operator " + what.split(" ", 2)[0] + " " + outcome + why);
+            world.trace().add("operator", what + " at " + at + ": " + outcome);
+            world.trace().remark("operator", answer.toString());
+          }
+        });
   }
 
   /** Sends the request. By mistake it may be sent again, at once or soon, and to any node. */

@@ -109,17 +109,6 @@ public enum NodeCall implements Action {
     };
   }
 
-  /** Asks a node to dismiss another node by force, unless that would leave too few copies. */
-  public static boolean leaveAnyway(Site site, Machine at, Machine machine) {
-    if (!Calls.mayHaveVoters(site, othersThatStay(site, machine))) {
-      return false;
-    }
-    NodeId node = new NodeId(machine.nodeId());
-    site.marks(machine).add(Mark.DISMISSED);
-    var unused = Calls.send(at, "leaveAnyway " + node, cluster -> cluster.leaveAnyway(node));
-    return true;
-  }
-
   private static int othersThatStay(Site site, Machine machine) {
     long others =
         site.machines().stream()

@@ -36,10 +36,11 @@ public record Occasion(
 
   /** Names the code that ends this fault. */
   public void endsWith(String what, Runnable end) {
-    ending.accept(
+    Runnable spoken =
         () -> {
           say(what);
           end.run();
-        });
+        };
+    ending.accept(OpenFaults.of(site).add(what, spoken));
   }
 }
