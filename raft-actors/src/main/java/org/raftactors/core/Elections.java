@@ -40,6 +40,9 @@ final class Elections {
   /** The term whose candidacy the next timeout continues instead of ending; 0 if there is none. */
   private long retriedTerm;
 
+  /** True if the latest pre-candidacy has sent no request yet, because its term is not durable. */
+  private boolean arePreVotesHeldBack;
+
   Elections(ReplicaState state, Runnable won) {
     this.state = state;
     this.won = won;
@@ -72,9 +75,24 @@ final class Elections {
     if (tally.isWonIn(state.configuration())) {
       campaign(false);
     } else {
+      requestPreVotes();
+    }
+  }
+
+  private void requestPreVotes() {
+    arePreVotesHeldBack = !isTermDurable();
+    if (!arePreVotesHeldBack) {
       PreVoteRequest request = preVoteRequest();
       toOtherVoters(voter -> state.outbox.send(voter, request));
     }
+  }
+
+  /**
+   * A pre-vote request promises a cautious replica that its sender accepts no more entries of
+   * earlier terms. A crash could break that promise until the term is durable.
+   */
+  private boolean isTermDurable() {
+    return state.pipeline.durableState().term() >= state.term();
   }
 
   /**
@@ -98,6 +116,9 @@ final class Elections {
    * this replica is cautious itself, it also makes its own voters show their logs.
    */
   private void showLog() {
+    if (!isTermDurable()) {
+      return; // The askers stay for the next timeout.
+    }
     if (!askers.isEmpty() && !state.isStorageSlow()) {
       if (state.mayCampaign()) {
         toOtherVoters(askers::remove);
@@ -137,8 +158,11 @@ final class Elections {
     toOtherVoters(voter -> state.outbox.sendAfterVote(voter, request, promised));
   }
 
-  /** Something became durable: perhaps this candidate's vote for itself. */
+  /** Something became durable: perhaps this pre-candidate's term, or this candidate's own vote. */
   void onDurable() {
+    if (state.role() == Role.PRE_CANDIDATE && arePreVotesHeldBack) {
+      requestPreVotes();
+    }
     if (state.role() == Role.CANDIDATE && state.pipeline.durableState().equals(state.hardState())) {
       count(state.self);
     }

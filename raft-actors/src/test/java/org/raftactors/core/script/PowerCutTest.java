@@ -15,6 +15,7 @@ import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.PreVoteRequest;
+import org.raftactors.core.message.PreVoteResponse;
 import org.raftactors.core.write.DurableState;
 
 /** Unreadable ends of logs where they meet a change of members, or a leader with a slow disk. */
@@ -122,6 +123,12 @@ class PowerCutTest {
     cluster.stabilize(id -> !id.equals(R2));
     assertThat(leader.core().commitIndex()).isEqualTo(x.index());
 
+    expectThatOnlyR3BringsBack(x, cluster);
+  }
+
+  /** The leader r1 crashes without its unwritten entry x, and must not be elected again. */
+  private static void expectThatOnlyR3BringsBack(LogPosition x, ScriptCluster cluster) {
+    ScriptReplica leader = cluster.replica(R1);
     cluster.crash(leader, false);
     cluster.network().held().clear();
     cluster.isolate(R3);
@@ -135,6 +142,38 @@ class PowerCutTest {
     assertThat(leaders(cluster))
         .singleElement()
         .matches(each -> each.hasTermAt(x.index(), x.term()));
+  }
+
+  /**
+   * r3 enters the next term and times out, but crashes before it has written that term. Back in the
+   * doubtful term, it helps r1 to commit x, which r1 never writes and r2 has forgotten.
+   */
+  @Test
+  void log_isNotShown_beforeItsTermIsDurable() {
+    ScriptCluster cluster = ledByR1(Configuration.ofVoters(List.of(R1, R2, R3)));
+    ScriptReplica leader = cluster.replica(R1);
+    ScriptReplica forgetful = cluster.replica(R2);
+    ScriptReplica third = cluster.replica(R3);
+    leader.disk().automatic(false);
+    cluster.propose(leader, List.of("x"));
+    cluster.stabilize(id -> !id.equals(R3));
+    LogPosition x = leader.log().last();
+    cluster.crash(forgetful, false);
+    forgetful.forgetLast();
+    forgetful.start(false);
+
+    cluster.leap(3 * SECOND);
+    third.disk().automatic(false);
+    third.step(core -> core.receive(R2, new PreVoteResponse(x.term() + 1, false), cluster.now()));
+    cluster.tick(third);
+    cluster.crash(third, false);
+    cluster.stabilize(id -> !id.equals(R1));
+    third.disk().automatic(true);
+    third.start(false);
+    cluster.stabilize(id -> !id.equals(R2));
+    assertThat(leader.core().commitIndex()).isEqualTo(x.index());
+
+    expectThatOnlyR3BringsBack(x, cluster);
   }
 
   @Test
