@@ -18,6 +18,9 @@ import org.raftactors.core.message.PreVoteRequest;
  * entry follows everything that was committed before.
  *
  * <p>Nothing here is durable. The next start is just as cautious, until the journal is trusted.
+ *
+ * <p>The test resource {@code models/caution.pml} is a model of these rules, and must change with
+ * them.
  */
 final class Caution {
 
