@@ -55,6 +55,7 @@ final class PlanAttempt {
   private boolean answered;
   private boolean isOverdue;
   private boolean delaysRepair;
+  private Optional<String> hindrance = Optional.empty();
 
   PlanAttempt(long now, Duration waitForReaders) {
     this.waitForReaders = waitForReaders;
@@ -98,6 +99,11 @@ final class PlanAttempt {
     delaysRepair = delays;
   }
 
+  /** Notes why the plan could not be finished now. No keys are fenced for such a plan. */
+  void hindered(Optional<String> reason) {
+    hindrance = reason;
+  }
+
   /** Notes a reason to give the plan up, if it still can be. */
   void refused(String reason) {
     refusal = Optional.of(reason);
@@ -116,6 +122,12 @@ final class PlanAttempt {
     PlanStep next = PlanStep.next(map, plan, reports(), giveUp);
     if (deletesLog(next) && awaitsReaders(now)) {
       next = new PlanStep.Wait("readers of " + plan.source() + PlacementFacts.READERS_LAG);
+    }
+    if (next instanceof PlanStep.Append
+        && plan.phase() == Plan.Phase.PLANNED
+        && plan.kind() != Plan.Kind.REMOVAL
+        && hindrance.isPresent()) {
+      next = new PlanStep.Wait(hindrance.get());
     }
     if (!next.equals(step)) {
       step = next;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -253,6 +254,11 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
             .map(map::partition)
             .filter(kept -> canBeRepaired(map, kept, sight))
             .isPresent());
+    attempt.hindered(
+        Stream.concat(Stream.of(ClusterMap.SYSTEM), plan.partitions().stream())
+            .flatMap(each -> Stream.ofNullable(map.partition(each)))
+            .flatMap(each -> lackOfDisks(each, sight).stream())
+            .findFirst());
     PlanStep step = attempt.next(map, plan, settings.reshape().giveUpAfter(), process.nanoTime());
     if (step instanceof PlanStep.Wait wait) {
       waits.accept(id, attempt.describe(wait.reason()));
@@ -262,6 +268,27 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     } else if (step instanceof PlanStep.Tell tell && attempt.take(step)) {
       tell(plan, tell);
     }
+  }
+
+  /** An idle partition keeps its leader, even if no majority could store the plan's next entry. */
+  private static Optional<String> lackOfDisks(MappedPartition partition, Planner.Sight sight) {
+    List<NodeId> voters =
+        partition.replicas().stream()
+            .filter(each -> each.role() == ReplicaRole.VOTER)
+            .map(MappedReplica::node)
+            .toList();
+    List<String> troubles =
+        voters.stream()
+            .filter(node -> !sight.isPresent(node) || !sight.disk(node).stores())
+            .map(
+                node ->
+                    node + " " + (sight.isPresent(node) ? sight.disk(node).text() : "is silent"))
+            .toList();
+    return 2 * troubles.size() < voters.size()
+        ? Optional.empty()
+        : Optional.of(
+            "no majority of %s can store entries, since %s"
+                .formatted(partition.id(), String.join(", and ", troubles)));
   }
 
   /** Tells whether a partition has lost a voter, and a node could take a new replica. */
