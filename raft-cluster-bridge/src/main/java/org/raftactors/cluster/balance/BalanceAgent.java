@@ -124,6 +124,7 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
   private boolean takesPart() {
     return settings.enabled()
         && obstacle().isEmpty()
+        && !state.presence().connections().isOutdone()
         && Fitness.mayLead(state.map().node(state.presence().self()));
   }
 
@@ -278,13 +279,23 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
     if (!fit && looksLeft > 0) {
       getContext()
           .scheduleOnce(START_PAUSE, getContext().getSelf(), new Waiting(offer, looksLeft - 1));
-    } else if (fit && !isSlow() && obeys(offer.report()) && balancing.admit()) {
+    } else if (fit
+        && !isSlow()
+        && wouldKeep(offer.partition())
+        && obeys(offer.report())
+        && balancing.admit()) {
       leaderships.expect(offer.partition(), offer.load(), now());
       offer.replyTo().tell(new Reply(Verdict.DONE));
     } else {
       offer.replyTo().tell(new Reply(Verdict.DECLINED));
     }
     return this;
+  }
+
+  /** A node whose network has a trouble would give such a leadership away again. */
+  private boolean wouldKeep(PartitionId partition) {
+    return state.presence().connections().lastingTroubles().isEmpty()
+        || state.hasConnectedMajority(partition, state.presence().self());
   }
 
   private Behavior<Command> onGive(Give give) {

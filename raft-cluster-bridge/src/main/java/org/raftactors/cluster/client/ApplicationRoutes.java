@@ -131,4 +131,12 @@ public final class ApplicationRoutes implements Routes {
       PartitionId partition, ReplicaId replica) {
     return partition.equals(PLACEHOLDER) ? Optional.empty() : cluster.replica(partition, replica);
   }
+
+  @Override
+  public Optional<ActorRef<RaftPartition.Command>> forRequests(
+      PartitionId partition, ReplicaId replica) {
+    return partition.equals(PLACEHOLDER)
+        ? Optional.empty()
+        : cluster.forRequests(partition, replica);
+  }
 }

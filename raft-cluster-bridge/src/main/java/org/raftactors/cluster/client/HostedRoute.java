@@ -222,7 +222,7 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
     if (status.asleep()) { // it would never notice that its leader hangs
       environment
           .routes()
-          .replica(status.partition(), status.replica())
+          .forRequests(status.partition(), status.replica())
           .ifPresent(replica -> replica.tell(new WakeUp(WakeCause.REQUEST)));
     }
     if (status.leaderPublished() && status.leader().isPresent()) {
@@ -251,6 +251,6 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
   }
 
   private Optional<ActorRef<RaftPartition.Command>> replica(ReplicaId id) {
-    return environment.routes().replica(partition.id(), id);
+    return environment.routes().forRequests(partition.id(), id);
   }
 }

@@ -52,7 +52,7 @@ record Owner(PartitionId id, long generation, Optional<PositionRange> range, int
 
   /** Returns a replica; null if it does not run, or if the map has another owner by now. */
   @Nullable ActorRef<RaftPartition.Command> replica(Routes routes, ReplicaId replica) {
-    ActorRef<RaftPartition.Command> found = routes.replica(id, replica).orElse(null);
+    ActorRef<RaftPartition.Command> found = routes.forRequests(id, replica).orElse(null);
     return isIn(routes.map()) ? found : null; // second: the key space may have been a guess
   }
 }

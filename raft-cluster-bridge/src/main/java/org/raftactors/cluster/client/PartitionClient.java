@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -224,6 +225,11 @@ final class PartitionClient {
 
   private final class Effects implements PipelineEffects, WriteLink.Waiter {
 
+    /** The number of messages that are not settled, and the node through which they went. */
+    private int unsettled;
+
+    private @Nullable Address way;
+
     @Override
     public boolean hasRoom(ReplicaId to) {
       return environment.links().hasRoom(owner.replica(environment.routes(), to), this);
@@ -251,7 +257,11 @@ final class PartitionClient {
     public void send(ProposalBatch batch) {
       ActorRef<RaftPartition.Command> replica = owner.replica(environment.routes(), batch.to);
       long fence = owner.fence(environment.routes().map());
-      if (replica == null) {
+      if (unsettled++ == 0) {
+        way = replica == null ? null : replica.path().address();
+      }
+      // On another way, this message could overtake the earlier messages. So it waits for them.
+      if (replica == null || !replica.path().address().equals(way)) {
         ProposalResult<byte[]> no = Rejections.withoutRoute(owner, environment.routes());
         answered(batch, 0, Collections.nCopies(batch.proposals.size(), no));
       } else {
@@ -269,6 +279,7 @@ final class PartitionClient {
 
     @Override
     public void settled(ProposalBatch batch) {
+      unsettled--;
       if (batch.id != 0) {
         environment.replies().forget(batch.id);
       }
@@ -305,7 +316,7 @@ final class PartitionClient {
     private void describe(ReplicaId replica) {
       environment
           .routes()
-          .replica(partition, replica)
+          .forRequests(partition, replica)
           .ifPresent(
               ref ->
                   DirectAsk.<RaftPartition.Command, PartitionStatus>ask(
@@ -331,7 +342,7 @@ final class PartitionClient {
     if (status.asleep()) { // it would never notice that its leader hangs
       environment
           .routes()
-          .replica(status.partition(), status.replica())
+          .forRequests(status.partition(), status.replica())
           .ifPresent(replica -> replica.tell(new WakeUp(WakeCause.REQUEST)));
     }
     if (status.leaderPublished() && status.leader().isPresent()) {

@@ -9,6 +9,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.remoting.RequestRelay;
 
 /** Ways to the replicas of partitions, as of now. Used by many threads. */
 public interface Routes {
@@ -55,4 +56,13 @@ public interface Routes {
 
   /** A replica; empty if it is one of this node that does not run (yet, or any more). */
   Optional<ActorRef<RaftPartition.Command>> replica(PartitionId partition, ReplicaId replica);
+
+  /**
+   * Returns the way to a replica for the client's own requests. It leads through another node if
+   * the direct way is cut, and then carries only the messages that {@link RequestRelay} passes on.
+   */
+  default Optional<ActorRef<RaftPartition.Command>> forRequests(
+      PartitionId partition, ReplicaId replica) {
+    return replica(partition, replica);
+  }
 }

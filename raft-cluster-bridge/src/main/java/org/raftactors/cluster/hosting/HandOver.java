@@ -3,14 +3,14 @@ package org.raftactors.cluster.hosting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -25,6 +25,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.state.Conditions;
+import org.raftactors.cluster.state.Connections;
 import org.raftactors.cluster.state.LeaderPreference.Rank;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
@@ -58,16 +59,31 @@ public final class HandOver {
   /** Partitions that get a line of their own in the log. */
   private static final int NAMED_IN_LOG = 16;
 
-  /** A replica to ask, and its successor; empty for the voter that is furthest. */
+  /**
+   * The transfers in a row for a leader without a good connection to a majority. Its successor's
+   * answers may need longer than one transfer lasts, so it must accept no writes in between.
+   */
+  private static final int TRIES_ON_A_SLOW_NETWORK = 8;
+
+  /**
+   * A replica to ask.
+   *
+   * @param successor empty for the voter that is furthest
+   * @param tries the number of transfers that may follow each other without a pause
+   */
   private record Task(
-      PartitionId id, ActorRef<RaftPartition.Command> replica, Optional<ReplicaId> successor) {}
+      PartitionId id,
+      ActorRef<RaftPartition.Command> replica,
+      Optional<ReplicaId> successor,
+      int tries) {}
 
   private final ProcessEnvironment process;
   private final ActorSystem<?> system;
   private final long end;
   private final boolean retries;
-  private final Queue<Task> waiting = new ConcurrentLinkedQueue<>();
+  private final Deque<Task> waiting = new ConcurrentLinkedDeque<>();
   private final AtomicInteger handedOver = new AtomicInteger();
+  private volatile boolean hasTimedOut;
 
   private HandOver(ActorSystem<?> system, Duration within, boolean retries) {
     this.process = ProcessEnvironment.of(system);
@@ -121,6 +137,41 @@ public final class HandOver {
     return handOver.run();
   }
 
+  /**
+   * Starts it for a node whose network has a trouble. A successor must have a good connection to a
+   * majority of the voters. If this node has such a majority too, the successor must also have more
+   * good connections, so that no leadership goes back and forth.
+   *
+   * @param turn chooses among the successors: another one each time
+   * @return completes with false if a successor has not taken over in time; never fails
+   */
+  public static CompletionStage<Boolean> toBetterConnectedNodes(
+      ActorSystem<?> system, NodeState state, long turn, Duration within) {
+    HandOver handOver = new HandOver(system, within, false);
+    Connections connections = state.presence().connections();
+    NodeId self = state.presence().self();
+    for (PartitionStatus leader : leaders(system, state)) {
+      PartitionId id = leader.partition();
+      boolean isServed = state.hasConnectedMajority(id, self);
+      int toExceed = isServed ? connections.count(self) : -1;
+      Predicate<MappedNode> isBetter =
+          node ->
+              connections.count(node.id()) > toExceed
+                  && state.hasConnectedMajority(id, node.id())
+                  && state.presence().works(id, node.id());
+      Optional<ReplicaId> successor =
+          successor(state, id, turn, isBetter.and(MappedNode::mayLead))
+              .or(() -> isServed ? Optional.empty() : successor(state, id, turn, isBetter));
+      if (successor.isPresent()) {
+        int tries = isServed ? 1 : TRIES_ON_A_SLOW_NETWORK;
+        state
+            .replica(id)
+            .ifPresent(replica -> handOver.waiting.add(new Task(id, replica, successor, tries)));
+      }
+    }
+    return handOver.run().thenApply(done -> !handOver.hasTimedOut);
+  }
+
   /** Reads samples, which each change of role renews. A candidate may lead when it is asked. */
   private static List<PartitionStatus> leaders(ActorSystem<?> system, NodeState state) {
     Monitor monitor = Monitor.get(system);
@@ -133,14 +184,22 @@ public final class HandOver {
         .toList();
   }
 
-  /** A drain gives way to the service: a drained node leads if no other node accepts writes. */
+  /**
+   * A drain gives way to the service: a drained node leads if no other node accepts writes, or has
+   * a good connection to a majority.
+   */
   private static Optional<ReplicaId> better(NodeState state, PartitionId id, long turn) {
     NodeId self = state.presence().self();
     Conditions conditions = state.presence().conditions();
     MappedNode own = state.map().node(self);
     boolean isDrained = own != null && !own.mayLead();
     if (acceptsWrites(state, id, self)) {
-      return isDrained ? successor(state, id, turn, MappedNode::mayLead) : Optional.empty();
+      Predicate<MappedNode> isNoWorse =
+          node ->
+              state.hasConnectedMajority(id, node.id()) || !state.hasConnectedMajority(id, self);
+      return isDrained
+          ? successor(state, id, turn, isNoWorse.and(MappedNode::mayLead))
+          : Optional.empty();
     }
     List<MappedReplica> others = otherVoters(state, id);
     long storing =
@@ -169,6 +228,7 @@ public final class HandOver {
       if (node != null
           && wanted.test(node)
           && state.presence().isPresent(node.id())
+          && !state.presence().connections().isDeaf(node.id())
           && !conditions.isStopping(node.id())
           && acceptsWrites(state, id, node.id())) {
         Rank rank =
@@ -205,7 +265,7 @@ public final class HandOver {
   }
 
   private void add(NodeState state, PartitionId id, Optional<ReplicaId> successor) {
-    state.replica(id).ifPresent(replica -> waiting.add(new Task(id, replica, successor)));
+    state.replica(id).ifPresent(replica -> waiting.add(new Task(id, replica, successor, 1)));
   }
 
   private CompletionStage<Done> run() {
@@ -249,6 +309,11 @@ public final class HandOver {
     if (outcome == TransferOutcome.DONE && handedOver.incrementAndGet() <= NAMED_IN_LOG) {
       LOG.info("leadership of partition {} was handed over", task.id());
     }
+    if (outcome == TransferOutcome.TIMED_OUT && task.tries() > 1) {
+      waiting.addFirst(new Task(task.id(), task.replica(), task.successor(), task.tries() - 1));
+    } else if (outcome == TransferOutcome.TIMED_OUT) {
+      hasTimedOut = true;
+    }
     boolean mayWorkLater =
         switch (outcome) {
           case DONE, NOT_LEADER, ALREADY_LEADER -> false;
@@ -258,7 +323,7 @@ public final class HandOver {
     if (retries && mayWorkLater) {
       Runnable again =
           () -> {
-            waiting.add(new Task(task.id(), task.replica(), Optional.empty()));
+            waiting.add(new Task(task.id(), task.replica(), Optional.empty(), 1));
             next(lane);
           };
       var unused = system.scheduler().scheduleOnce(PAUSE, again, system.executionContext());

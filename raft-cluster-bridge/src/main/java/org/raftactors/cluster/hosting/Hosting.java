@@ -269,6 +269,7 @@ public final class Hosting {
   public void tick() {
     if (cluster != null) {
       found();
+      resume(cluster, state.routingMap());
       state.arrivals().tick();
       deletions.tick();
       List<StoredReplica> unwritten = deletions.unwrittenThatHaveLeft(state.map());
@@ -276,6 +277,32 @@ public final class Hosting {
       left.addAll(unwritten);
       deleteNext();
       starts.tick(Monitor.get(context.getSystem())::active);
+    }
+  }
+
+  /**
+   * Starts the replicas that have run here before, but whose partitions only a map from another
+   * node has. After a start, this node's own map may be older than its replicas, and only a leader
+   * of the system partition can bring it up to date.
+   */
+  private void resume(NodeRecord of, ClusterMap fetched) {
+    ClusterMap own = state.map();
+    if (fetched.version() <= own.version()) {
+      return;
+    }
+    int before = running.size();
+    for (MappedPartition partition : fetched.partitions().all()) {
+      PartitionId id = partition.id();
+      if (!running.containsKey(id)
+          && (own.partition(id) == null || (awaitsMap && own.version() == 0))) {
+        replicaHere(partition)
+            .filter(replica -> withJournal.contains(StoredReplica.of(id, replica)))
+            .filter(replica -> !HostingRules.hasLeft(own, StoredReplica.of(id, replica)))
+            .ifPresent(replica -> running.put(id, spawn(of, partition, replica)));
+      }
+    }
+    if (running.size() > before) {
+      show();
     }
   }
 

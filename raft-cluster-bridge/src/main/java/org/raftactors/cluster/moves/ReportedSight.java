@@ -53,6 +53,11 @@ record ReportedSight(
     return heard.isSuspected(node) || disk(node).isSlow();
   }
 
+  @Override
+  public boolean areConnected(NodeId one, NodeId other) {
+    return heard.areConnected(one, other);
+  }
+
   /** Release 0.3.0 tells no verdict, but reports a slow disk. */
   @Override
   public DiskVerdict disk(NodeId node) {

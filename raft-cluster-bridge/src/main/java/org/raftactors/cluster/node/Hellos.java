@@ -224,7 +224,8 @@ final class Hellos {
                         Optional.of(Map.of()),
                         Optional.empty(),
                         Optional.empty(),
-                        intervalMillis)));
+                        intervalMillis,
+                        Optional.empty())));
   }
 
   /**
@@ -293,7 +294,8 @@ final class Hellos {
             Optional.of(following.moved()),
             presence.announcements().of(new NodeId(self)).filter(own -> !own.isEmpty()),
             presence.conditions().of(presence.self()),
-            intervalMillis));
+            intervalMillis,
+            Optional.of(presence.connections().signalFor(new NodeId(to)))));
   }
 
   /** The partitions whose replicas here are damaged, as this node has found last. */
@@ -351,6 +353,7 @@ final class Hellos {
       if (hasItsStore) { // one that has lost its data is as good as silent
         presence.heard(new NodeId(from), hello.damaged().orElse(List.of()));
         presence.conditions().heard(new NodeId(from), hello.condition());
+        presence.connections().heard(new NodeId(from), hello.signal());
         presence.ignored().accepted(from, hostAndPort(hello));
       }
     }
@@ -420,9 +423,12 @@ final class Hellos {
     return !text.equals(warned.put(subject, text));
   }
 
-  /** A hello interval is over. */
-  void tick() {
+  /** Ends a hello interval. Returns true if the other nodes should get a hello at once. */
+  boolean tick() {
     presence.tick();
     addresses.sightings().tick();
+    return presence
+        .connections()
+        .tick(others().values().stream().map(other -> other.node().id()).toList());
   }
 }

@@ -98,6 +98,7 @@ final class Launch {
       initial = RecoveredMap.initial(initial, cluster, start.founders());
     }
     setup.addresses().belongsTo(cluster, settings.self());
+    setup.addresses().openRelay(cluster, settings.self(), setup.state());
     setup.state().releases().gate().restored(start.positions());
     if (cluster.wasRecovered() || !cluster.origin().isEmpty()) {
       setup.state().markUneven();

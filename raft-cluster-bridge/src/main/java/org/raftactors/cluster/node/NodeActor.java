@@ -357,7 +357,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   }
 
   private Behavior<NodeCommand> onTick() {
-    hellos.tick();
+    boolean hasNews = hellos.tick();
     if (!loaded || stopping) {
       return this;
     }
@@ -366,7 +366,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       setup.state().pass();
       return refuse(tooLate.get());
     }
-    boolean hasNews = condition.tick();
+    hasNews |= condition.tick();
     if (condition.needsWrite()) {
       rollbackGuard.rewriteNotes();
     }

@@ -65,6 +65,7 @@ final class Upkeep {
   private final NodeId self;
   private final Waker waker;
   private final ApplicationUpkeep applications;
+  private final NetworkUpkeep network;
   private final ActorRef<MapCourier.Command> courier;
   private final EvenVoters evenVoters = new EvenVoters();
   private final Set<Long> damaged = new TreeSet<>();
@@ -92,6 +93,7 @@ final class Upkeep {
     this.setup = setup;
     this.waker = new Waker(context, setup.state(), setup.addresses(), setup.store(), sleepers);
     this.applications = new ApplicationUpkeep(setup);
+    this.network = new NetworkUpkeep(context.getSystem(), setup.state());
     this.self = setup.settings().self();
     this.courier =
         context.spawn(MapCourier.create(setup.state(), setup.addresses()), MapCourier.NAME);
@@ -161,14 +163,13 @@ final class Upkeep {
     look();
     waker.tick();
     applications.tick();
-    if (setup.state().started().isDone()) {
-      setup
-          .state()
-          .lag()
-          .tick(setup.state().routingMap(), this::sendsMaps)
-          .map(MapCourier.Fetch::new)
-          .ifPresent(courier::tell);
-    }
+    network.tick();
+    setup
+        .state()
+        .lag()
+        .tick(setup.state().routingMap(), this::sendsMaps)
+        .map(MapCourier.Fetch::new)
+        .ifPresent(courier::tell);
     return informant();
   }
 

@@ -274,8 +274,8 @@ public sealed interface MoveStep {
   }
 
   /**
-   * A silent or lagging voter gets time to return, but a voter with a bad disk does not. A node
-   * that leaves keeps its voter then, so it waits unless that voter can go in a later move.
+   * A silent or lagging voter gets time to return, but a voter with a bad disk or network does not.
+   * A node that leaves keeps its voter then, so it waits unless that voter can go in a later move.
    */
   private static boolean isNotAwaited(ClusterMap map, VoterCheck check, MappedReplica voter) {
     Planner.Sight sight = check.sight();
@@ -288,7 +288,7 @@ public sealed interface MoveStep {
         || isLeaving(map, voter)
         || isReplaced(map, voter)
         || (check.progress().overdue() && !ability.stores())
-        || (hasBadDisk
+        || ((hasBadDisk || check.isPoorlyConnected(voter))
             && (!emptiesALeavingNode(map, check.partition()) || canSpareAVoter(map, check)));
   }
 

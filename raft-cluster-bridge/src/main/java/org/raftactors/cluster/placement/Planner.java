@@ -49,6 +49,11 @@ public final class Planner {
       return false;
     }
 
+    /** Tells whether nothing is known against the network between two nodes. */
+    default boolean areConnected(NodeId one, NodeId other) {
+      return true;
+    }
+
     /** Returns the verdict of a node on its disk. */
     default DiskVerdict disk(NodeId node) {
       return DiskVerdict.GOOD;

@@ -19,6 +19,7 @@ import org.raftactors.core.membership.ReplicaId;
  *   <li>A majority of the proposed voters keeps up with the leader, and is at least as able as the
  *       best majority of the present voters.
  *   <li>If a present voter can accept writes as the leader, a proposed voter can, too.
+ *   <li>If a present voter has good connections to a majority, a proposed voter has, too.
  * </ul>
  *
  * @param present the voters that the partition has now
@@ -49,9 +50,42 @@ record VoterCheck(
       return Optional.of(
           "the voters that stay would lack a sound majority, since " + troubles(weak));
     }
+    if (hasConnectedMajority(present) && !hasConnectedMajority(proposed)) {
+      return Optional.of(
+          "the voters that stay would lack a sound majority, since the network between %s is cut or slow"
+              .formatted(storingNodes(proposed)));
+    }
     return present.stream().anyMatch(this::canLead) && proposed.stream().noneMatch(this::canLead)
         ? Optional.of("no voter that stays could accept writes, since " + troubles(proposed))
         : Optional.empty();
+  }
+
+  /** A node that is silent here counts if the other voters have good connections to it. */
+  private boolean hasConnectedMajority(List<ReplicaId> voters) {
+    List<NodeId> nodes =
+        partition.replicas().stream()
+            .filter(each -> voters.contains(each.id()) && sight.disk(each.node()).stores())
+            .map(MappedReplica::node)
+            .toList();
+    long unknown = voters.stream().filter(id -> partition.replica(id) == null).count();
+    return nodes.stream()
+        .filter(sight::isPresent)
+        .mapToLong(node -> nodes.stream().filter(other -> sight.areConnected(node, other)).count())
+        .anyMatch(connected -> 2 * (connected + unknown) > voters.size());
+  }
+
+  private List<NodeId> storingNodes(List<ReplicaId> voters) {
+    return partition.replicas().stream()
+        .filter(each -> voters.contains(each.id()) && ability(each.id()).stores())
+        .map(MappedReplica::node)
+        .toList();
+  }
+
+  /** Tells whether a working voter lacks a good connection to another working voter. */
+  boolean isPoorlyConnected(MappedReplica voter) {
+    List<NodeId> nodes = storingNodes(present);
+    return nodes.contains(voter.node())
+        && nodes.stream().anyMatch(other -> !sight.areConnected(voter.node(), other));
   }
 
   /** Returns the present voters without one of them. */

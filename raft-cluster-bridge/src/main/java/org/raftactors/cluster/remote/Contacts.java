@@ -65,7 +65,8 @@ final class Contacts {
       List<String> lineage,
       List<Detour> detours,
       List<String> applications,
-      boolean unwell) {
+      boolean unwell,
+      List<String> connected) {
     String cluster() {
       return lineage.isEmpty() ? "" : lineage.get(lineage.size() - 1);
     }
@@ -200,6 +201,19 @@ final class Contacts {
     Map<NodeId, Way> ways = new TreeMap<>();
     members(map).forEach(node -> ways.put(node.id(), way(node, detours.get(node.id().value()))));
     return ways;
+  }
+
+  /** Returns, for each silent node, a node that answers and has a good connection to that node. */
+  Map<NodeId, NodeId> relays(ClusterMap map) {
+    Map<NodeId, NodeId> relays = new TreeMap<>();
+    for (MappedNode silent : members(map).filter(node -> own(node.id()) == null).toList()) {
+      answering().stream()
+          .map(place -> Objects.requireNonNull(Objects.requireNonNull(contacts.get(place)).heard))
+          .filter(heard -> heard.connected().contains(silent.id().value()))
+          .findFirst()
+          .ifPresent(heard -> relays.put(silent.id(), heard.node()));
+    }
+    return relays;
   }
 
   private Way way(MappedNode node, @Nullable Detour detour) {

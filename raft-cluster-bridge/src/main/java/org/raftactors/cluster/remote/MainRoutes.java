@@ -75,6 +75,13 @@ public final class MainRoutes implements Routes {
   }
 
   @Override
+  public Optional<ActorRef<RaftPartition.Command>> forRequests(
+      PartitionId partition, ReplicaId replica) {
+    Optional<ActorRef<RaftPartition.Command>> route = cluster.forRequests(partition, replica);
+    return mistake() == null ? route : Optional.empty();
+  }
+
+  @Override
   public ClusterMap map() {
     return cluster.map();
   }

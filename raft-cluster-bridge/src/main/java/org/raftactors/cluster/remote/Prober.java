@@ -216,7 +216,8 @@ final class Prober extends AbstractBehavior<Object> {
             node.lineage(),
             node.detours(),
             node.applications(),
-            node.unwell());
+            node.unwell(),
+            node.connected().orElse(List.of()));
     if (!contacts.heard(place, heard)) {
       contacts.replacement().ifPresent(listener::replaced);
       return;

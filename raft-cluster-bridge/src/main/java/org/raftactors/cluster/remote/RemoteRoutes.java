@@ -53,6 +53,7 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
       boolean recovered,
       ClusterMap map,
       Map<NodeId, Way> ways,
+      Map<NodeId, NodeId> relays,
       Map<PartitionId, Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>>> references) {}
 
   private final ActorSystem<?> system;
@@ -68,17 +69,23 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
     Map<String, String> stores = new HashMap<>();
     configured.ids().forEach(id -> stores.put(id, ""));
     ClusterMap map = ClusterMap.initial(new NodeRecord("", 1, stores, ""), configured);
-    this.view = new View("", false, map.withVersion(PROVISIONAL), Map.of(), Map.of());
+    this.view = new View("", false, map.withVersion(PROVISIONAL), Map.of(), Map.of(), Map.of());
   }
 
   /** Uses a map from now on, and the ways to its nodes that are known at present. */
   @SuppressWarnings("ReferenceEquality") // comparing two large maps would take long
   void follow(ClusterMap map, Contacts contacts) {
     Map<NodeId, Way> ways = new HashMap<>(contacts.ways(map));
-    if (map != view.map() || !ways.equals(view.ways())) {
+    Map<NodeId, NodeId> relays = contacts.relays(map);
+    if (map != view.map() || !ways.equals(view.ways()) || !relays.equals(view.relays())) {
       view =
           new View(
-              contacts.cluster(), contacts.wasRecovered(), map, ways, new ConcurrentHashMap<>());
+              contacts.cluster(),
+              contacts.wasRecovered(),
+              map,
+              ways,
+              relays,
+              new ConcurrentHashMap<>());
     }
   }
 
@@ -186,15 +193,34 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
     return known.getOrDefault(replica, Optional.empty());
   }
 
+  @Override
+  public Optional<ActorRef<RaftPartition.Command>> forRequests(PartitionId id, ReplicaId replica) {
+    View now = view;
+    MappedPartition partition = now.relays().isEmpty() ? null : now.map().partition(id);
+    MappedReplica target = partition == null ? null : partition.replica(replica);
+    NodeId relay = target == null ? null : now.relays().get(target.node());
+    Way way = relay == null || now.map().version() == PROVISIONAL ? null : now.ways().get(relay);
+    if (partition == null || target == null || relay == null || way == null) {
+      return replica(id, replica);
+    }
+    String name = nameOf(now, partition, replica);
+    return Optional.of(
+        resolve(way.place(), ClusterPath.through(now.cluster(), relay, target.node(), name)));
+  }
+
+  private static String nameOf(View now, MappedPartition partition, ReplicaId replica) {
+    String suffix = now.recovered() ? NodeRecord.nameSuffixOfRecovered(now.cluster()) : "";
+    return Addresses.name(partition, replica) + suffix;
+  }
+
   private Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>> references(
       View now, MappedPartition partition) {
     Map<ReplicaId, Optional<ActorRef<RaftPartition.Command>>> references = new HashMap<>();
-    String suffix = now.recovered() ? NodeRecord.nameSuffixOfRecovered(now.cluster()) : "";
     for (MappedReplica replica : partition.replicas()) {
       Way way = now.ways().get(replica.node());
       if (way != null) {
         String root = way.plain() ? "/system" : ClusterPath.of(now.cluster(), replica.node());
-        String name = Addresses.name(partition, replica.id()) + suffix;
+        String name = nameOf(now, partition, replica.id());
         references.put(
             replica.id(),
             Optional.of(resolve(way.place(), root + "/" + Addresses.NODE + "/" + name)));

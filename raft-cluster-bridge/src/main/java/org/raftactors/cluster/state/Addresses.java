@@ -19,8 +19,10 @@ import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.remoting.RequestRelay;
 
 /**
  * Addresses of the other nodes and of their actors. No registry has to be asked. All nodes' actor
@@ -181,6 +183,32 @@ public final class Addresses {
   public void belongsTo(NodeRecord cluster, NodeId self) {
     ClusterPath.open(system, cluster.clusterId(), self);
     member = new Member(self, cluster);
+  }
+
+  /**
+   * Lets clients use this node as a relay. Only good connections are used, so that requests do not
+   * pile up for a node that is slow or gone.
+   */
+  public void openRelay(NodeRecord cluster, NodeId self, NodeState state) {
+    RequestRelay.open(
+        system,
+        ClusterPath.relayName(cluster.clusterId(), self),
+        (node, replica) ->
+            Optional.ofNullable(state.map().named(node))
+                .filter(any -> state.presence().connections().own().contains(node))
+                .map(target -> service(target, NODE + "/" + replica)));
+  }
+
+  /** Returns a replica as it is reached through a relay; empty until the cluster is known. */
+  Optional<ActorRef<RaftPartition.Command>> through(
+      MappedNode relay, MappedPartition partition, MappedReplica replica) {
+    Member own = member;
+    if (own == null) {
+      return Optional.empty();
+    }
+    String name = name(partition, replica.id()) + own.cluster().nameSuffix();
+    String path = ClusterPath.through(own.cluster().clusterId(), relay.id(), replica.node(), name);
+    return Optional.of(ActorRefResolver.get(system).resolveActorRef(of(locate(relay)) + path));
   }
 
   /** Returns the {@linkplain NodeRecord#lineage lineage} of this node's cluster, if it has one. */

@@ -57,7 +57,8 @@ final class ClientDesk {
         courier,
         releases.gate().reachable(state.map()),
         !NodeRoutes.keepsUp(presence.conditions().disk(presence.self()))
-            || presence.conditions().isStopping(presence.self()));
+            || presence.conditions().isStopping(presence.self()),
+        Optional.of(presence.connections().own()));
   }
 
   private List<Detour> detours(ClusterMap map) {

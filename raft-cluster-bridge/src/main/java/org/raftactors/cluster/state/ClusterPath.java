@@ -7,6 +7,7 @@ import org.apache.pekko.actor.ActorRefProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.remoting.RequestRelay;
 
 /**
  * A second path to the actors of a node, which names the cluster and the node: {@code
@@ -38,6 +39,16 @@ public final class ClusterPath {
   /** Returns the path that stands for {@code /system} on one node of one cluster. */
   public static String of(String cluster, NodeId node) {
     return "/temp/" + name(cluster, node);
+  }
+
+  /** Returns the name of a node's {@link RequestRelay} below {@code /temp}. */
+  static String relayName(String cluster, NodeId node) {
+    return "relay-" + name(cluster, node);
+  }
+
+  /** Returns the path by which a node relays requests to a replica of this name on another node. */
+  public static String through(String cluster, NodeId relay, NodeId target, String replica) {
+    return "/temp/" + relayName(cluster, relay) + "/" + target + "/" + replica;
   }
 
   /** A node id contains no dot, so different pairs have different names. */

@@ -20,9 +20,9 @@ import org.raftactors.core.step.StepBound;
 
 /**
  * Fetches the map for this node's clients while its replica of the system partition lags, and hands
- * the node's own map to other nodes and to clients without a replica. Only committed maps travel,
- * and only requests are routed by them. Nothing is durable, and nothing is kept about those who
- * ask.
+ * the node's own map to other nodes and to clients without a replica. Only committed maps travel.
+ * They route requests, and let replicas go on that have run here before. Nothing is durable, and
+ * nothing is kept about those who ask.
  */
 public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
 

@@ -52,6 +52,7 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    *     release 0.3.0
    * @param unwell true if clients should prefer other nodes, because this node stops or has a bad
    *     disk
+   * @param connected the nodes to which this node relays requests; release 0.3.0 leaves it out
    */
   record Introduction(
       String node,
@@ -64,7 +65,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
       long maxEntryBytes,
       ActorRef<MapMessage> courier,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) int reachableLevel,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unwell)
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unwell,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> connected)
       implements MapMessage {}
 
   /**

@@ -56,6 +56,7 @@ public sealed interface NodeCommand {
    *     number of partitions that each asks for
    * @param condition of the sender; releases up to 0.3.0 leave it out
    * @param intervalMillis the sender's {@code hello-interval}; 0 from releases before 0.4.0
+   * @param signal about the sender's connections; releases up to 0.3.0 leave it out
    */
   record Hello(
       int version,
@@ -73,7 +74,8 @@ public sealed interface NodeCommand {
       Optional<Map<String, String>> moved,
       Optional<Map<String, Integer>> applications,
       Optional<NodeCondition> condition,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long intervalMillis)
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long intervalMillis,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Connections.Signal> signal)
       implements NodeCommand, NodeMessage {
 
     /** Of a node without damaged replicas. */
@@ -102,7 +104,8 @@ public sealed interface NodeCommand {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          0);
+          0,
+          Optional.empty());
     }
   }
 

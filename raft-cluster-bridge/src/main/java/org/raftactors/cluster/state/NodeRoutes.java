@@ -96,6 +96,7 @@ public final class NodeRoutes implements Routes {
     Presence presence = state.presence();
     NodeId node = replica.node();
     return presence.isPresent(node)
+        && !presence.connections().isMissed(node)
         && keepsUp(presence.conditions().disk(node))
         && (node.equals(self)
             || !(presence.isSuspected(node) || presence.conditions().isStopping(node)));
@@ -129,6 +130,13 @@ public final class NodeRoutes implements Routes {
         && hosted != null
         && hosted.replica(mine.id()) != null
         && !lacks(self, partition.id());
+  }
+
+  @Override
+  public Optional<ActorRef<RaftPartition.Command>> forRequests(
+      PartitionId partition, ReplicaId replica) {
+    Optional<ActorRef<RaftPartition.Command>> relayed = others.relayed(partition, replica);
+    return relayed.isPresent() && state.isMapped() ? relayed : replica(partition, replica);
   }
 
   private boolean lacks(NodeId node, PartitionId partition) {

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,8 @@ import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.process.ProcessEnvironment;
@@ -119,7 +122,7 @@ public final class NodeState {
     this.eagerPartitions = settings.eagerPartitions();
     this.releases = new Releases(settings.self(), process::nanoTime);
     this.standstill = new Standstill(process::nanoTime, process::currentTimeMillis);
-    this.presence = new Presence(settings.self(), settings.helloInterval());
+    this.presence = new Presence(settings.self(), settings.helloInterval(), process::nanoTime);
   }
 
   /**
@@ -242,8 +245,8 @@ public final class NodeState {
   }
 
   /**
-   * The map that clients send their requests by; it may have come from another node. Nothing
-   * durable follows that one: recovery takes this node's data to be no newer than its own map.
+   * The map that clients send their requests by; it may have come from another node. No replica is
+   * created or deleted by that map, since a recovery expects such changes in this node's own log.
    */
   public ClusterMap routingMap() {
     ClusterMap lent = borrowed;
@@ -403,6 +406,22 @@ public final class NodeState {
 
   public Steering steering() {
     return steering;
+  }
+
+  /** Tells whether a node has good connections to a working majority of a partition's voters. */
+  public boolean hasConnectedMajority(PartitionId id, NodeId node) {
+    List<NodeId> voters =
+        Stream.ofNullable(map().partition(id))
+            .flatMap(partition -> partition.replicas().stream())
+            .filter(replica -> replica.role() == ReplicaRole.VOTER)
+            .map(MappedReplica::node)
+            .toList();
+    long connected =
+        voters.stream()
+            .filter(each -> presence.works(id, each))
+            .filter(each -> presence.connections().areConnected(node, each))
+            .count();
+    return 2 * connected > voters.size();
   }
 
   /** The nodes that are heard. */

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
@@ -65,13 +66,15 @@ public final class Presence {
   private final IgnoredNodes ignored = new IgnoredNodes(intervals::get);
   private final Announcements announcements = new Announcements(this::elapsed);
   private final Conditions conditions = new Conditions(this::elapsed);
+  private final Connections connections;
   private final Map<NodeId, Absence> absences = new ConcurrentHashMap<>();
   private volatile Set<NodeId> suspected = Set.of();
   private volatile Optional<ClusterMap> followed = Optional.empty();
 
-  Presence(NodeId self, Duration interval) {
+  Presence(NodeId self, Duration interval, LongSupplier nanos) {
     this.self = self;
     this.interval = interval;
+    this.connections = new Connections(self, this::isPresent, nanos);
   }
 
   /** The node that hears the others. */
@@ -91,6 +94,11 @@ public final class Presence {
   /** What the nodes have told about their disks and their stops. */
   public Conditions conditions() {
     return conditions;
+  }
+
+  /** The quality of the network between the nodes. */
+  public Connections connections() {
+    return connections;
   }
 
   /** An interval is over. Called by one thread. */
@@ -253,6 +261,14 @@ public final class Presence {
     return 2 * working > voters.size() && 2 * (working - returned) <= voters.size();
   }
 
+  /** Tells whether a node is heard, and its replica of a partition is known to have no trouble. */
+  public boolean works(PartitionId partition, NodeId node) {
+    return isPresent(node)
+        && conditions.disk(node).stores()
+        && !damaged(node).contains(partition)
+        && !announcements.lacks(node, partition);
+  }
+
   /** The partitions whose replicas on a node are damaged. */
   public Set<PartitionId> damaged(NodeId node) {
     Heard last = heard.get(node);
@@ -270,6 +286,11 @@ public final class Presence {
       @Override
       public boolean isSuspected(NodeId node) {
         return Presence.this.isSuspected(node) || disk(node).isSlow();
+      }
+
+      @Override
+      public boolean areConnected(NodeId one, NodeId other) {
+        return connections.areConnected(one, other);
       }
 
       @Override

@@ -77,6 +77,36 @@ public final class ReplicaRefs {
     return others(partition).getOrDefault(replica, Optional.empty());
   }
 
+  /** Returns a replica through a relay, if its node has no good connection to this node. */
+  Optional<ActorRef<RaftPartition.Command>> relayed(PartitionId id, ReplicaId replica) {
+    Map<String, String> relays = state.presence().connections().relays();
+    if (relays.isEmpty()) {
+      return Optional.empty();
+    }
+    ClusterMap map = maps.get();
+    MappedPartition partition = map.partition(id);
+    MappedReplica target = partition == null ? null : partition.replica(replica);
+    if (partition == null || target == null) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(relays.get(target.node().value()))
+        .map(map::named)
+        .flatMap(relay -> addresses.through(relay, partition, target));
+  }
+
+  /** Finds another replica of a partition. A map from another node may know more of them. */
+  private Optional<ActorRef<RaftPartition.Command>> peer(PartitionId id, ReplicaId replica) {
+    ClusterMap fetched = state.routingMap();
+    MappedPartition partition =
+        fetched.version() > maps.get().version() ? fetched.partition(id) : null;
+    MappedReplica other = partition == null ? null : partition.replica(replica);
+    MappedNode node =
+        other == null || other.node().equals(self) ? null : fetched.node(other.node());
+    return partition == null || node == null
+        ? find(id, replica)
+        : Optional.of(addresses.peer(node, partition, replica));
+  }
+
   /** The surroundings of this node's replica of a partition. */
   public ReplicaLookup lookup(
       PartitionId partition,
@@ -104,7 +134,7 @@ public final class ReplicaRefs {
       implements ReplicaLookup {
     @Override
     public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {
-      return refs.find(partition, replica);
+      return refs.peer(partition, replica);
     }
 
     @Override
@@ -146,12 +176,12 @@ public final class ReplicaRefs {
 
     @Override
     public boolean admitsHostedEntries() {
-      return state.map().level() >= ClusterMap.HOSTED_LEVEL;
+      return state.routingMap().level() >= ClusterMap.HOSTED_LEVEL;
     }
 
     @Override
     public boolean admitsThirdReleaseEntries() {
-      return state.map().level() >= ClusterMap.THIRD_RELEASE_LEVEL;
+      return state.routingMap().level() >= ClusterMap.THIRD_RELEASE_LEVEL;
     }
 
     @Override

@@ -104,7 +104,8 @@ class FollowingNodesTest {
             moved,
             Optional.empty(),
             Optional.empty(),
-            0));
+            0,
+            Optional.empty()));
   }
 
   private void fallSilent() {

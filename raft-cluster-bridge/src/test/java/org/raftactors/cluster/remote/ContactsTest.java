@@ -33,7 +33,7 @@ class ContactsTest {
   private boolean hear(String host, String node, String... lineage) {
     return contacts.heard(
         new Place(host, 1),
-        new Heard(new NodeId(node), List.of(lineage), List.of(), List.of(), false));
+        new Heard(new NodeId(node), List.of(lineage), List.of(), List.of(), false, List.of()));
   }
 
   private void rounds(int count, Runnable answers) {
@@ -112,7 +112,8 @@ class ContactsTest {
   void plainPathOfAnOlderNode_isUsedOnlyWhileAnotherNodeVouchesForIt() {
     List<Detour> detours = List.of(new Detour("n3", "moved", 1, true));
     contacts.heard(
-        new Place("a", 1), new Heard(new NodeId("n1"), List.of("own"), detours, List.of(), false));
+        new Place("a", 1),
+        new Heard(new NodeId("n1"), List.of("own"), detours, List.of(), false, List.of()));
     assertThat(way("n3").plain()).isTrue();
     assertThat(contacts.nextRound(MAP)).contains(new Place("moved", 1));
     rounds(1, () -> {});

@@ -22,7 +22,7 @@ class PresenceTest {
   private static final PartitionId FIRST = new PartitionId(1);
   private static final PartitionId SECOND = new PartitionId(2);
 
-  private final Presence presence = new Presence(SELF, Duration.ofSeconds(1));
+  private final Presence presence = new Presence(SELF, Duration.ofSeconds(1), () -> 0);
 
   private void pass(int intervals) {
     for (int i = 0; i < intervals; i++) {

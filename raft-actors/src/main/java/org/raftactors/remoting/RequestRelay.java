@@ -1,0 +1,197 @@
+package org.raftactors.remoting;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.ActorRefProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.InternalActorRef;
+import org.apache.pekko.actor.VirtualPathContainer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.event.NoMarkerLogging$;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.BatchResults;
+import org.raftactors.Describe;
+import org.raftactors.HostedResult;
+import org.raftactors.PartitionStatus;
+import org.raftactors.ProposalResult;
+import org.raftactors.ProposeBatch;
+import org.raftactors.ProposeHosted;
+import org.raftactors.RaftPartition;
+import org.raftactors.Read;
+import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
+import org.raftactors.UnknownReason;
+import org.raftactors.WakeUp;
+import org.raftactors.WrongGeneration;
+import org.raftactors.codec.MessagePart;
+import org.raftactors.core.log.Payload;
+import scala.collection.Iterator;
+
+/**
+ * Passes a client's requests on to a replica that the client does not reach, and passes the answers
+ * back. The relay keeps nothing about a request, and has no mailbox. Its actor paths say where each
+ * message goes:
+ *
+ * <ul>
+ *   <li>{@code /temp/NAME/NODE/REPLICA} takes the requests for a replica on another node.
+ *   <li>{@code /temp/NAME/CLIENT} takes the answers for a client, whose address it encodes.
+ * </ul>
+ *
+ * <p>Each message is passed on at most once, and in order. So a relay can only lose or delay
+ * messages, as the network can. The replica gets an ordinary request, and may run any release.
+ */
+public final class RequestRelay {
+
+  /** Finds the replicas that the relay passes requests to. Called by any thread. */
+  @FunctionalInterface
+  public interface Targets {
+
+    /** Returns the replica of this actor name, unless its node cannot be reached at present. */
+    Optional<ActorRef<RaftPartition.Command>> find(String node, String replica);
+  }
+
+  private static final ReadResult<Object> TOO_LARGE =
+      ReadResult.Rejected.of(RejectCause.ANSWER_TOO_LARGE, Duration.ZERO);
+  private static final ReadResult<Object> BUSY =
+      ReadResult.Rejected.of(RejectCause.LARGE_ANSWERS_BUSY, Duration.ofMillis(100));
+  private static final List<ProposalResult<byte[]>> LOST =
+      List.of(new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST));
+
+  private final ActorRefProvider provider;
+  private final ActorRefResolver resolver;
+  private final LargeMessages large;
+  private final ActorPath root;
+  private final Targets targets;
+
+  private RequestRelay(ActorSystem<?> system, String name, Targets targets) {
+    this.provider = ((ExtendedActorSystem) system.classicSystem()).provider();
+    this.resolver = ActorRefResolver.get(system);
+    this.large = LargeMessages.get(system);
+    this.root = provider.tempContainer().path().child(name);
+    this.targets = targets;
+  }
+
+  /** Opens a relay at {@code /temp/NAME}, which lasts as long as the actor system. */
+  public static void open(ActorSystem<?> system, String name, Targets targets) {
+    RequestRelay relay = new RequestRelay(system, name, targets);
+    relay.provider.registerTempActor(relay.new Entrance(List.of()), relay.root);
+  }
+
+  /** One of the relay's paths. Remoting resolves a path by asking the root for its descendant. */
+  private final class Entrance extends VirtualPathContainer {
+    private static final long serialVersionUID = 1L;
+
+    private final transient List<String> names;
+
+    Entrance(List<String> names) {
+      super(provider, root.descendant(names), provider.tempContainer(), NoMarkerLogging$.MODULE$);
+      this.names = names;
+    }
+
+    @Override
+    public InternalActorRef getChild(Iterator<String> below) {
+      List<String> all = new ArrayList<>(names);
+      while (below.hasNext()) {
+        all.add(below.next());
+      }
+      return new Entrance(all);
+    }
+
+    @Override
+    public void $bang(Object message, org.apache.pekko.actor.@Nullable ActorRef sender) {
+      if (names.size() == 1) {
+        passBack(names.get(0), message);
+      } else if (names.size() == 2) {
+        Object whole = message instanceof MessagePart part ? large.join(part) : message;
+        targets.find(names.get(0), names.get(1)).ifPresent(replica -> passOn(replica, whole));
+      }
+    }
+  }
+
+  private void passOn(ActorRef<RaftPartition.Command> to, @Nullable Object request) {
+    if (request instanceof ProposeBatch batch) {
+      send(
+          to,
+          new ProposeBatch(batch.id(), batch.commands(), back(batch.replyTo()), batch.generation()),
+          batch.commands());
+    } else if (request instanceof ProposeHosted batch) {
+      send(
+          to,
+          new ProposeHosted(
+              batch.id(), batch.requests(), back(batch.replyTo()), batch.generation()),
+          batch.requests());
+    } else if (request instanceof Read read) {
+      ActorRef<?> replyTo = back(read.replyTo());
+      send(
+          to,
+          new Read(read.query(), read.level(), read.resultEncoded(), replyTo, read.generation()),
+          List.of(read.query()));
+    } else if (request instanceof Describe describe) {
+      to.tell(new Describe(back(describe.replyTo())));
+    } else if (request instanceof WakeUp wakeUp) {
+      to.tell(wakeUp);
+    }
+  }
+
+  private void send(
+      ActorRef<RaftPartition.Command> to, RaftPartition.Command request, List<Payload> payloads) {
+    // Each payload also takes a few bytes for its length and its checksum.
+    long bytes = payloads.stream().mapToLong(each -> each.length() + 16L).sum();
+    to.tell(large.fit(to, request, bytes));
+  }
+
+  private <T> ActorRef<T> back(ActorRef<?> client) {
+    byte[] address = resolver.toSerializationFormat(client).getBytes(StandardCharsets.UTF_8);
+    return Adapter.toTyped(
+        new Entrance(List.of(Base64.getUrlEncoder().withoutPadding().encodeToString(address))));
+  }
+
+  private void passBack(String encoded, Object answer) {
+    ActorRef<Object> client = resolver.resolveActorRef(decode(encoded));
+    if (answer instanceof BatchResults some) {
+      passResults(
+          client, answer, some.results(), new BatchResults(some.batch(), some.first(), LOST));
+    } else if (answer instanceof HostedResult some) {
+      passResults(
+          client, answer, some.results(), new HostedResult(some.batch(), some.first(), LOST));
+    } else if (answer instanceof ReadResult.Answered<?> done
+        && done.result() instanceof byte[] bytes) {
+      large.answerRead(client, answer, bytes.length, TOO_LARGE, BUSY);
+    } else if (answer instanceof ReadResult
+        || answer instanceof WrongGeneration
+        || answer instanceof PartitionStatus) {
+      client.tell(answer);
+    }
+  }
+
+  /** An exception would restart remoting's inbound stream, so a wrong path is a dead letter. */
+  private String decode(String encoded) {
+    try {
+      return new String(Base64.getUrlDecoder().decode(encoded), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException noAddress) {
+      return provider.deadLetters().path().toSerializationFormat();
+    }
+  }
+
+  /** A result that exceeds a frame comes alone. Other results are dropped if too many wait. */
+  private void passResults(
+      ActorRef<Object> client, Object answer, List<ProposalResult<byte[]>> results, Object lost) {
+    long bytes = 0;
+    for (ProposalResult<byte[]> result : results) {
+      bytes += result instanceof ProposalResult.Committed<byte[]> done ? done.result().length : 0;
+    }
+    if (results.size() == 1 && large.needsParts(client, bytes)) {
+      large.answerCommand(client, answer, bytes, lost);
+    } else {
+      var unused = large.offerResults(client, answer, bytes);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package org.raftactors.cluster.node;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.cluster.hosting.HandOver;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.monitoring.Monitor;
+import org.slf4j.event.Level;
+
+/**
+ * Gives leaderships to better connected nodes while this node's network has a lasting trouble. A
+ * failed transfer holds up writes for an election timeout, so the pause between attempts then
+ * grows. It belongs to the node's actor, and nothing is durable.
+ */
+final class NetworkUpkeep {
+
+  /** Hello intervals between two attempts. */
+  private static final int SHORTEST_PAUSE = 8;
+
+  private static final int LONGEST_PAUSE = 48;
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+  private final ActorSystem<?> system;
+  private final NodeState state;
+  private CompletableFuture<Boolean> attempt = CompletableFuture.completedFuture(true);
+  private long attempts;
+  private int pause = SHORTEST_PAUSE;
+  private int waited;
+
+  NetworkUpkeep(ActorSystem<?> system, NodeState state) {
+    this.system = system;
+    this.state = state;
+  }
+
+  /** Ends a hello interval. */
+  void tick() {
+    List<String> missed = state.presence().connections().lastingTroubles();
+    if (missed.isEmpty()) {
+      attempts = 0;
+      pause = SHORTEST_PAUSE;
+    } else if (attempt.isDone()
+        && (attempts == 0 || ++waited >= (attempt.join() ? SHORTEST_PAUSE : pause))) {
+      if (attempts == 0) {
+        Monitor.get(system)
+            .report(
+                Level.WARN,
+                "node %s has no good connection to %s, so it uses other nodes as relays, and gives its leaderships to better connected nodes. Check the network"
+                    .formatted(state.presence().self(), missed));
+      }
+      pause = Math.min(LONGEST_PAUSE, 2 * (attempt.join() ? SHORTEST_PAUSE : pause));
+      waited = 0;
+      attempt =
+          HandOver.toBetterConnectedNodes(system, state, attempts++, PATIENCE)
+              .toCompletableFuture();
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package org.raftactors.cluster.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.state.Connections.Signal;
+
+class ConnectionsTest {
+
+  private static final NodeId N1 = new NodeId("n1");
+  private static final NodeId N2 = new NodeId("n2");
+  private static final NodeId N3 = new NodeId("n3");
+
+  private final Set<NodeId> silent = new HashSet<>();
+  private long millis;
+  private long count;
+  private final Connections connections =
+      new Connections(N1, node -> !silent.contains(node), () -> millis * 1_000_000);
+
+  private void hello(NodeId from, long roundTrip, String... connected) {
+    Optional<Long> echo = Optional.of(millis - roundTrip);
+    connections.heard(from, Optional.of(new Signal(count, 0, echo, true, List.of(connected))));
+  }
+
+  private void hellosOfN2(int hellos, long roundTrip, long apart) {
+    for (int i = 0; i < hellos; i++) {
+      millis += apart;
+      count++;
+      hello(N2, roundTrip, "n1");
+      connections.tick(List.of(N2, N3));
+    }
+  }
+
+  @Test
+  void connection_isPoorFromFourLateSamplesUntilSixAreGood() {
+    hellosOfN2(3, 600, 1_500);
+    assertThat(connections.own()).containsExactly("n2");
+    hellosOfN2(1, 600, 1_500);
+    assertThat(connections.own()).isEmpty();
+    assertThat(connections.signalFor(N2).hearsWell()).isFalse();
+    hellosOfN2(5, 1, 1_500);
+    assertThat(connections.own()).isEmpty();
+    hellosOfN2(1, 1, 1_500);
+    assertThat(connections.own()).containsExactly("n2");
+  }
+
+  @Test
+  void lateHellos_countOnce_whenTheyHaveWaitedForOnePause() {
+    hellosOfN2(10, 5_000, 1);
+
+    assertThat(connections.own()).containsExactly("n2");
+  }
+
+  @Test
+  void silentNode_isNoTrouble_unlessAnotherNodeReachesIt() {
+    silent.add(N3);
+    hellosOfN2(20, 1, 500);
+    assertThat(connections.lastingTroubles()).isEmpty();
+    assertThat(connections.relays()).isEmpty();
+
+    hello(N2, 1, "n1", "n3");
+    connections.tick(List.of(N2, N3));
+    assertThat(connections.relays()).isEqualTo(Map.of("n3", "n2"));
+    assertThat(connections.isOutdone()).isFalse();
+
+    for (int i = 0; i < 13; i++) {
+      connections.tick(List.of(N2, N3));
+    }
+    assertThat(connections.lastingTroubles()).containsExactly("n3");
+    assertThat(connections.isOutdone()).isTrue();
+  }
+
+  @Test
+  void nodeOfAnEarlierRelease_isConnectedButNoRelay() {
+    silent.add(N3);
+    connections.heard(N2, Optional.empty());
+    connections.tick(List.of(N2, N3));
+
+    assertThat(connections.areConnected(N1, N2)).isTrue();
+    assertThat(connections.isDeaf(N2)).isFalse();
+    assertThat(connections.count(N2)).isNegative();
+    assertThat(connections.relays()).isEmpty();
+  }
+}
