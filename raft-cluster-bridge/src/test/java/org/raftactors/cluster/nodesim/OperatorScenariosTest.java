@@ -52,6 +52,7 @@ class OperatorScenariosTest {
   @ValueSource(strings = {"cancel", "repair", "outwait"})
   void moveToANodeThatTheLeaderDoesNotReach_ends_byEachAdvice(String advice) {
     Machine target = prepareAMove(Map.of("raft-actors.node.repair-after", "70s"));
+    drainAllBut(leaderOf(P1));
     cut(leaderOf(P1), target);
     move(bystander(), target);
 
@@ -66,6 +67,7 @@ class OperatorScenariosTest {
     Machine director = leaderOf(ClusterMap.SYSTEM);
     Machine leader = holders().stream().filter(each -> each != director).findFirst().orElseThrow();
     cluster.ask(leader, node -> node.leaders().transfer(P1, id(leader)));
+    drainAllBut(leader, director);
     cut(leader, director);
     move(director, target);
 
@@ -197,6 +199,16 @@ class OperatorScenariosTest {
     }
     cluster.pass(5);
     return free;
+  }
+
+  /** Otherwise the leaderships would move around a cut by themselves, and need no advice. */
+  private void drainAllBut(Machine... leading) {
+    for (Machine each : cluster.site.machines()) {
+      if (!List.of(leading).contains(each)) {
+        cluster.ask(each, node -> node.cluster().drain(id(each)));
+      }
+    }
+    cluster.pass(10);
   }
 
   /** Returns a node with a replica of p1 that no cut between the leaders touches. */

@@ -16,9 +16,11 @@ import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.faults.OldCopies;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.faults.SpaceFault;
+import org.raftactors.cluster.nodesim.judges.Bystanders;
 import org.raftactors.cluster.nodesim.judges.Convergence;
 import org.raftactors.cluster.nodesim.judges.Copies;
 import org.raftactors.cluster.nodesim.judges.Exits;
+import org.raftactors.cluster.nodesim.judges.Expiries;
 import org.raftactors.cluster.nodesim.judges.Explanations;
 import org.raftactors.cluster.nodesim.judges.Maps;
 import org.raftactors.cluster.nodesim.judges.Plans;
@@ -151,6 +153,8 @@ final class Run {
       if (storm.hasHealed() && losses.hasLostNothing() && !site.hasLostData()) {
         clusters.clients().demandArrivals();
       }
+      new Bystanders(site, clusters.clients()).demand();
+      new Expiries(site).demandSometimes(round);
       new Promptness(site, clusters.clients()).demand(round);
       new Explanations(site, progress, round).demandTheTruth();
       if (losses.rebuildIfStruck()) {

@@ -1,7 +1,10 @@
 package org.raftactors.cluster.nodesim.judges;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -9,6 +12,11 @@ import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.cluster.nodesim.state.StateDisk;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.monitoring.Monitor;
 
@@ -23,6 +31,66 @@ record Hindrances(Site site, String cluster) {
     return site.marks(machine).contains(Mark.POWER_CUT)
         && machine.disk().files(NodeConfiguration.DIRECTORY).stream()
             .anyMatch(file -> file.endsWith(".log.unreadable"));
+  }
+
+  /** Tells whether a replica runs, and no longer restricts its votes. */
+  boolean hasCaughtUpSinceItsStart(Machine machine, PartitionId partition) {
+    return site.serving().contains(machine)
+        && Monitor.get(machine.process().system()).replica(partition).stream()
+            .anyMatch(each -> each.status().caughtUp() && !each.vitals().cautious());
+  }
+
+  /** Tells whether a machine has a voter that stays, has its state, and is not drained. */
+  boolean mayLead(Machine machine, PartitionId id) {
+    if (!site.serving().contains(machine) || hasLostItsState(machine, id)) {
+      return false;
+    }
+    ClusterMap map = machine.process().state().map();
+    MappedNode node = map.node(new NodeId(machine.nodeId()));
+    MappedPartition partition = map.partition(id);
+    MappedReplica replica =
+        node == null || partition == null ? null : partition.replicaOn(node.id());
+    return replica != null
+        && replica.role() == ReplicaRole.VOTER
+        && node.mayLead()
+        && !machine.process().state().presence().damaged(node.id()).contains(id)
+        && !machine.process().state().presence().announcements().lacks(node.id(), id);
+  }
+
+  /** Tells whether a machine reaches a node whose map names the machine's replica. */
+  boolean canFetchItsPlace(Machine machine, PartitionId partition) {
+    return lendersOf(machine)
+        .flatMap(each -> Majorities.View.of(each).partition(partition).stream())
+        .flatMap(each -> each.replicas().stream())
+        .anyMatch(replica -> replica.node().value().equals(machine.nodeId()));
+  }
+
+  /** Returns the other nodes from which a machine can fetch the map. */
+  Stream<Machine> lendersOf(Machine machine) {
+    return site.serving().stream()
+        .filter(each -> each != machine && site.network().isSound(each.name(), machine.name()))
+        .filter(each -> each.process().state().map().version() > 0);
+  }
+
+  /**
+   * reshaping.md, "Failures during a plan": keys wait for a split or merge, and so for its other
+   * majorities, only from its first entry until they have their new owner.
+   */
+  boolean waitsForItsPlan(ClusterPartition partition, PartitionPlan plan) {
+    DiskLogs.Partition logs = logs(partition.id());
+    if (plan.kind() == PartitionPlan.Kind.MOVE) {
+      return false;
+    } else if (logs.configurations().stream()
+        .anyMatch(each -> !each.fence().admits(partition.generation()))) {
+      return true;
+    } else if (plan.partition().equals(partition.id())) {
+      return false;
+    }
+    return plan.kind() == PartitionPlan.Kind.SPLIT
+        ? site.machines().stream()
+            .allMatch(each -> logs.commitIndexOn(each) <= logs.baseIndexOn(each))
+        : plan.stage() == PartitionPlan.Stage.ABSORBING
+            || plan.stage() == PartitionPlan.Stage.FINISHING;
   }
 
   /**

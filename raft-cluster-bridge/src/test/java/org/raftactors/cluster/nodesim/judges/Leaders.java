@@ -16,7 +16,7 @@ import org.raftactors.core.Role;
 /**
  * The leaders that a plan depends on, as their own replicas report them. requests.md, "When the
  * network is cut": the leader of the system partition must reach the leaders of a plan's
- * partitions.
+ * partitions, which it may not if no voter reaches all nodes.
  */
 record Leaders(Site site) {
 
@@ -45,7 +45,7 @@ record Leaders(Site site) {
         .toList();
   }
 
-  private List<Machine> of(PartitionId partition) {
+  List<Machine> of(PartitionId partition) {
     return site.serving().stream().filter(each -> leads(each, partition)).toList();
   }
 

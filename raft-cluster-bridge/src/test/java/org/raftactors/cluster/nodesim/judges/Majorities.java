@@ -166,14 +166,21 @@ final class Majorities {
   }
 
   /**
-   * requests.md, "When the network is cut": no node forwards requests, and a leader stays as long
-   * as it reaches a majority. Returns such voters that a machine is cut from.
+   * requests.md, "When the network is cut": a leader that reaches a majority stays, unless a voter
+   * that may lead is better connected. Tells whether a machine may stay cut from such a leader.
    */
-  List<Machine> possibleLeadersCutFrom(Machine machine, PartitionId partition) {
-    return voters(partition).stream()
-        .filter(voter -> runs(voter) && isCut(machine, voter))
-        .filter(voter -> reachesAMajority(voter, partition))
-        .toList();
+  private boolean mayBeCutFromTheLeader(Machine machine, PartitionId partition) {
+    List<Machine> voters = voters(partition);
+    return voters.stream()
+            .anyMatch(
+                each -> runs(each) && isCut(machine, each) && reachesAMajority(each, partition))
+        && voters.stream().noneMatch(each -> mustTakeOver(each, partition));
+  }
+
+  private boolean mustTakeOver(Machine voter, PartitionId partition) {
+    return isHealthy(voter)
+        && hindrances.mayLead(voter, partition)
+        && site.machines().stream().allMatch(each -> !runs(each) || isSound(voter, each));
   }
 
   private static boolean runs(Machine machine) {
@@ -222,30 +229,29 @@ final class Majorities {
   }
 
   private boolean reachesLeaders(Machine machine, List<PartitionId> partitions) {
-    return partitions.stream().allMatch(each -> possibleLeadersCutFrom(machine, each).isEmpty());
+    return partitions.stream().noneMatch(each -> mayBeCutFromTheLeader(machine, each));
   }
 
   /** Returns all machines that belong to some working majority that a partition needs to serve. */
   List<Machine> ableToServe(ClusterPartition partition) {
     PartitionPlan plan = partition.plan().orElse(null);
     List<PartitionId> own = List.of(partition.id());
-    // reshaping.md, "Failures during a plan": the keys of a split or merge wait while its other
-    // partition or the system partition has no majority.
-    if (plan != null && plan.kind() != PartitionPlan.Kind.MOVE) {
-      return groupToChange(
-          Stream.concat(own.stream(), neededBy(plan).stream()).toList(),
-          each -> !hindrances.holdsUp(each, plan));
+    Predicate<Machine> usable =
+        each ->
+            plan == null
+                || plan.kind() == PartitionPlan.Kind.MOVE
+                || !hindrances.holdsUp(each, plan);
+    if (plan != null && hindrances.waitsForItsPlan(partition, plan)) {
+      return groupToChange(Stream.concat(own.stream(), neededBy(plan).stream()).toList(), usable);
     }
-    return groupsFor(own, each -> plan == null || !hindrances.holdsUp(each, plan))
-        .flatMap(List::stream)
-        .distinct()
-        .toList();
+    return groupsOf(own, usable.and(this::mayRun)).flatMap(List::stream).distinct().toList();
   }
 
-  /** Tells whether a configuration that may be in force takes one of these voters away. */
-  boolean losesAVoter(PartitionId partition, List<Machine> former) {
+  /** Tells whether a configuration from before some time takes one of these voters away. */
+  boolean losesAVoter(PartitionId partition, List<Machine> former, long before) {
     DiskLogs.Partition logs = logs(partition);
     return logs.configurations().stream()
+        .filter(each -> logs.firstWrittenAt(each) < before)
         .anyMatch(each -> !logs.machinesOf(each.voters()).containsAll(former));
   }
 
@@ -300,6 +306,10 @@ final class Majorities {
                     !informed.contains(each)
                         || hindrances.lacksRoomForTheMap(each)
                         || hindrances.cannotCatchUp(each, informed, SYSTEM))
+            .filter(
+                each ->
+                    !voters(partition).contains(each)
+                        || !hindrances.canFetchItsPlace(each, partition))
             .toList();
     return !unaware.isEmpty()
         && groupsFor(List.of(partition), any -> true)
@@ -352,8 +362,11 @@ final class Majorities {
   }
 
   private Stream<List<Machine>> groupsFor(List<PartitionId> partitions, Predicate<Machine> usable) {
-    List<Machine> starting =
-        site.machines().stream().filter(this::canStart).filter(usable).toList();
+    return groupsOf(partitions, usable.and(this::canStart));
+  }
+
+  private Stream<List<Machine>> groupsOf(List<PartitionId> partitions, Predicate<Machine> usable) {
+    List<Machine> starting = site.machines().stream().filter(usable).toList();
     return groups.stream()
         .filter(starting::containsAll)
         .filter(group -> partitions.stream().allMatch(each -> isMajority(group, each)));
@@ -400,10 +413,15 @@ final class Majorities {
                   present.stream()
                       .filter(each -> !hindrances.cannotCatchUp(each, present, partition))
                       .toList();
-              long sure = storing.stream().filter(each -> !doubting.contains(each)).count();
+              long sure = storing.stream().filter(each -> !isInDoubt(each, partition)).count();
               return 2 * sure > voters.size()
                   || (present.size() == voters.size() && 2 * storing.size() > voters.size());
             });
+  }
+
+  /** disks.md, "Why a partition waits": the doubt ends when the replica has caught up. */
+  boolean isInDoubt(Machine machine, PartitionId partition) {
+    return doubting.contains(machine) && !hindrances.hasCaughtUpSinceItsStart(machine, partition);
   }
 
   private static boolean isMajority(List<Machine> group, Set<String> nodes) {
@@ -417,6 +435,14 @@ final class Majorities {
         .filter(replica -> replica.role() != ClusterPartition.Role.LEARNER)
         .map(replica -> replica.node().value())
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** A node needs no majority of the nodes until it is restarted or paused. */
+  boolean mayRun(Machine machine) {
+    return canStart(machine)
+        || (site.serving().contains(machine)
+            && machine.process().process().isRunning()
+            && machine.process().state().standstill().isRuledOut());
   }
 
   /**

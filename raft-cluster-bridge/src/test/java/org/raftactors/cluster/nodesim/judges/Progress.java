@@ -11,7 +11,6 @@ import java.util.function.Supplier;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.PartitionPlan;
-import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -19,7 +18,6 @@ import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
-import org.raftactors.core.Role;
 
 /**
  * Judges progress without healing. If a majority of a partition's voters is up, connected and has
@@ -31,10 +29,12 @@ public final class Progress {
   public static final Duration PATIENCE = Duration.ofSeconds(60);
 
   private static final Duration RETRY = Duration.ofMillis(500);
-  private static final Duration LOOK_FOR_LEADERS = Duration.ofSeconds(5);
+
+  /** The time in which the nodes must have noticed that a network is slow. */
+  private static final Duration UNTIL_NOTICED = Duration.ofSeconds(20);
 
   private record Demand(
-      String key, Machine machine, ClusterPartition partition, List<Machine> voters) {
+      String key, Machine machine, ClusterPartition partition, List<Machine> voters, long madeAt) {
     @Override
     public String toString() {
       return key + " through " + machine;
@@ -65,7 +65,8 @@ public final class Progress {
 
   /** Demands progress, and demands it again after one of the serving nodes has been restarted. */
   public void demandAlsoAfterARestart(int round) {
-    List<Machine> serving = demand();
+    List<Machine> served = demand();
+    List<Machine> serving = served.stream().filter(new Majorities(site, view)::canStart).toList();
     if (!serving.isEmpty()) {
       Machine restarted = serving.get(world.random("restart " + round).nextInt(serving.size()));
       world.trace().add("progress", "restart " + restarted);
@@ -104,7 +105,7 @@ public final class Progress {
     demands.forEach(each -> tryUntilDone(each, open, attempt));
     world.trace().add("progress", "demanded: " + open);
     world.count(open.isEmpty() ? "calm without a majority" : "calm with a majority");
-    if (!await(open)) {
+    if (!world.runUntil(open::isEmpty, PATIENCE)) {
       view = View.newest(site).orElse(view);
       Majorities majorities = new Majorities(site, view);
       open.removeAll(
@@ -114,20 +115,6 @@ public final class Progress {
       }
     }
     return demands.stream().map(Demand::machine).filter(Machine::isWanted).toList();
-  }
-
-  /** Waits for the open demands. requests.md, "When the network is cut", excuses some early. */
-  private boolean await(List<Demand> open) {
-    long end = world.now() + PATIENCE.toNanos();
-    while (world.now() < end && !world.runUntil(open::isEmpty, LOOK_FOR_LEADERS)) {
-      view = View.newest(site).orElse(view);
-      for (Demand demand : List.copyOf(open)) {
-        if (isCutFromTheLeader(demand) && open.remove(demand)) {
-          world.count("excused: cut from the leader");
-        }
-      }
-    }
-    return open.isEmpty();
   }
 
   /** Demands that each partition serves, through whichever node. */
@@ -173,7 +160,7 @@ public final class Progress {
       if (key != null) {
         List<Machine> voters = majorities.voters(partition.id());
         mustServe(majorities, partition)
-            .forEach(each -> demands.add(new Demand(key, each, partition, voters)));
+            .forEach(each -> demands.add(new Demand(key, each, partition, voters, world.now())));
       }
     }
     return demands;
@@ -224,25 +211,31 @@ public final class Progress {
     boolean isReshaped =
         owner.generation() != demand.partition().generation()
             || owner.plan().filter(plan -> plan.kind() != PartitionPlan.Kind.MOVE).isPresent();
+    boolean isUnable = !majorities.ableToServe(owner).contains(machine);
     String excuse = null;
     if (!view.nodes().contains(machine.nodeId())) {
       excuse = "the node has left"; // nodes.md, "Removing a node"
-    } else if (!majorities.canStart(machine)) {
+    } else if (!majorities.mayRun(machine)
+        || (isUnable && demand.voters().stream().anyMatch(each -> isHeldBack(each, majorities)))) {
       excuse = "no majority of the nodes"; // operating.md, "Later starts"
     } else if (majorities.awaitsTheMap(machine)) {
       excuse = "the node awaits the map"; // the same section
     } else if (majorities.awaitsAFounder(machine)) {
       excuse = "the first start lacks a founder"; // operating.md, "The first start"
-    } else if (majorities.lacksRoomForTheMap(machine, owner.id())) {
+    } else if (majorities.lacksRoomForTheMap(machine, owner.id())
+        && !(site.serving().contains(machine)
+            && new Hindrances(site, view.cluster()).canFetchItsPlace(machine, owner.id()))) {
       excuse = "no room for the map"; // disks.md, "Snapshots that are lost or have no room"
-    } else if (isLedOverASlowNetwork(machine, owner.id(), majorities)) {
-      excuse = "slow network to the leader"; // overload.md, "A slow network"
-    } else if (majorities.losesAVoter(owner.id(), demand.voters())
+    } else if (isUnable
+        && demand.voters().stream().anyMatch(each -> majorities.isInDoubt(each, owner.id()))) {
+      excuse = "a voter is in doubt again"; // disks.md, "Why a partition waits"
+    } else if (majorities.losesAVoter(
+            owner.id(), demand.voters(), demand.madeAt() + UNTIL_NOTICED.toNanos())
         && majorities.needsAVoterOnASlowNetwork(machine, owner)) {
       excuse = "a remaining voter has a slow network"; // placement.md, "Nodes with bad disks"
     } else if (majorities.losesAVoterThatSeemedFull(machine, owner, demand.voters())) {
       excuse = "a voter without room was taken away"; // the same section
-    } else if (isReshaped && !majorities.ableToServe(owner).contains(machine)) {
+    } else if (isReshaped && isUnable) {
       excuse = "a split or merge lacks a majority"; // reshaping.md, "Failures during a plan"
     } else if (cannotLearnTheRange(demand, majorities)) {
       excuse = "no node has the new range"; // the same section
@@ -259,49 +252,32 @@ public final class Progress {
     return excuse != null;
   }
 
-  /** Tells whether a voter that a machine is cut from leads now, and can go on leading. */
-  private boolean isCutFromTheLeader(Demand demand) {
-    PartitionId id = view.ownerOf(demand.key()).orElse(demand.partition()).id();
-    return new Majorities(site, view)
-        .possibleLeadersCutFrom(demand.machine(), id).stream().anyMatch(each -> leads(each, id));
+  /** Tells whether a voter with a working disk waits for a majority of the nodes. */
+  private boolean isHeldBack(Machine voter, Majorities majorities) {
+    return voter.isWanted() && Majorities.hasWorkingDisk(site, voter) && !majorities.mayRun(voter);
   }
 
-  private boolean isLedOverASlowNetwork(Machine machine, PartitionId id, Majorities majorities) {
-    return majorities.voters(id).stream()
-        .filter(voter -> site.network().isSlow(voter.name(), machine.name()))
-        .anyMatch(voter -> !majorities.isCut(voter, machine) && leads(voter, id));
-  }
-
-  private boolean leads(Machine voter, PartitionId id) {
-    return site.serving().contains(voter)
-        && Explanations.askNode(voter, RaftNode::partitions).stream()
-            .flatMap(List::stream)
-            .anyMatch(status -> status.partition().equals(id) && status.role() == Role.LEADER);
-  }
-
-  /**
-   * Tells whether a node routes a key by an outdated map, and can get a newer map neither from the
-   * system partition nor from a node of the partition that the outdated map names.
-   */
+  /** Tells whether a node routes a key by an outdated map, and reaches no node with a newer map. */
   private boolean cannotLearnTheRange(Demand demand, Majorities majorities) {
     Machine machine = demand.machine();
+    Hindrances hindrances = new Hindrances(site, view.cluster());
     if (!site.serving().contains(machine)
-        || majorities.groupToChange(List.of(Majorities.SYSTEM), any -> true).contains(machine)) {
+        || (majorities.groupToChange(List.of(Majorities.SYSTEM), any -> true).contains(machine)
+            && !hindrances.lacksRoomForTheMap(machine))) {
       return false;
     }
     ClusterPartition known = View.of(machine).ownerOf(demand.key()).orElse(null);
     if (known == null) {
       // The node has yet to learn that the key's named application was created.
-      return site.serving().stream()
-          .filter(each -> site.network().isSound(each.name(), machine.name()))
+      return hindrances
+          .lendersOf(machine)
           .allMatch(each -> View.of(each).ownerOf(demand.key()).isEmpty());
     }
     long generation = known.generation();
     return majorities.logs(known.id()).configurations().stream()
             .anyMatch(each -> !each.fence().admits(generation))
-        && site.serving().stream()
-            .filter(each -> site.network().isSound(each.name(), machine.name()))
-            .filter(each -> majorities.voters(known.id()).contains(each))
+        && hindrances
+            .lendersOf(machine)
             .flatMap(each -> View.of(each).ownerOf(demand.key()).stream())
             .noneMatch(each -> each.generation() > generation);
   }

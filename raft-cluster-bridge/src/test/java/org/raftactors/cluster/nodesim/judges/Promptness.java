@@ -8,12 +8,15 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.core.Role;
@@ -53,7 +56,7 @@ public final class Promptness {
   public void demand(int round) {
     List<String> keys = Clients.keys(site);
     String key = keys.get(world.random("promptness " + round).nextInt(keys.size()));
-    Optional<Calm> calm = calmOf(key);
+    Optional<Calm> calm = calmOf(key).filter(each -> !each.callers().isEmpty());
     List<String> slow = List.of();
     for (int series = 0; series < 2 && calm.isPresent(); series++) {
       slow = slowRequests(calm.get().callers(), key, clients.kinds());
@@ -103,35 +106,45 @@ public final class Promptness {
   private Optional<Calm> calmOf(String key) {
     View view = View.newest(site).orElse(View.NONE);
     ClusterPartition partition = view.ownerOf(key).orElse(null);
-    if (partition == null || partition.plan().isPresent()) {
+    if (partition == null
+        || partition.plan().filter(plan -> plan.kind() != PartitionPlan.Kind.MOVE).isPresent()) {
       return Optional.empty();
     }
-    return new Majorities(site, view)
-        .ableToServe(partition).stream()
-            .filter(each -> site.serving().contains(each) && hasSoundNetwork(each.name()))
-            .flatMap(each -> Explanations.askNode(each, RaftNode::partitions).stream())
-            .flatMap(List::stream)
-            .filter(status -> status.partition().equals(partition.id()))
-            .filter(status -> status.role() == Role.LEADER && status.leaderPublished())
-            .findFirst()
-            .map(status -> new Calm(partition, status.term(), callersOf(partition)));
+    for (Machine each : new Majorities(site, view).ableToServe(partition)) {
+      if (site.serving().contains(each) && hasNoSlowNetwork(each.name())) {
+        for (PartitionStatus status :
+            Explanations.askNode(each, RaftNode::partitions).orElse(List.of())) {
+          if (status.partition().equals(partition.id())
+              && status.role() == Role.LEADER
+              && status.leaderPublished()) {
+            return Optional.of(new Calm(partition, status.term(), callersOf(partition, each)));
+          }
+        }
+      }
+    }
+    return Optional.empty();
   }
 
-  /** Whether a caller can learn the present map is a matter for {@link Progress}. */
-  private List<Caller> callersOf(ClusterPartition partition) {
+  /** Whether a caller can learn the present map is a matter for {@link Bystanders}. */
+  private List<Caller> callersOf(ClusterPartition partition, Machine leader) {
     return Stream.<Caller>concat(
             site.serving().stream()
-                .filter(each -> hasSoundNetwork(each.name()))
+                .filter(each -> reaches(each.name(), leader))
                 .map(Machine::process),
             clients.remotes().stream()
-                .filter(each -> hasSoundNetwork(each.host()) && isAnyAddressKnown()))
+                .filter(each -> reaches(each.host(), leader) && isAnyAddressKnown(each.host())))
         .filter(at -> at.partitions().stream().anyMatch(known -> isSame(known, partition)))
         .toList();
   }
 
+  private boolean reaches(String caller, Machine leader) {
+    return hasNoSlowNetwork(caller) && site.network().isSound(caller, leader.name());
+  }
+
   /** clients.md: a client needs a running node at an address that it knows. */
-  private boolean isAnyAddressKnown() {
-    return site.serving().stream().anyMatch(each -> !each.hasMoved());
+  private boolean isAnyAddressKnown(String host) {
+    return site.serving().stream().anyMatch(each -> !each.hasMoved())
+        && site.machines().stream().allMatch(each -> site.network().isSound(host, each.name()));
   }
 
   private static boolean isSame(ClusterPartition one, ClusterPartition other) {
@@ -140,7 +153,14 @@ public final class Promptness {
         && one.replicas().equals(other.replicas());
   }
 
-  private boolean hasSoundNetwork(String machine) {
-    return site.machines().stream().allMatch(each -> site.network().isSound(machine, each.name()));
+  /** A cut from other machines is no obstacle, but a client cannot notice each slow replica. */
+  private boolean hasNoSlowNetwork(String machine) {
+    return site.serving().stream()
+        .map(Machine::name)
+        .allMatch(
+            each ->
+                site.network().isSound(machine, each)
+                    || site.network().isCut(machine, each, Port.REMOTING)
+                    || site.network().isCut(each, machine, Port.REMOTING));
   }
 }

@@ -6,16 +6,25 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.ClusterPartition;
+import org.raftactors.cluster.PartitionPlan;
+import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.Room;
+import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
- * Judges that no change of voters destroys a working majority. It compares the two sets of voters
- * of each joint configuration when that configuration first reaches a disk.
+ * Judges that no change destroys a working majority. It compares the two sets of voters of each
+ * joint configuration when that configuration first reaches a disk. The first entry of a split or
+ * merge makes keys wait for other partitions, so these must then have their majorities.
  */
 public final class VoterChanges {
 
@@ -25,11 +34,16 @@ public final class VoterChanges {
   /** The time in which a store opens again, and the cluster must have noticed the recovery. */
   private static final Duration UNTIL_TRUSTED = Duration.ofSeconds(15);
 
+  /** The time in which the hellos must have told of a cut, and a late request has arrived. */
+  private static final Duration UNTIL_TOLD = Duration.ofSeconds(10);
+
   private record Change(DiskLogs.Partition partition, Configuration joint) {}
 
   private final Site site;
   private final Map<Machine, Long> unableSince = new HashMap<>();
   private final Map<Machine, Long> wellSince = new HashMap<>();
+  private final Map<List<Machine>, Long> cutSince = new HashMap<>();
+  private final Map<List<Machine>, Long> soundSince = new HashMap<>();
   private final Set<Change> judged = new HashSet<>();
 
   public VoterChanges(Site site) {
@@ -57,6 +71,15 @@ public final class VoterChanges {
           serving.contains(each)
               && !unableSince.containsKey(each)
               && Majorities.hasWorkingDisk(site, each));
+      for (Machine other : site.machines()) {
+        List<Machine> pair = List.of(each, other);
+        boolean isSound = site.network().isSound(each.name(), other.name());
+        note(soundSince, pair, isSound);
+        note(
+            cutSince,
+            pair,
+            !isSound && site.network().isCut(each.name(), other.name(), Port.REMOTING));
+      }
     }
     for (String cluster :
         serving.stream().map(each -> each.process().clusterId()).distinct().toList()) {
@@ -64,17 +87,19 @@ public final class VoterChanges {
         for (Configuration each : partition.written()) {
           if (each.isJoint() && judged.add(new Change(partition, each))) {
             judge(partition, each);
+          } else if (each.fence().generation() > 1 && judged.add(new Change(partition, each))) {
+            judgeTheFence(cluster, partition, each);
           }
         }
       }
     }
   }
 
-  private void note(Map<Machine, Long> since, Machine machine, boolean holds) {
+  private <K> void note(Map<K, Long> since, K subject, boolean holds) {
     if (holds) {
-      since.putIfAbsent(machine, site.world().now());
+      since.putIfAbsent(subject, site.world().now());
     } else {
-      since.remove(machine);
+      since.remove(subject);
     }
   }
 
@@ -92,6 +117,79 @@ public final class VoterChanges {
               "%s had the working majority %s, but %s needs %s, which store nothing"
                   .formatted(partition.id(), well, joint, unable));
     }
+    List<Machine> staying = partition.machinesOf(joint.voters());
+    if (staying.size() == joint.voters().size()
+        && hasHub(
+            well,
+            joint.outgoing().size(),
+            (one, other) -> isSince(soundSince, one, other, at - UNTIL_TRUSTED.toNanos()))
+        && !hasHub(
+            staying,
+            staying.size(),
+            (one, other) -> !wasCut(one, other, at - UNTIL_TOLD.toNanos()))) {
+      site.world()
+          .fail(
+              "progress",
+              "%s had a connected majority among %s, but %s needs %s, which are cut from each other"
+                  .formatted(partition.id(), well, joint, staying));
+    }
+  }
+
+  /** Tells whether one of the machines is connected to a majority of so many voters. */
+  private static boolean hasHub(
+      List<Machine> machines, int voters, BiPredicate<Machine, Machine> connected) {
+    return machines.stream()
+        .anyMatch(
+            hub ->
+                2 * machines.stream().filter(each -> connected.test(hub, each)).count() > voters);
+  }
+
+  private boolean wasCut(Machine one, Machine other, long latest) {
+    return isSince(cutSince, one, other, latest) || isSince(cutSince, other, one, latest);
+  }
+
+  private static boolean isSince(
+      Map<List<Machine>, Long> since, Machine one, Machine other, long latest) {
+    return since.getOrDefault(List.of(one, other), Long.MAX_VALUE) <= latest;
+  }
+
+  /** A pause or a cut can hold the controller's request up, so neither may have happened. */
+  private void judgeTheFence(String cluster, DiskLogs.Partition partition, Configuration fenced) {
+    View view = View.newest(site).filter(each -> each.cluster().equals(cluster)).orElse(View.NONE);
+    ClusterPartition mapped = view.partition(partition.id()).orElse(null);
+    PartitionPlan plan = mapped == null ? null : mapped.plan().orElse(null);
+    long noticed = partition.firstWrittenAt(fenced) - UNTIL_TOLD.toNanos();
+    if (plan == null
+        || (plan.kind() != PartitionPlan.Kind.SPLIT && plan.kind() != PartitionPlan.Kind.MERGE)
+        || !plan.partition().equals(partition.id())
+        || fenced.fence().generation() != mapped.generation() + 1
+        || !site.machines().stream().allMatch(each -> wasUndisturbedSince(noticed, each))
+        || !partition.machinesOf(fenced.voters()).stream()
+            .allMatch(each -> !site.marks(each).contains(Mark.STALLED))) {
+      return;
+    }
+    site.world().count("first entry of a split or merge judged");
+    for (PartitionId id :
+        Stream.concat(Stream.of(Majorities.SYSTEM), plan.target().stream()).toList()) {
+      DiskLogs.Partition needed = site.logs().of(cluster, id);
+      if (!needed.configurations().isEmpty()
+          && needed.configurations().stream()
+              .allMatch(
+                  each ->
+                      2 * those(needed, each.voters(), unableSince, noticed).size()
+                          >= each.voters().size())) {
+        site.world()
+            .fail(
+                "progress",
+                "%s makes the keys of %s wait, although no majority of %s has stored anything for %s"
+                    .formatted(plan, partition.id(), id, UNTIL_TOLD));
+      }
+    }
+  }
+
+  private boolean wasUndisturbedSince(long time, Machine machine) {
+    return site.machines().stream().allMatch(each -> isSince(soundSince, machine, each, time))
+        && (unableSince.containsKey(machine) || !site.marks(machine).contains(Mark.STALLED));
   }
 
   private static List<Machine> those(
