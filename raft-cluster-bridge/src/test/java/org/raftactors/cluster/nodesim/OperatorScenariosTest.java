@@ -62,17 +62,17 @@ class OperatorScenariosTest {
   }
 
   @Test
-  void moveWhoseLeaderIsCutFromItsDirector_ends_byATransfer() {
+  void moveWhoseLeaderIsCutFromItsDirector_ends_withoutTheOperator() {
     Machine target = prepareAMove(Map.of("raft-actors.leader-balancing.cool-down", "1h"));
     Machine director = leaderOf(ClusterMap.SYSTEM);
     Machine leader = holders().stream().filter(each -> each != director).findFirst().orElseThrow();
     cluster.ask(leader, node -> node.leaders().transfer(P1, id(leader)));
-    drainAllBut(leader, director);
     cut(leader, director);
     move(director, target);
 
-    followOnly("transfer");
+    new Plans(cluster.site, "transfer").demandTheirEnd();
 
+    assertThat(cluster.world.counters().keySet()).noneMatch(counter -> counter.contains("advice"));
     assertThat(map().partition(P1).replicaOn(id(target))).isNotNull();
   }
 
