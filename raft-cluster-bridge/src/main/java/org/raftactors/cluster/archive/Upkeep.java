@@ -131,7 +131,10 @@ final class Upkeep {
         lost.add(base);
       }
     }
-    int place = listing.chain().indexOf(stored.name());
+    // An upload that seemed to fail may be whole. Until the next segment names its predecessor, the
+    // chain may end with that copy, which has the same stamp and the same content.
+    int place =
+        listing.chain().stream().map(SegmentName::stamp).toList().indexOf(stored.name().stamp());
     long unbrokenFrom = place < 0 ? stored.name().number() + 1 : listing.unbrokenFrom(place);
     int full = listing.fullBefore(place);
     audit.set(

@@ -23,8 +23,13 @@ public final class MemoryStore implements BackupStore {
   /** The number of further objects of which only half is stored, without an error. */
   public int tears;
 
+  /** While this is true, every second object is stored whole, and yet its upload fails. */
+  public boolean losesAnswers;
+
   public int listings;
   public int reads;
+
+  private int uploads;
 
   @Override
   public void put(String name, InputStream content, long size) throws IOException {
@@ -34,6 +39,9 @@ public final class MemoryStore implements BackupStore {
     assertThat(objects.keySet()).doesNotContain(name);
     objects.put(name, tears > 0 ? Arrays.copyOf(bytes, bytes.length / 2) : bytes);
     tears = Math.max(0, tears - 1);
+    if (losesAnswers && uploads++ % 2 == 0) {
+      throw new IOException("the answer is lost");
+    }
   }
 
   @Override

@@ -41,7 +41,7 @@ class LogArchiveScenariosTest {
 
   private static final PartitionId P1 = new PartitionId(1);
 
-  private static final Map<String, Object> SHORT_LOGS =
+  static final Map<String, Object> SHORT_LOGS =
       Map.of(
           "raft-actors.partition.snapshot-after-entries", 10,
           "raft-actors.partition.snapshot-growth", 0,
@@ -259,6 +259,19 @@ class LogArchiveScenariosTest {
           .singleElement()
           .asString()
           .matches("log-archive-gap.*p1 needs.*");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void doubledUpload_isNoGap() {
+    try (var archived = start(Map.of(SETTINGS + "every", "4s", SETTINGS + "keep", "40s"))) {
+      archived.write("a");
+      archived.store.losesAnswers = true;
+      archived.cluster.pass(90);
+
+      assertThat(archived.alarms()).isEmpty();
+      assertThat(archived.store.named(".base.")).isEmpty();
     }
   }
 
