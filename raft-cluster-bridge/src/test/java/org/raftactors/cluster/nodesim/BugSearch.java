@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.planted.Results;
@@ -117,7 +118,7 @@ public final class BugSearch implements Callable<List<String>> {
       return Scarcity.addTo(plain);
     }
     Schedule onDisk = OnDisk.addTo(plain);
-    return onDisk.shape().settings().containsKey(Bank.SETTING) ? onDisk : plain;
+    return WithArchive.addTo(onDisk.shape().settings().containsKey(Bank.SETTING) ? onDisk : plain);
   }
 
   private Queue<Long> waitingFor(NodeBug bug) {

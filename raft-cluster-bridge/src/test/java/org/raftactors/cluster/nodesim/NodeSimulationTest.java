@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.state.OnDisk;
@@ -47,12 +49,25 @@ class NodeSimulationTest {
     run(FIRST_SEED + SCHEDULES, 8);
   }
 
+  @Test
+  @Tag("long")
+  @DisabledIfSystemProperty(named = "nodes.seed", matches = ".*")
+  void schedulesWithAnArchive_breakNoPromise() throws IOException {
+    assertThat(run(105, 3, WithArchive::of))
+        .containsKeys("archive: point restored", "archive: segment deleted");
+  }
+
   private static void run(long firstSeed, int schedules) throws IOException {
+    var unused = run(firstSeed, schedules, WithArchive::addTo);
+  }
+
+  private static Map<String, Long> run(
+      long firstSeed, int schedules, UnaryOperator<Schedule> archive) throws IOException {
     Map<String, Long> reached = new TreeMap<>();
     List<String> failures = new ArrayList<>();
     Path journal = Files.writeString(output("schedules-from-" + firstSeed + ".txt"), "");
     for (long seed = firstSeed; seed < firstSeed + schedules; seed++) {
-      Schedule schedule = chosenSteps(Scarcity.addTo(OnDisk.addTo(Run.draw(seed))));
+      Schedule schedule = chosenSteps(Scarcity.addTo(archive.apply(OnDisk.addTo(Run.draw(seed)))));
       if (schedule.steps().stream().noneMatch(step -> step.action().name().matches(WITH))
           && STEPS == null) {
         continue;
@@ -77,6 +92,7 @@ class NodeSimulationTest {
     }
     assertThat(failures).isEmpty();
     assertThat(reached).containsKey("request Committed");
+    return reached;
   }
 
   private static Schedule chosenSteps(Schedule schedule) {
@@ -100,7 +116,8 @@ class NodeSimulationTest {
             (last.violation() == null ? outcome : last).violation().getMessage(),
             writeTrace(shortest, last),
             "-Dtest=NodeSimulationTest -Dsurefire.failIfNoSpecifiedTests=false"
-                + OnDisk.option(schedule),
+                + OnDisk.option(schedule)
+                + WithArchive.option(schedule),
             schedule.seed(),
             steps.isEmpty() ? "none" : steps);
   }

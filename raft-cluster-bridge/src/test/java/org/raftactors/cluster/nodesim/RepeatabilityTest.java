@@ -11,6 +11,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.state.OnDisk;
 
@@ -69,10 +70,11 @@ class RepeatabilityTest {
     }
   }
 
-  /** Every third seed is also run with transfers between accounts. */
+  /** Every third seed is also run with transfers between accounts, and with a log archive. */
   private static String digest(long seed) {
     Schedule schedule = Run.draw(seed);
-    return digest(schedule) + (seed % 3 == 0 ? ", " + digest(OnDisk.withTransfers(schedule)) : "");
+    return digest(schedule)
+        + (seed % 3 == 0 ? ", " + digest(WithArchive.of(OnDisk.withTransfers(schedule))) : "");
   }
 
   private static String digest(Schedule schedule) {

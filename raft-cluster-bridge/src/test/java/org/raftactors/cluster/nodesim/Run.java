@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.nodesim.archive.Archives;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.faults.DataLoss;
@@ -87,6 +88,7 @@ final class Run {
     this.schedule = schedule;
     this.site = new Site(world, schedule.shape(), clusters::observer);
     clusters.begin(site);
+    Archives.addTo(site);
     judgeProgressAnew();
     var unused = new Exits(site);
     var unusedMaps = new Maps(site);
@@ -157,6 +159,7 @@ final class Run {
       new Expiries(site).demandSometimes(round);
       new Promptness(site, clusters.clients()).demand(round);
       new Explanations(site, progress, round).demandTheTruth();
+      Archives.of(site).ifPresent(Archives::judgeACalm);
       if (losses.rebuildIfStruck()) {
         judgeProgressAnew();
       }
@@ -170,6 +173,7 @@ final class Run {
     new Plans(site).demandTheirEnd();
     new Convergence(site).demand();
     clusters.clients().finish();
+    Archives.of(site).ifPresent(Archives::finish);
     losses.finish();
     readEverything();
     LeftRows.demandNone(site);

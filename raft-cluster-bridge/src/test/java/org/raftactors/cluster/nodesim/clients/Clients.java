@@ -162,6 +162,11 @@ public final class Clients {
     var unused = backups.take(through, Duration.ofMillis(payments.isPresent() ? 50 : 0));
   }
 
+  /** Takes a backup. The cluster must have healed. */
+  public Backup demandBackup() {
+    return backups.demandOne();
+  }
+
   /** Returns the backups of this cluster in the order in which they were finished. */
   public List<Backup> finishedBackups() {
     return backups.finished();

@@ -114,7 +114,7 @@ final class Letters {
     List<StalledPair> listed = ask(at, cluster::auditPairs).orElse(null);
     if (listed == null) {
       problems.add("the audit fails");
-    } else if (!listed.isEmpty() && !mail.isInherited()) {
+    } else if (!listed.isEmpty() && !mail.mayNeedRepairs()) {
       calls.world.fail(Mail.JUDGE, "an audit lists " + listed + ", although nothing was lost");
     } else {
       for (StalledPair pair : listed) {

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.clients.Clients;
+import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.judges.ClusterHistory;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -22,6 +23,11 @@ import org.raftactors.cluster.nodesim.schedule.Site;
  */
 public final class Clusters {
 
+  /** Sees the value of a key or the booking of an account that a command has made. */
+  public interface Witness {
+    void applied(ClusterHistory cluster, ApplyContext context, String key, String value);
+  }
+
   private record Outsider(Machine machine, ClusterHistory cluster) {}
 
   private record Cluster(ClusterHistory history, Clients clients) {}
@@ -31,6 +37,7 @@ public final class Clusters {
   private Site site;
   private Cluster current;
   private boolean loading;
+  private Witness witness = (cluster, context, key, value) -> {};
 
   /** Begins the first cluster of a site whose state machines report to {@link #observer}. */
   public void begin(Site site) {
@@ -44,7 +51,12 @@ public final class Clusters {
     return new Ledger.Observer() {
       @Override
       public void applied(PartitionId partition, ApplyContext context, String key, String value) {
+        Chronicle chronicle = of(machine).chronicle();
+        int known = chronicle.value(key).length();
         of(machine).applied(machine, partition, context, key, value);
+        if (chronicle.value(key).length() > known) {
+          witness.applied(of(machine), context, key, value);
+        }
       }
 
       @Override
@@ -54,7 +66,12 @@ public final class Clusters {
 
       @Override
       public void booked(PartitionId partition, ApplyContext context, Booking booking) {
-        of(machine).chronicle().money().booked(machine, context, booking);
+        Money money = of(machine).chronicle().money();
+        int known = money.booked();
+        money.booked(machine, context, booking);
+        if (money.booked() > known) {
+          witness.applied(of(machine), context, booking.account(), booking.toString());
+        }
       }
 
       @Override
@@ -62,6 +79,11 @@ public final class Clusters {
         of(machine).chronicle().mail().noted(machine, mailbox, journal);
       }
     };
+  }
+
+  /** Shows each command to a witness, when the first replica applies it. */
+  public void onFirstApplication(Witness only) {
+    witness = only;
   }
 
   /** Returns the clients of the current cluster. */
@@ -89,11 +111,11 @@ public final class Clusters {
     all.forEach(each -> each.history.linearizability().check());
   }
 
-  ClusterHistory current() {
+  public ClusterHistory current() {
     return current.history;
   }
 
-  ClusterHistory of(String machine) {
+  public ClusterHistory of(String machine) {
     Outsider outsider = outsiders.get(machine);
     return outsider == null ? current.history : outsider.cluster;
   }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import org.raftactors.cluster.nodesim.archive.Archives;
 import org.raftactors.cluster.nodesim.judges.Quorums;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
@@ -105,7 +106,8 @@ public final class Losses {
   boolean loseAll(Occasion on) {
     if (struck
         || disasters > 0
-        || site.part(Clusters.class).clients().finishedBackups().isEmpty()) {
+        || (site.part(Clusters.class).clients().finishedBackups().isEmpty()
+            && Archives.of(site).filter(Archives::hasAPoint).isEmpty())) {
       return false;
     }
     site.machines().forEach(machine -> lose(on, machine));

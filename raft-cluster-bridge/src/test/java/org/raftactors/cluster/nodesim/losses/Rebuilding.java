@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.raftactors.cluster.nodesim.archive.Archives;
 import org.raftactors.cluster.nodesim.clients.Backup;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.judges.ClusterHistory;
@@ -87,7 +88,7 @@ final class Rebuilding {
     clusters.goOnWith(after);
   }
 
-  /** Restores the newest backup on new machines. Without a backup, the new cluster is empty. */
+  /** Restores the last point or else the last backup on new machines, which may remain empty. */
   private void restore() throws IOException {
     ClusterHistory before = clusters.current();
     List<Backup> backups = clusters.clients().finishedBackups();
@@ -106,6 +107,10 @@ final class Rebuilding {
     site.machines().forEach(each -> each.settings().put(Addresses.INITIAL_NODES, roster));
     site.allowVoters(nodes);
     ClusterHistory after = clusters.add(before);
+    for (Archives archives : Archives.of(site).stream().toList()) {
+      backups =
+          archives.restoreOn(site.machines().get(0), before, after).map(List::of).orElse(backups);
+    }
     if (!backups.isEmpty()) {
       Backup newest = backups.get(backups.size() - 1);
       after.beginWith(newest.values(), newest.books());

@@ -25,6 +25,7 @@ public final class Mail {
   private final Map<String, Queue<String>> due = new TreeMap<>();
 
   private boolean isInherited;
+  private boolean isEven;
 
   public Mail(World world) {
     this.world = world;
@@ -36,6 +37,15 @@ public final class Mail {
    */
   public void inherit() {
     isInherited = true;
+  }
+
+  /** Notes that the first state is a restore point, in which both sides of each pair fit. */
+  public void forbidRepairs() {
+    isEven = true;
+  }
+
+  public boolean mayNeedRepairs() {
+    return isInherited && !isEven;
   }
 
   public boolean isInherited() {

@@ -113,6 +113,17 @@ public final class Books {
     return UTF_8.decode(bytes).toString();
   }
 
+  /** Returns the last booking of an account as a text, which is empty without a booking. */
+  public String lastBooking(String account) {
+    List<Booking> all = bookings.getOrDefault(account, List.of());
+    return all.isEmpty() ? "" : all.get(all.size() - 1).toString();
+  }
+
+  /** Returns the names of the pairs whose numbers do not fit. */
+  public List<String> misfits() {
+    return pairs.keySet().stream().filter(name -> !pairs.get(name).fit()).toList();
+  }
+
   /** Returns the sum of all balances. */
   long cents() {
     return bookings.values().stream().mapToLong(all -> all.get(all.size() - 1).balance()).sum();

@@ -162,7 +162,8 @@ public final class Network {
 
   /** Shows each message to a judge when it is sent. The judge may add a step to its delivery. */
   public void watch(BiFunction<Object, Consumer<Endpoint>, Consumer<Endpoint>> judge) {
-    watcher = judge;
+    var earlier = watcher;
+    watcher = (message, delivery) -> judge.apply(message, earlier.apply(message, delivery));
   }
 
   Consumer<Endpoint> watched(Object message, Consumer<Endpoint> delivery) {
