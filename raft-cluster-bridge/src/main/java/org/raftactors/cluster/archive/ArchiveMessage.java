@@ -36,7 +36,8 @@ public sealed interface ArchiveMessage {
    * @param pointMillis the time of the newest restore point; 0 if there is none
    * @param pointAgeMillis the age of that point by the archiver's clocks
    * @param obstacle why the last round gave no point; empty if it gave one
-   * @param overdue describes a base or a pruning that is a day overdue; empty if none is
+   * @param overdue describes a base or a pruning that is a day overdue, or an archive that is ahead
+   *     of the cluster; otherwise empty
    * @param gap describes a loss within the last day; empty if there was none
    */
   record News(

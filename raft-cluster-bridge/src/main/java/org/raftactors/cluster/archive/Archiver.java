@@ -28,10 +28,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>While the store fails, the archiver retries one segment and does nothing else. It then neither
  * pauses nodes nor reads logs, so its holds on the logs expire.
+ *
+ * <p>A cluster that runs on copies of all disks has the id of its original. Its archiver would join
+ * two histories in one chain, so it leaves an archive alone that is ahead of the cluster.
  */
 final class Archiver implements LogCopy.Sink {
 
   private static final Duration MAP_PATIENCE = Duration.ofSeconds(5);
+
+  /** The time for which a new archiver stores nothing while the archive may be ahead. */
+  private static final Duration DOUBT = Duration.ofSeconds(15);
+
   private static final BackOff RETRIES = BackOff.of(Duration.ofSeconds(1), Duration.ofSeconds(30));
   private static final long MOST_SEGMENT_BYTES = 32 << 20;
 
@@ -59,6 +66,10 @@ final class Archiver implements LogCopy.Sink {
   private OptionalLong fullAt = OptionalLong.empty();
   private long pointMillis;
   private long pointNanos;
+  private long resumedAt;
+
+  /** Describes how the archive is ahead of this cluster. It lasts for the rest of the tenure. */
+  private Optional<String> ahead = Optional.empty();
 
   Archiver(Surroundings node, Archive archive, Tenure tenure, Upkeep upkeep) {
     this.node = node;
@@ -73,7 +84,8 @@ final class Archiver implements LogCopy.Sink {
 
   void run() throws InterruptedException {
     retry(this::resume);
-    while (!tenure.isOver()) {
+    resumedAt = process.nanoTime();
+    while (!tenure.isOver() && ahead.isEmpty()) {
       Layout before = Layout.of(node.state().map());
       Pausing.Result paused =
           node.join(new Pausing(node.system(), settings.maxPause()).run(node.agents()));
@@ -87,6 +99,19 @@ final class Archiver implements LogCopy.Sink {
         tenure.sleep(settings.every().minusNanos(took));
       }
     }
+    while (!tenure.isOver()) {
+      log.warn("the log archive stands still, because {}", ahead.orElseThrow());
+      tell(ahead.orElseThrow());
+      tenure.sleep(settings.every());
+    }
+  }
+
+  private void standDown(String evidence) {
+    upkeep.mayPrune(false);
+    ahead =
+        Optional.of(
+            "the store %s has %s. If the nodes run on older or cloned copies of their disks, give the archive a new place"
+                .formatted(archive.store(), evidence));
   }
 
   private void resume() throws IOException {
@@ -94,9 +119,10 @@ final class Archiver implements LogCopy.Sink {
     List<SegmentName> chain = listing.chain();
     SegmentName head = chain.isEmpty() ? null : chain.get(chain.size() - 1);
     if (head != null && head.stamp().term() > tenure.term()) {
-      throw new IOException(
-          "it has segments of term %d, but p0 is in term %d. If all nodes were set back to older copies of their disks, give the archive a new place"
+      standDown(
+          "segments of term %d, but p0 is in term %d"
               .formatted(head.stamp().term(), tenure.term()));
+      return;
     }
     Table newest = listing.newestTable().orElse(null);
     stored = newest;
@@ -126,6 +152,16 @@ final class Archiver implements LogCopy.Sink {
     instantMillis = paused.millis();
     Layout after = Layout.of(map);
     lines.follow(after);
+    Optional<Line> disowned = lines.find(paused.cut()::disowns);
+    if (disowned.isPresent()) {
+      standDown("entries of %s that this cluster has never had".formatted(disowned.get().id()));
+      return ahead;
+    } else if (paused.nanos() - resumedAt < DOUBT.toNanos()
+        && fullAt.isEmpty()
+        && lines.find(paused.cut()::endsBefore).isPresent()) {
+      return Optional.of("a partition has no running replica with all its archived entries");
+    }
+    upkeep.mayPrune(true);
     upkeep.takeAudit().ifPresent(this::apply);
     new LogCopy(node, lines, this).run(map, paused.cut(), tenure);
     lines.nameBases();
@@ -222,7 +258,10 @@ final class Archiver implements LogCopy.Sink {
             pointMillis,
             TimeUnit.NANOSECONDS.toMillis(process.nanoTime() - pointNanos),
             obstacle,
-            lines.overdueBase(settings.baseEvery(), millis).or(upkeep::overduePruning).orElse(""),
+            ahead
+                .or(() -> lines.overdueBase(settings.baseEvery(), millis))
+                .or(upkeep::overduePruning)
+                .orElse(""),
             lines.recentGap(millis));
     node.agents().forEach(agent -> agent.tell(news));
   }

@@ -68,6 +68,24 @@ final class Cut {
   }
 
   /**
+   * Tells whether a majority lacks an entry that was archived before the pause. Every majority has
+   * all committed entries, so that entry belongs to another history. Empty logs prove nothing,
+   * because the replicas of a split's child get their first state at different times.
+   */
+  boolean disowns(Line line) {
+    List<LogEnd> counted = counting.getOrDefault(line.id(), List.of());
+    return endsBefore(line)
+        && target(line.id()).index() > 0
+        && Quorum.reached(
+            line.end().configuration(),
+            voter -> counted.stream().anyMatch(end -> end.replica().equals(voter)));
+  }
+
+  boolean endsBefore(Line line) {
+    return target(line.id()).index() < line.lastIndex();
+  }
+
+  /**
    * Returns the reason why this cut is no restore point, if there is one.
    *
    * @param before the layout in any map from before the pause

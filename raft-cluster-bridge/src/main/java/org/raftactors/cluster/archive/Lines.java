@@ -46,6 +46,10 @@ final class Lines {
     return Objects.requireNonNull(lines.get(partition));
   }
 
+  Optional<Line> find(Predicate<Line> test) {
+    return lines.values().stream().filter(test).findFirst();
+  }
+
   private void put(Line line) {
     lines.put(line.id(), line);
   }
@@ -180,9 +184,7 @@ final class Lines {
   }
 
   private Optional<String> describe(Predicate<Start> test, String text) {
-    return lines.values().stream()
-        .filter(line -> test.test(line.start()))
-        .findFirst()
+    return find(line -> test.test(line.start()))
         .map(
             line -> {
               WantedBase request = wanted.get(line.id());

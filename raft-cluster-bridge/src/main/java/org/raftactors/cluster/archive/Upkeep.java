@@ -47,6 +47,7 @@ final class Upkeep {
   private volatile List<WantedBase> wanted = List.of();
   private volatile @Nullable Table newest;
   private volatile boolean storeWorks;
+  private volatile boolean mayPrune;
   private volatile String pruningProblem = "";
   private volatile long prunedAt;
 
@@ -69,6 +70,11 @@ final class Upkeep {
     storeWorks = works;
   }
 
+  /** Nothing is deleted from an archive that may belong to another history of the cluster. */
+  void mayPrune(boolean may) {
+    mayPrune = may;
+  }
+
   Optional<Audit> takeAudit() {
     return Optional.ofNullable(audit.getAndSet(null));
   }
@@ -87,7 +93,7 @@ final class Upkeep {
     while (!tenure.isOver()) {
       long now = process.nanoTime();
       WantedBase next = wanted.stream().filter(each -> isOpen(each, now)).findFirst().orElse(null);
-      if (now - pruneAt >= 0) {
+      if (now - pruneAt >= 0 && mayPrune) {
         prune();
         pruneAt = now + every;
       } else if (next != null && storeWorks) {
