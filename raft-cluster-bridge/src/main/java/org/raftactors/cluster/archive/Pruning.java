@@ -10,8 +10,9 @@ import org.raftactors.cluster.settings.ArchiveSettings;
  * may do it at any time, and may stop halfway.
  *
  * <p>The <i>horizon</i> is the last full segment before the newest point that is older than {@code
- * keep}. In case a clock has leapt, it must also be followed by half as many points as {@code keep}
- * should hold.
+ * keep}. In case a clock has leapt, it must also be followed by points that cover half of {@code
+ * keep}. A point covers the time until the next point, but no more than five minutes, so a leap or
+ * an outage counts for little.
  */
 final class Pruning {
 
@@ -43,14 +44,18 @@ final class Pruning {
 
   private static int newestOldPoint(
       List<SegmentName> chain, ArchiveSettings settings, long nowMillis) {
-    long fewest = settings.keep().dividedBy(settings.every()) / 2;
-    long later = 0;
+    long keep = settings.keep().toMillis();
+    long longest = Math.min(ArchiveWatch.BEHIND.toMillis(), keep / 10);
+    long covered = 0;
+    long next = Long.MIN_VALUE;
     for (int place = chain.size() - 1; place >= 0; place--) {
       SegmentName each = chain.get(place);
-      if (each.isPoint()
-          && later++ >= fewest
-          && nowMillis - each.millis() > settings.keep().toMillis()) {
-        return place;
+      if (each.isPoint()) {
+        covered += next > each.millis() ? Math.min(longest, next - each.millis()) : 0;
+        next = each.millis();
+        if (covered >= keep / 2 && nowMillis - each.millis() > keep) {
+          return place;
+        }
       }
     }
     return -1;

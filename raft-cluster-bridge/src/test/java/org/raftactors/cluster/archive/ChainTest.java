@@ -143,6 +143,26 @@ class ChainTest {
   }
 
   @Test
+  void pruning_goesOn_whenThePointsWereRarerThanTheSettingSays() throws IOException {
+    history.write(P1).store(true);
+    history.base(P1);
+    for (int i = 0; i < 19; i++) {
+      history.store(true);
+    }
+    var often =
+        new ArchiveSettings(
+            "d",
+            "",
+            Duration.ofSeconds(1),
+            SETTINGS.keep(),
+            SETTINGS.baseEvery(),
+            SETTINGS.maxPause());
+
+    assertThat(Pruning.unneeded(history.listing(), often, 205_000))
+        .isEqualTo(history.written.subList(0, 9));
+  }
+
+  @Test
   void pruning_tellsAnEndedPartitionFromALaterOne() throws IOException {
     PartitionId later = new PartitionId(3);
     history.stretch(1, P2);
