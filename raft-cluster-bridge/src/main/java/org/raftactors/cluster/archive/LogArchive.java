@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.backup.StoreProvider;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.replay.Replay;
 import org.raftactors.replay.ReplayException;
@@ -79,7 +80,11 @@ public final class LogArchive {
     SortedMap<String, LogArchive> archives = new TreeMap<>();
     for (String name : names) {
       String cluster = name.substring(0, Math.max(0, name.indexOf(".segment.")));
-      if (!cluster.isEmpty() && !archives.containsKey(cluster) && clusters.test(cluster)) {
+      // File managers and copy programs leave files whose names contain the name of a segment.
+      if (!archives.containsKey(cluster)
+          && StoreProvider.isName(cluster)
+          && SegmentName.parse(name.substring(cluster.length() + 1)).isPresent()
+          && clusters.test(cluster)) {
         Listing listing = Listing.of(new Archive(store, cluster), names);
         archives.put(cluster, new LogArchive(listing, new Progress(progress)));
       }

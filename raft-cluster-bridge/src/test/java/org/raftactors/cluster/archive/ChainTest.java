@@ -163,6 +163,18 @@ class ChainTest {
   }
 
   @Test
+  void filesOfOtherPrograms_areNoClusters() throws IOException {
+    history.stretch(1, P1);
+    String name = "c." + history.written.get(0);
+    for (String other :
+        List.of("._" + name, "." + name + ".Xy3aB9", "Copy of " + name, "notes.segment.txt")) {
+      history.store.objects.put(other, new byte[1]);
+    }
+
+    assertThat(LogArchive.in(history.store, any -> true, progress -> {})).containsOnlyKeys("c");
+  }
+
+  @Test
   void pruning_tellsAnEndedPartitionFromALaterOne() throws IOException {
     PartitionId later = new PartitionId(3);
     history.stretch(1, P2);
