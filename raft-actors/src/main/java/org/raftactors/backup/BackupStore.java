@@ -42,7 +42,8 @@ public interface BackupStore {
       return StoreProvider.of(location.strip());
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "The location is '" + location + "', but " + e.getMessage(), e);
+          "The location is '" + StoreProvider.withoutSecrets(location) + "', but " + e.getMessage(),
+          e);
     }
   }
 

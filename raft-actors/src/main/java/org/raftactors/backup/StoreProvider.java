@@ -37,6 +37,12 @@ public interface StoreProvider {
     return name;
   }
 
+  /** Returns a refused URL for a message. Other programs take credentials in such URLs. */
+  static String withoutSecrets(String url) {
+    return url.replaceAll("://[^/:@?]*:[^@]*@", "://***@")
+        .replaceAll("(?i)([?&][^=&]*(secret|token|password|signature)[^=&]*=)[^&]*", "$1***");
+  }
+
   /** Makes the store of a URL with the provider of its scheme. */
   static BackupStore of(String url) {
     String scheme = url.substring(0, url.indexOf("://"));

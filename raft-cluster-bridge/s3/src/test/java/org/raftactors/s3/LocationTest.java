@@ -50,6 +50,20 @@ class LocationTest extends WithScriptedServer {
 
   @ParameterizedTest
   @CsvSource({
+    "s3://id:hunter/2@bucket/kv, s3://***@bucket/kv",
+    "s3://bucket?endpoint=https://id:hunter2@store.test,"
+        + " s3://bucket?endpoint=https://***@store.test",
+    "s3://bucket?secret-access-key=hunter2&region=a, s3://bucket?secret-access-key=***&region=a",
+    "s3://bucket?region=a&SessionToken=hunter2, s3://bucket?region=a&SessionToken=***"
+  })
+  void credentials_areRefusedAndNotShown(String url, String shown) {
+    assertThatThrownBy(() -> BackupStore.at(url))
+        .hasMessageContaining("The location is '" + shown + "', but")
+        .satisfies(refusal -> assertThat(refusal.getCause()).hasMessageNotContaining("hunter"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "'', , https://bucket.s3.eu-west-1.amazonaws.com",
     "?path-style=on, , https://s3.eu-west-1.amazonaws.com/bucket",
     "'', https://store.test, https://store.test/bucket",

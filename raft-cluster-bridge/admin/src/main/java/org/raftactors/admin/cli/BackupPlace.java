@@ -44,7 +44,8 @@ sealed interface BackupPlace {
           StoreProvider.of(path.substring(0, slash) + url.substring(path.length()));
       return new InStore(new StoredBackup(parent, path.substring(slash + 1)), whole);
     } catch (IllegalArgumentException e) {
-      throw new BadArgumentException(argument + " is '" + value + "', but " + e.getMessage());
+      throw new BadArgumentException(
+          argument + " is '" + StoreProvider.withoutSecrets(value) + "', but " + e.getMessage());
     }
   }
 

@@ -58,7 +58,7 @@ final class Values {
       throw new BadArgumentException(
           name
               + " is '"
-              + value
+              + StoreProvider.withoutSecrets(value)
               + "', but must be a local path: a bucket holds only backups and archives");
     }
     try {
@@ -91,7 +91,8 @@ final class Values {
     try {
       return StoreProvider.of(value.strip());
     } catch (IllegalArgumentException e) {
-      throw new BadArgumentException(" is '" + value + "', but " + e.getMessage());
+      throw new BadArgumentException(
+          " is '" + StoreProvider.withoutSecrets(value) + "', but " + e.getMessage());
     }
   }
 }
