@@ -13,6 +13,9 @@ import org.raftactors.process.ProcessEnvironment;
  * <p>It needs no rename, no conditional write and no atomic upload. No name is written twice. Names
  * consist of letters, digits, {@code .}, {@code -} and {@code _}. All methods block, and should
  * fail when the store stays silent. Its {@code toString} names it in messages.
+ *
+ * <p>The log archive calls one store from several threads at once. It closes a store that is {@link
+ * AutoCloseable} when the node stops.
  */
 public interface BackupStore {
 
@@ -61,14 +64,16 @@ public interface BackupStore {
    * Reads an object.
    *
    * @param name of the object
-   * @return its bytes, to be closed
+   * @return its bytes, to be closed, perhaps before their end. The stream must throw if its
+   *     connection breaks, because an early end counts as damage of the object
    * @throws IOException if there is none, or it cannot be read; the stores of {@link #at} throw a
    *     {@link java.nio.file.NoSuchFileException} if there is none
    */
   InputStream get(String name) throws IOException;
 
   /**
-   * Lists all objects.
+   * Lists all objects that were stored before this call, and not deleted. The log archive takes an
+   * object that is missing here for lost.
    *
    * @return their names, in any order
    * @throws IOException if not all can be listed

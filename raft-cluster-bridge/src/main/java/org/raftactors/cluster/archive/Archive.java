@@ -1,7 +1,8 @@
 package org.raftactors.cluster.archive;
 
 import java.io.ByteArrayInputStream;
-import java.io.FileNotFoundException;
+import java.io.EOFException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
@@ -19,11 +20,20 @@ import org.raftactors.snapshot.SnapshotStore;
  */
 record Archive(BackupStore store, String cluster) {
 
-  /** Opens an object. */
+  /** Opens an object. Only the end of its bytes means damage, and no failure of its stream. */
   InputStream get(Object name) throws IOException {
     try {
-      return store.get(cluster + "." + name);
-    } catch (NoSuchFileException | FileNotFoundException e) {
+      return new FilterInputStream(store.get(cluster + "." + name)) {
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+          try {
+            return in.read(into, offset, length);
+          } catch (EOFException e) {
+            throw new IOException("the download of %s has broken: %s".formatted(name, e), e);
+          }
+        }
+      };
+    } catch (NoSuchFileException e) {
       throw new DamagedObjectException(name, "it is not in " + store, e);
     }
   }

@@ -134,7 +134,7 @@ final class ArchiveDuties {
             loop.run();
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-          } catch (RuntimeException | OutOfMemoryError e) {
+          } catch (RuntimeException | Error e) {
             if (!of.isOver()) {
               log.error("the archiver has failed, and begins again", e);
             }

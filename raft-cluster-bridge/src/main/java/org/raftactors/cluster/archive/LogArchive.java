@@ -61,8 +61,8 @@ public final class LogArchive {
    */
   public record Comparison(int replayed, int withWrites, List<String> differences) {}
 
-  private final Listing listing;
   private final Progress progress;
+  private Listing listing;
 
   private LogArchive(Listing listing, Progress progress) {
     this.listing = listing;
@@ -144,12 +144,14 @@ public final class LogArchive {
                         ? later
                         : one)
             .orElse(-1);
-    Table table = place < 0 ? null : listing.tableAt(place).orElse(null);
-    if (table != null) {
-      long unbrokenFrom = listing.unbrokenFrom(place);
-      if (table.lines().values().stream().allMatch(line -> isStored(line.start(), unbrokenFrom))) {
-        return table;
-      }
+    Optional<Table> table = wholeTable(place);
+    if (table.isEmpty() && place >= 0) {
+      // A listing can show a new segment, and miss an object that was stored just before it.
+      listing = Listing.of(listing.archive());
+      table = wholeTable(listing.chain().indexOf(chain.get(place)));
+    }
+    if (table.isPresent()) {
+      return table.get();
     }
     String problem =
         place >= 0
@@ -158,6 +160,19 @@ public final class LogArchive {
                 + " needs"
             : "there is no restore point" + at.map(" in the minute up to %s"::formatted).orElse("");
     throw new ReplayException(problem + ". " + nearest(at.orElse(Instant.MAX)), null);
+  }
+
+  private Optional<Table> wholeTable(int place) throws IOException {
+    if (place < 0) {
+      return Optional.empty();
+    }
+    long unbrokenFrom = listing.unbrokenFrom(place);
+    return listing
+        .tableAt(place)
+        .filter(
+            it ->
+                it.lines().values().stream()
+                    .allMatch(line -> isStored(line.start(), unbrokenFrom)));
   }
 
   private boolean isStored(Start start, long unbrokenFrom) {

@@ -1,14 +1,18 @@
 package org.raftactors.cluster.archive;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.cluster.archive.History.P1;
 import static org.raftactors.cluster.archive.History.P2;
 
+import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
@@ -67,6 +71,32 @@ class ChainTest {
     assertThatThrownBy(listing::newestTable).hasMessage("the bucket is away");
     assertThatThrownBy(() -> Listing.of(history.archive, history.store.named("")))
         .hasMessage("the bucket is away");
+  }
+
+  @Test
+  void brokenDownload_isNotTakenForDamage() throws IOException {
+    history.stretch(2, P1);
+
+    history.store.streamFailure = new EOFException("the connection has broken");
+
+    assertThatThrownBy(history::listing).hasMessageContaining("the connection has broken");
+  }
+
+  @Test
+  void newestPoint_isUsable_whenItsBaseWasStoredDuringTheListing() throws IOException {
+    history.stretch(2, P1);
+    BaseName late = history.base(P1);
+    history.store(false);
+    byte[] bytes = history.store.objects.remove("c." + late);
+    LogArchive archive =
+        requireNonNull(LogArchive.in(history.store, any -> true, any -> {}).get("c"));
+    var means = new LogArchive.Means(any -> Optional.empty(), Path.of("unused"));
+    assertThatThrownBy(() -> archive.compare(means)).hasMessageContaining("lacks objects");
+
+    history.store.objects.put("c." + late, bytes);
+
+    // Only a usable point gets as far as the replay.
+    assertThatThrownBy(() -> archive.compare(means)).hasMessageContaining("withApplications");
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.backup.BackupStore;
 
 /** A store on the heap, whose failures a test controls. It is not thread-safe. */
@@ -25,6 +26,9 @@ public final class MemoryStore implements BackupStore {
 
   /** While this is true, every second object is stored whole, and yet its upload fails. */
   public boolean losesAnswers;
+
+  /** If this is set, each stream throws it instead of giving bytes. */
+  public @Nullable IOException streamFailure;
 
   public int listings;
   public int reads;
@@ -52,7 +56,20 @@ public final class MemoryStore implements BackupStore {
     if (bytes == null) {
       throw new NoSuchFileException(name);
     }
-    return new ByteArrayInputStream(bytes);
+    IOException failure = streamFailure;
+    return failure == null
+        ? new ByteArrayInputStream(bytes)
+        : new InputStream() {
+          @Override
+          public int read() throws IOException {
+            throw failure;
+          }
+
+          @Override
+          public int read(byte[] into, int offset, int length) throws IOException {
+            throw failure;
+          }
+        };
   }
 
   @Override
