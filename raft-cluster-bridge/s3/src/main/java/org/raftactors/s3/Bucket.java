@@ -58,7 +58,7 @@ final class Bucket {
         return request.apply(client());
       } catch (RuntimeException e) {
         int status = Failures.status(e);
-        if (status != 404) {
+        if (status < 404) { // A server may also refuse them by closing the connection.
           forgetCredentials();
         }
         // Servers have many codes for expired credentials, and an answer to HEAD has no code.
@@ -67,7 +67,7 @@ final class Bucket {
         }
         throw e;
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       throw Failures.of(location, action, key, e);
     }
   }

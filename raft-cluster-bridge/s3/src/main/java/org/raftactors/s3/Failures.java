@@ -42,7 +42,7 @@ final class Failures {
         : "";
   }
 
-  static FileSystemException of(Location location, Action action, String key, Exception cause) {
+  static FileSystemException of(Location location, Action action, String key, Throwable cause) {
     if (code(cause).equals("NoSuchKey")) {
       return new NoSuchFileException(location.url(key), null, "there is no such object");
     }
@@ -61,7 +61,10 @@ final class Failures {
         location.url(key), null, "%s has failed: %s. %s".formatted(action.text, problem, advice));
   }
 
-  private static String advice(Location location, Action action, Exception cause) {
+  private static String advice(Location location, Action action, Throwable cause) {
+    if (cause instanceof LinkageError) {
+      return "Give all artifacts of the AWS SDK one version, and use httpclient5 5.5 or later";
+    }
     return switch (code(cause)) {
       case "NoSuchBucket" -> "Create the bucket " + location.bucket() + ", or correct its name";
       case "ExpiredToken", "TokenRefreshRequired" ->

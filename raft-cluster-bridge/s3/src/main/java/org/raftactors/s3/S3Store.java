@@ -5,6 +5,8 @@ import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.raftactors.backup.BackupStore;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
@@ -17,8 +19,11 @@ final class S3Store implements BackupStore {
 
   private final Bucket bucket;
   private final Location location;
+  private final Consumer<String> warnings;
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-  S3Store(Bucket bucket) {
+  S3Store(Bucket bucket, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.bucket = bucket;
     this.location = bucket.location();
   }
@@ -76,8 +81,19 @@ final class S3Store implements BackupStore {
   public void delete(String name) throws IOException {
     String key = location.key(name);
     try {
-      bucket.call(
-          Action.DELETE, key, s3 -> s3.deleteObject(it -> it.bucket(location.bucket()).key(key)));
+      var answer =
+          bucket.call(
+              Action.DELETE,
+              key,
+              s3 -> s3.deleteObject(it -> it.bucket(location.bucket()).key(key)));
+      // Old versions protect against a thief of these credentials, so only the bucket removes them.
+      if (Boolean.TRUE.equals(answer.deleteMarker()) && !hasWarned.getAndSet(true)) {
+        warnings.accept(
+            this
+                + " has versioning, so deleted objects stay there, with any data that you have"
+                + " erased. Check that a life-cycle rule with NoncurrentVersionExpiration removes"
+                + " them");
+      }
     } catch (NoSuchFileException e) {
       // Amazon reports success for a missing object, but some other servers do not.
     }

@@ -2,6 +2,7 @@ package org.raftactors.s3;
 
 import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.StoreProvider;
+import org.slf4j.LoggerFactory;
 
 /** Offers the scheme {@code s3} to {@link BackupStore#at}. */
 public final class S3StoreProvider implements StoreProvider {
@@ -13,6 +14,7 @@ public final class S3StoreProvider implements StoreProvider {
 
   @Override
   public BackupStore open(String url) {
-    return new S3Store(new Bucket(Location.parse(url)));
+    return new S3Store(
+        new Bucket(Location.parse(url)), LoggerFactory.getLogger(S3Store.class)::warn);
   }
 }

@@ -89,6 +89,20 @@ class CredentialsTest extends WithScriptedServer {
   }
 
   @Test
+  void role_isKept_whenTheServerLacksARequestOrThrottles() throws IOException {
+    useWebIdentity();
+    server.answer(role("lasting", Duration.ofHours(1)), error(501, "NotImplemented"));
+    server.answer(ok("", ENCRYPTION, "AES256"), error(503, "SlowDown"), EMPTY_LIST);
+    BackupStore store = store("attempts=1");
+
+    store.put("a", new Generated(1), 1);
+    assertThatThrownBy(store::list).hasMessageContaining("SlowDown");
+    store.list();
+
+    assertThat(server.headers(TOKEN).subList(1, 5)).containsOnly("lasting");
+  }
+
+  @Test
   void idleStore_hasNoThreads() throws IOException {
     useWebIdentity();
     server.answer(role("lasting", Duration.ofHours(1)), ok(""), ok("x"), EMPTY_LIST);

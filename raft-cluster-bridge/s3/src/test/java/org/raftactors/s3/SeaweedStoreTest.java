@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -157,6 +158,30 @@ class SeaweedStoreTest {
     assertThat(Thread.interrupted()).isTrue();
     assertThat(server.client().listMultipartUploads(it -> it.bucket(BUCKET)).uploads()).isEmpty();
     assertThat(store.list()).isEmpty();
+  }
+
+  @Test
+  void deletion_warnsOnce_whenTheBucketKeepsOldVersions() throws IOException {
+    String name = "versioned";
+    server.client().createBucket(it -> it.bucket(name));
+    server
+        .client()
+        .putBucketVersioning(
+            it -> it.bucket(name).versioningConfiguration(to -> to.status("Enabled")));
+    List<String> warnings = new ArrayList<>();
+
+    for (String url : List.of(location, "s3://" + name)) {
+      BackupStore each = new S3Store(new Bucket(Location.parse(url)), warnings::add);
+      for (String object : List.of("a", "b")) {
+        each.put(object, new Generated(9), 9);
+        each.delete(object);
+        assertThatThrownBy(() -> each.get(object)).isInstanceOf(NoSuchFileException.class);
+      }
+      assertThat(each.list()).isEmpty();
+    }
+
+    assertThat(server.client().listObjectVersions(it -> it.bucket(name)).versions()).hasSize(2);
+    assertThat(warnings).singleElement().asString().startsWith("s3://versioned has versioning");
   }
 
   @Test
