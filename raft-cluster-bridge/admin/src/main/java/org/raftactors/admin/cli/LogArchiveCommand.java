@@ -1,6 +1,7 @@
 package org.raftactors.admin.cli;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -55,6 +56,10 @@ final class LogArchiveCommand {
     boolean with(LogArchive archive, LogArchive.Means means) throws IOException;
   }
 
+  private interface Writing {
+    BackupContents to(Path file) throws IOException;
+  }
+
   private final Map<Optional<String>, RaftApplication<?, ?, ?>> applications;
   private final TextOutput output;
 
@@ -95,7 +100,7 @@ final class LogArchiveCommand {
   boolean restore(
       @Mixin Source source,
       @Option(names = "--at", paramLabel = "INSTANT", required = true) String at,
-      @Option(names = "--out", paramLabel = "FILE", required = true) Path file,
+      @Option(names = "--out", paramLabel = "FILE", required = true) BackupPlace place,
       @Option(names = "--uneven") boolean uneven,
       @Mixin WorkDirectory work)
       throws IOException {
@@ -108,16 +113,29 @@ final class LogArchiveCommand {
         source,
         work,
         (archive, means) -> {
-          BackupContents contents = archive.restore(time, uneven, means, file);
+          BackupContents contents =
+              write(place, means.scratch(), file -> archive.restore(time, uneven, means, file));
           output.print(contents);
           Instant point = contents.label().createdAt();
           output.say(
               uneven
                   ? "%s goes beyond the restore point %s. Its partitions end at different moments, as in an ordinary backup"
-                      .formatted(file, point)
-                  : "%s is a backup of the restore point %s".formatted(file, point));
+                      .formatted(place, point)
+                  : "%s is a backup of the restore point %s".formatted(place, point));
           return true;
         });
+  }
+
+  private static BackupContents write(BackupPlace place, Path scratch, Writing writing)
+      throws IOException {
+    if (place instanceof BackupPlace.InFile local) {
+      return writing.to(local.file());
+    }
+    Path file = scratch.resolve("point.backup");
+    var unused = writing.to(file);
+    try (InputStream in = Files.newInputStream(file)) {
+      return place.write(in, scratch);
+    }
   }
 
   private static Instant instant(String text) {
