@@ -55,7 +55,8 @@ data:
         tls.crl = "/etc/raft/tls/ca.crl"
       }
 
-      # Yours: s3://bucket/prefix, or a directory that all pods mount. Empty means no backups.
+      # Yours: for each, s3://bucket/prefix or a directory that all pods mount. Empty switches it off.
+      log-archive.directory = ""
       periodic-backups.location = ""
     }
 

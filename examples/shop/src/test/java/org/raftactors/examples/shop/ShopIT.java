@@ -12,10 +12,13 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -33,6 +36,7 @@ class ShopIT {
   private static final Path SCRIPT = Path.of("..", "bin", "shop").toAbsolutePath();
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final int CARTS = 12;
+  private static final String TEA = "/carts/bob/items/tea";
 
   /** Below the ports of outgoing connections, which could take the port of a restarting process. */
   private static final int FIRST_PORT = 18_400;
@@ -107,7 +111,7 @@ class ShopIT {
     awaitOutput(printed.next(), sales(1));
     awaitOutput(printed.next(), "raft_journal_events_written_total{node=\"n2\"}");
     awaitOutput(printed.next(), ".backup.ok");
-    assertThat(printed).isExhausted();
+    assertThat(printed.next()).as("the first step of the disaster").endsWith(TEA);
     assertThat(outputOf("curl -s http://127.0.0.1:" + (port + 6) + "/")).contains("<html");
     awaitAnswer(1, "GET /carts/c1", "200 {}");
     assertThat(send(1, "POST /carts/c1/items/pear")).isEqualTo("200 {\"pear\": 1}");
@@ -122,6 +126,102 @@ class ShopIT {
     for (int process = 1; process <= 3; process++) {
       awaitAnswer(process, "GET /sales", "200 " + sales(2));
     }
+  }
+
+  @Test
+  void shop_isRestoredToOneInstant_afterItLostAllDataUnderLoad() throws Exception {
+    Run shop = startShop();
+    Iterator<String> printed = disasterOf(shop);
+    assertThat(outputOf(printed.next())).contains("{\"tea\": 1}");
+    sell("fig");
+    Shoppers shoppers = new Shoppers("first", this::send);
+    try (shoppers) {
+      Instant wanted = awaitPoint(shoppers.awaitWrites()).plusSeconds(61);
+      awaiting("that point is a minute old").until(() -> Instant.now().isAfter(wanted));
+      awaitPoint(Instant.now().minusSeconds(20));
+      sell("pear");
+      awaitAnswer(1, "GET /sales", "200 {\"fig\": 1, \"pear\": 1}");
+      assertThat(outputOf(printed.next())).contains("\"mistake\": 1");
+      destroy(shop, printed, shoppers);
+    }
+    Instant point = restore(printed.next(), printed.next());
+    shop = awaitReady(run(List.of("bash", "-c", "exec " + printed.next())));
+
+    assertThat(outputOf(printed.next())).contains("{\"tea\": 1}");
+    assertThat(printed).isExhausted();
+    shoppers.checkRestoredTo(point);
+    sell("plum");
+    for (int process = 1; process <= 3; process++) {
+      awaitAnswer(process, "GET /sales", "200 {\"fig\": 1, \"plum\": 1}");
+    }
+    awaitOutput("ls '" + directory.resolve("the data/backups") + "'", ".backup.ok");
+    restoreTheLastPointAfterASecondDisaster(shop);
+  }
+
+  private void restoreTheLastPointAfterASecondDisaster(Run shop) throws Exception {
+    Iterator<String> printed = disasterOf(shop);
+    assertThat(outputOf(printed.next())).contains("{\"tea\": 2}");
+    Shoppers shoppers = new Shoppers("second", this::send);
+    try (shoppers) {
+      // A kill just before the next point loses the most.
+      Instant late = awaitPoint(shoppers.awaitWrites()).plusSeconds(9);
+      awaiting("the next point is nearly due").until(() -> Instant.now().isAfter(late));
+      assertThat(outputOf(printed.next())).contains("\"mistake\": 1");
+      destroy(shop, printed, shoppers);
+    }
+    Run refused = run(shopWith());
+    assertThat(refused.status()).as("a start without data").isEqualTo(1);
+    assertThat(refused.commands()).hasSize(3).isSubsetOf(shop.commands());
+
+    Instant point =
+        restore(printed.next().replaceFirst("--at \".*\"", "--at latest"), printed.next());
+    awaitReady(run(List.of("bash", "-c", "exec " + printed.next())));
+
+    assertThat(outputOf(printed.next())).contains("\"tea\": 2");
+    shoppers.checkRestoredTo(point);
+  }
+
+  private static Iterator<String> disasterOf(Run shop) throws IOException {
+    return shop.commands().stream().dropWhile(line -> !line.endsWith(TEA)).iterator();
+  }
+
+  private void sell(String item) throws IOException, InterruptedException {
+    assertThat(send(1, "POST /carts/carol/items/" + item)).startsWith("200");
+    assertThat(send(1, "POST /carts/carol/checkout")).startsWith("200");
+  }
+
+  /** Waits until the source of the status page names a restore point after a time. */
+  private Instant awaitPoint(Instant after) {
+    String explain = "curl -s http://127.0.0.1:" + (port + 6) + "/cluster/explain";
+    return awaiting("a restore point after " + after)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> timeAfter("\"restorePoint\": ?\"", outputOf(explain)), after::isBefore);
+  }
+
+  private static Instant timeAfter(String words, String text) {
+    Matcher time = Pattern.compile(words + "(\\d\\S*?Z)").matcher(text);
+    return time.find() ? Instant.parse(time.group(1)) : Instant.MIN;
+  }
+
+  private void destroy(Run shop, Iterator<String> printed, Shoppers shoppers) throws Exception {
+    succeed(printed.next());
+    shoppers.noteKill();
+    succeed(printed.next());
+    assertThat(shop.status()).isEqualTo(1);
+    assertThat(shop.output()).contains("All three data directories are gone");
+  }
+
+  private Instant restore(String writeBackup, String fillDirectories) throws Exception {
+    Instant point = timeAfter("is a backup of the restore point ", succeed(writeBackup));
+    succeed(fillDirectories);
+    return point;
+  }
+
+  private String succeed(String command) throws IOException, InterruptedException {
+    Run run = run(List.of("bash", "-ec", command));
+    int status = run.status();
+    assertThat(status).as("%s%n%s", command, run.output()).isZero();
+    return run.output();
   }
 
   @Test
@@ -180,7 +280,10 @@ class ShopIT {
   }
 
   private Run startShop() throws IOException {
-    Run shop = run(shopWith());
+    return awaitReady(run(shopWith()));
+  }
+
+  private static Run awaitReady(Run shop) throws IOException {
     awaiting("the shop is ready")
         .until(() -> shop.output().contains("Ctrl-C stops") || !shop.process().isAlive());
     assertThat(shop.output()).contains("The shop is ready");
@@ -207,13 +310,14 @@ class ShopIT {
     ProcessBuilder builder =
         new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log.toFile());
     builder.environment().put("KV_BUILD", "never");
-    // A slow machine must not get a running process downed.
+    // A slow machine must neither get a running process downed, nor stop the restore points.
     builder
         .environment()
         .put(
             "JAVA_OPTS",
             "-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=160m"
                 + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+                + " -Draft-actors.log-archive.max-pause=500ms"
                 + " -Dpekko.cluster.failure-detector.acceptable-heartbeat-pause=10s"
                 + " -Dpekko.cluster.split-brain-resolver.down-all-when-unstable=off");
     runs.add(new Run(builder.start(), log));
