@@ -5,6 +5,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -50,6 +51,10 @@ final class Spool {
           ByteBuffer head = ByteBuffer.allocate(20).putLong(page.previous().index());
           out.write(head.putLong(page.previous().term()).putInt(page.bytes().length).array());
           out.write(page.bytes());
+        } catch (IOException e) { // A full disk is reported without the name of the file.
+          throw e instanceof FileSystemException
+              ? e
+              : new FileSystemException(file(page.partition()).toString(), null, e.getMessage());
         }
       }
     }

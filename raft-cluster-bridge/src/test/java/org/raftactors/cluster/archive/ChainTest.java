@@ -8,6 +8,7 @@ import static org.raftactors.cluster.archive.History.P2;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.settings.ArchiveSettings;
 
@@ -190,6 +194,18 @@ class ChainTest {
 
     assertThat(Pruning.unneeded(history.listing(), often, 205_000))
         .isEqualTo(history.written.subList(0, 9));
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void fullWorkDirectory_isNamed(@TempDir Path work) throws IOException {
+    Segment segment = history.write(P1).segment(true);
+    Spool spool = new Spool(work);
+    spool.add(segment, any -> true);
+    Files.delete(work.resolve("p1.log"));
+    Files.createSymbolicLink(work.resolve("p1.log"), Path.of("/dev/full"));
+
+    assertThatThrownBy(() -> spool.add(segment, any -> true)).hasMessageContaining(work.toString());
   }
 
   @Test
