@@ -76,7 +76,8 @@ final class LogArchiveCommand {
   }
 
   private boolean status(SortedMap<String, LogArchive> archives) throws IOException {
-    Instant newest = Instant.EPOCH;
+    Instant listedAt = Instant.now();
+    boolean isCurrent = true;
     for (Map.Entry<String, LogArchive> each : archives.entrySet()) {
       List<LogArchive.Period> periods = each.getValue().periods();
       output.say("cluster " + each.getKey() + (periods.isEmpty() ? " has no restore point" : ""));
@@ -86,14 +87,15 @@ final class LogArchiveCommand {
         output.say(
             "  from %s to %s, %d restore points".formatted(period.first(), last, period.points()));
       }
-      newest = last.isAfter(newest) ? last : newest;
+      // A scratch cluster, or a cluster that has begun empty by mistake, must not hide a lost one.
+      if (Duration.between(last, listedAt).abs().compareTo(ArchiveWatch.BEHIND) > 0) {
+        isCurrent = false;
+        output.complain(
+            "the last five minutes have no restore point of the cluster %s. If it runs, see explain. If it was replaced, name its successor with --cluster"
+                .formatted(each.getKey()));
+      }
     }
-    if (Duration.between(newest, Instant.now()).abs().compareTo(ArchiveWatch.BEHIND) > 0) {
-      output.complain(
-          "the last five minutes have no restore point. If the cluster runs, see explain");
-      return false;
-    }
-    return true;
+    return isCurrent;
   }
 
   @Command(name = "restore")
@@ -188,7 +190,7 @@ final class LogArchiveCommand {
         archives -> {
           if (archives.size() > 1) {
             throw new BadArgumentException(
-                "the store has the clusters %s, so name one with --cluster"
+                "the store has the clusters %s, so name one with --cluster. log-archive status prints the periods of each"
                     .formatted(archives.keySet()));
           }
           Path scratch = Files.createTempDirectory(directory.path(), "log-archive-");
@@ -212,10 +214,16 @@ final class LogArchiveCommand {
 
   private boolean read(Source source, Work work) throws IOException {
     BackupStore store = open(source);
-    try {
+    Interruption interruption = new Interruption();
+    try (interruption) {
       SortedMap<String, LogArchive> archives =
           LogArchive.in(
-              store, id -> source.cluster == null || source.cluster.equals(id), output::complain);
+              store,
+              id -> source.cluster == null || source.cluster.equals(id),
+              progress -> {
+                interruption.check();
+                output.complain(progress);
+              });
       if (archives.isEmpty()) {
         output.complain(
             store
@@ -223,6 +231,12 @@ final class LogArchiveCommand {
                 + (source.cluster == null ? "" : " of the cluster " + source.cluster));
       }
       return !archives.isEmpty() && work.with(archives);
+    } catch (IOException | RuntimeException e) {
+      if (!interruption.hasCome()) {
+        throw e;
+      }
+      output.complain("the command was interrupted");
+      return false;
     } finally {
       close(store);
     }

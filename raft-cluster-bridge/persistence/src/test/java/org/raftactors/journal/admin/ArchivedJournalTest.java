@@ -11,17 +11,23 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.StateMachine;
 import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.archive.ArchiveWatch;
 import org.raftactors.journal.RaftPersistence;
+import org.raftactors.journal.machine.Answer;
+import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.JournalMachine;
+import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.state.StateStore;
@@ -82,6 +88,68 @@ class ArchivedJournalTest {
 
       assertThat(Entity.recover(nodes.system(1), "a")).containsExactly("1", "2");
     }
+  }
+
+  private void archiveAnEvent() throws Exception {
+    try (JournalNodes nodes = JournalNodes.alone(1, settings())) {
+      await(new Entity(nodes.system(1), "a").persist("1"));
+      awaitPoint(nodes);
+    }
+  }
+
+  @Test
+  void status_failsForASilentCluster_whileAnotherClusterArchives() throws Exception {
+    archiveAnEvent();
+    Path archive = directory.resolve("archive");
+    List<String> status = List.of("log-archive", "status", "--from", archive.toString());
+    journalAdmin(0, status);
+
+    Files.createFile(archive.resolve("lost.segment.000001.0000000001.1000.00000001.00000000.fp"));
+
+    assertThat(journalAdmin(1, status)).contains("no restore point of the cluster lost");
+    assertThat(journalAdmin(2, restore("latest"))).contains("--cluster", "log-archive status");
+  }
+
+  /** Ends its process during a replay, as Ctrl-C does. */
+  static final class Interrupted {
+    public static void main(String[] arguments) throws InterruptedException {
+      int status;
+      try (StateStore store = StateStore.temporary(Path.of(arguments[arguments.length - 1]))) {
+        var main = RaftApplication.of(JournalMachine.CODECS, partition -> endTheProcess());
+        status =
+            new AdminTool("admin", "NODES", "")
+                .withApplications(main, RaftPersistence.applicationsForReplay(store))
+                .run(List.of(arguments), System.out, System.err);
+      }
+      System.exit(status);
+    }
+
+    private static StateMachine<Command, Query, Answer> endTheProcess() {
+      new Thread(() -> System.exit(130)).start();
+      while (!Thread.currentThread().isInterrupted()) {
+        LockSupport.park();
+      }
+      throw new IllegalStateException("interrupted");
+    }
+  }
+
+  @Test
+  void interruptedRestore_leavesNoFiles() throws Exception {
+    archiveAnEvent();
+    Path work = Files.createDirectory(directory.resolve("work"));
+    List<String> line = new ArrayList<>();
+    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    line.addAll(List.of("-cp", System.getProperty("java.class.path"), Interrupted.class.getName()));
+    line.addAll(restore("latest"));
+    line.addAll(List.of("--work-dir", work.toString()));
+
+    Process program = new ProcessBuilder(line).redirectErrorStream(true).start();
+    String output = new String(program.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+    assertThat(program.waitFor()).as(output).isEqualTo(130);
+    assertThat(work).isEmptyDirectory();
+    assertThat(directory).isDirectoryNotContaining("glob:**/backup*");
+    assertThat(output).contains("the command was interrupted").doesNotContain("has failed");
   }
 
   @Test
