@@ -77,8 +77,9 @@ public final class SlicesCursor extends Cursor {
     advance(extent == Extent.LIVE ? heldBack : end);
   }
 
+  // A stalled consumer must not hold a change that exceeds its share of the buffer.
   private void fillWithLarge(Group group) {
-    if (group.isBeforeLarge()) {
+    if (group.isBeforeLarge() && isRequested()) {
       group.fillWithLarge(groups.stream().noneMatch(Group::hasLarge));
     }
   }
@@ -87,14 +88,13 @@ public final class SlicesCursor extends Cursor {
     return extent == Extent.LIVE;
   }
 
+  // A live query needs the linearizable poll, too. A lagging replica could otherwise give it events
+  // that were deleted or erased before it began.
   private boolean begin() {
     long stamp = Stamps.stampOf(position);
     boolean isKnown = true;
     for (Group group : groups) {
       Watch watch = group.watch;
-      if (extent == Extent.LIVE && watch.clock() >= stamp) {
-        continue;
-      }
       if (!watch.confirm(openedAt)) {
         isKnown = false;
       } else if (watch.clock() < stamp) {

@@ -1,6 +1,5 @@
 package org.raftactors.journal.reading;
 
-import org.raftactors.core.step.StepBound;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
@@ -14,6 +13,7 @@ import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.connection.JournalCluster.Owner;
 import org.raftactors.journal.machine.Answer;
@@ -145,7 +145,9 @@ final class Watch {
     boolean hasNews = answer.stamp() > clock || moment > 0;
     hasFailed = false;
     confirmedAt = Math.max(confirmedAt, moment);
-    if (answer.stamp() >= clock) {
+    // A deletion does not raise the clock, so an older replica can answer with the same clock.
+    boolean isOlder = tokenOfClock != null && answered.token().index() < tokenOfClock.index();
+    if (answer.stamp() > clock || (answer.stamp() == clock && !isOlder)) {
       answer.changed().stream().forEach(slice -> changedUpTo[slice] = answer.stamp());
       clock = answer.stamp();
       tokenOfClock = answered.token();

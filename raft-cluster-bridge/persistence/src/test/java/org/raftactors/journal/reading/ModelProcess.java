@@ -27,6 +27,7 @@ final class ModelProcess implements Port {
   final List<Query> queries = new ArrayList<>();
   final List<Command> commands = new ArrayList<>();
   boolean isCalm;
+  int lagInACalm;
   private final ModelPartitions partitions;
   private final RandomGenerator random;
   private final List<Runnable> inFlight = new ArrayList<>();
@@ -135,7 +136,7 @@ final class ModelProcess implements Port {
   }
 
   private int lag() {
-    return isCalm ? 0 : LAGS[random.nextInt(LAGS.length)];
+    return isCalm ? lagInACalm : LAGS[random.nextInt(LAGS.length)];
   }
 
   private boolean happens(int oneIn) {

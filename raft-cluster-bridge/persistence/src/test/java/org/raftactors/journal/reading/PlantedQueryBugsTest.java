@@ -107,8 +107,8 @@ class PlantedQueryBugsTest {
         new Bug(
             "a current query reads the clocks linearizably",
             "reading/SlicesCursor",
-            "extent == Extent.LIVE && watch.clock() >= stamp",
-            "watch.clock() > stamp"),
+            "!watch.confirm(openedAt)",
+            "watch.clock() <= stamp && !watch.confirm(openedAt)"),
         new Bug(
             "a current query advances all partitions to its end",
             "reading/SlicesCursor",

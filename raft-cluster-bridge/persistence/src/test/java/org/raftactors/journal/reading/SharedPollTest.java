@@ -193,10 +193,45 @@ class SharedPollTest {
     assertThat(reader.taken).map(Stored::offset).isSorted().doesNotHaveDuplicates();
   }
 
+  @Test
+  void liveQuery_emitsNothingThatWasErasedBeforeItBegan_whenTheNearestReplicaLags() {
+    live();
+    writer.append(FIRST, 1, true, 0);
+    run(200);
+    writer.erase(FIRST);
+    process.lagInACalm = 1;
+
+    ModelReader reader = live();
+    run(200);
+
+    assertThat(reader.taken).isEmpty();
+  }
+
+  @Test
+  void currentQuery_emitsNothingThatWasErasedBeforeItBegan_whenAPollComesBetweenItsPages() {
+    String kept = ModelPartitions.idIn("A", 4, 0);
+    writer.append(kept, 1200, true, 0);
+    writer.append(FIRST, 1, true, 0);
+    writer.erase(FIRST);
+    process.lagInACalm = 1;
+    ModelReader reader = open(Extent.CURRENT);
+    readers.clear();
+    run(200);
+
+    readers.add(reader);
+    run(200);
+
+    assertThat(reader.taken.stream().map(Stored::id).distinct()).containsExactly(kept);
+  }
+
   private ModelReader live() {
+    return open(Extent.LIVE);
+  }
+
+  private ModelReader open(Extent extent) {
     var selection = new Selection(Index.EVENTS_BY_TAG, ModelWriter.TAG);
     var reader =
-        new ModelReader().open(to -> new SlicesCursor(process.poll, selection, 0, Extent.LIVE, to));
+        new ModelReader().open(to -> new SlicesCursor(process.poll, selection, 0, extent, to));
     readers.add(reader);
     return reader;
   }
