@@ -4,6 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
@@ -34,8 +37,15 @@ final class RaftSide implements Side {
 
   private final Connection connection;
   private final SnapshotCalls snapshots;
+  private final Consumer<CompletableFuture<?>> block;
 
   RaftSide(Connection connection) {
+    this(connection, call -> {});
+  }
+
+  /** Takes what blocks until a call is done, if the thread is that of a simulation. */
+  RaftSide(Connection connection, Consumer<CompletableFuture<?>> block) {
+    this.block = block;
     this.connection = connection;
     this.snapshots = new SnapshotCalls(connection);
   }
@@ -75,7 +85,7 @@ final class RaftSide implements Side {
 
   @Override
   public Optional<SelectedSnapshot> newestSnapshot(String id) {
-    return Waiting.untilItEnds("loading the snapshot", snapshots.loadWithoutPermit(id));
+    return await("loading the snapshot", snapshots.loadWithoutPermit(id));
   }
 
   @Override
@@ -164,15 +174,14 @@ final class RaftSide implements Side {
 
   @Override
   public void deleteEvents(String id, long to) {
-    Waiting.untilItEnds("a deletion", new Deletions(connection).ofEvents(id, to));
+    await("a deletion", new Deletions(connection).ofEvents(id, to));
   }
 
   // The entity's own retention might never delete the snapshots of earlier runs.
   @Override
   public void saveSnapshot(SelectedSnapshot snapshot) {
     SnapshotMetadata metadata = snapshot.metadata();
-    Waiting.untilItEnds(
-        "saving the snapshot", snapshots.save(metadata, snapshot.snapshot(), newWriteId()));
+    await("saving the snapshot", snapshots.save(metadata, snapshot.snapshot(), newWriteId()));
     deleteSnapshots(metadata.persistenceId(), 0, metadata.sequenceNr() - 1);
   }
 
@@ -184,7 +193,7 @@ final class RaftSide implements Side {
   private void deleteSnapshots(String id, long from, long to) {
     if (from <= to) {
       var criteria = new SnapshotSelectionCriteria(to, Long.MAX_VALUE, from, 0);
-      Waiting.untilItEnds("a deletion", new Deletions(connection).ofSnapshots(id, criteria));
+      await("a deletion", new Deletions(connection).ofSnapshots(id, criteria));
     }
   }
 
@@ -236,11 +245,17 @@ final class RaftSide implements Side {
   }
 
   private Answer read(Query.OfEntity query) {
-    return Waiting.untilItEnds("a read", connection.requests().read(query));
+    return await("a read", connection.requests().read(query));
   }
 
   private Answer write(Command.OfEntity command) {
-    return Waiting.untilItEnds("a write", connection.requests().write(command));
+    return await("a write", connection.requests().write(command));
+  }
+
+  private <T> T await(String what, CompletionStage<T> call) {
+    CompletableFuture<T> future = call.toCompletableFuture();
+    block.accept(future);
+    return Waiting.untilItEnds(what, future);
   }
 
   @Override

@@ -87,9 +87,7 @@ final class Entities {
   }
 
   static Instance newInstance(Caller at, History history) {
-    return history.id.startsWith(DURABLE)
-        ? new StateInstance(at, history)
-        : new EventInstance(at, history);
+    return history.isOfAState() ? new StateInstance(at, history) : new EventInstance(at, history);
   }
 
   private void add() {
@@ -114,7 +112,9 @@ final class Entities {
 
   private void step(Seats seats, int seat) {
     Instance instance = seats.instances[seat];
-    if (instance == null || !instance.isAlive()) {
+    if (!isLoading) {
+      return; // A new cluster is read before anybody writes to it.
+    } else if (instance == null || !instance.isAlive()) {
       hosts.any(random).ifPresent(at -> start(at, seats, seat));
     } else if (random.nextInt(15) == 0) {
       instance.stop();

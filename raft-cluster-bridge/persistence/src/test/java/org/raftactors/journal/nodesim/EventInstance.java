@@ -12,7 +12,7 @@ import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.journal.nodesim.History.Write;
 import org.raftactors.journal.testing.Entity;
 
-/** A real persistent actor. Its snapshot lists the names of all its events. */
+/** A real persistent actor. Its snapshot lists the names of all events since its erasure. */
 final class EventInstance extends Instance {
 
   private static final String SNAPSHOT = "snapshot ";
@@ -34,17 +34,19 @@ final class EventInstance extends Instance {
     long highest = history.highest();
     long snapshot = history.newestSnapshot();
     long deletedTo = history.deletedTo();
+    long erasedTo = history.erasedTo();
     return call(
         "recovery",
         () -> {
           entity = new Entity(at.system(), history.id);
           return entity.state();
         },
-        state -> recovered(state, highest, snapshot, deletedTo),
+        state -> recovered(state, highest, snapshot, deletedTo, erasedTo),
         failure -> stop());
   }
 
-  private void recovered(List<Object> state, long highest, long snapshot, long deletedTo) {
+  private void recovered(
+      List<Object> state, long highest, long snapshot, long deletedTo, long erasedTo) {
     int inSnapshot = 0;
     for (Object each : state) {
       String text = ((String) each).strip();
@@ -56,9 +58,12 @@ final class EventInstance extends Instance {
         events.add(text);
       }
     }
+    recoveredAt = world.now();
+    number = entity.recoveredNumber() - events.size();
+    last = history.nameOf(number);
+    long endOfSnapshot = number + inSnapshot;
+    history.recoveredNothingUpTo(number, erasedTo, closes);
     if (closes) {
-      number = entity.recoveredNumber() - events.size();
-      last = history.nameOf(number);
       history.recoveredAfter(number, deletedTo);
     }
     for (String event : events) {
@@ -67,7 +72,7 @@ final class EventInstance extends Instance {
     }
     say("has recovered up to " + number + ", with a snapshot of " + inSnapshot);
     history.recovered("its events", number, highest);
-    history.recovered("a snapshot", inSnapshot, snapshot);
+    history.recovered("a snapshot", endOfSnapshot, snapshot);
   }
 
   @Override
@@ -112,8 +117,13 @@ final class EventInstance extends Instance {
         () -> isAtomic ? entity.persist(payloads.toArray()) : entity.persistEach(payloads));
   }
 
+  static String snapshotOf(List<String> events, boolean needsParts) {
+    return SNAPSHOT + String.join(" ", events) + (needsParts ? PADDING : "");
+  }
+
   private void saveSnapshot(boolean needsParts) {
-    String value = SNAPSHOT + String.join(" ", events) + (needsParts ? PADDING : "");
+    String value = snapshotOf(events, needsParts);
+    history.beginSnapshot(number);
     var unused =
         call(
             "snapshot",

@@ -1,7 +1,5 @@
 package org.raftactors.journal.nodesim;
 
-import org.raftactors.cluster.nodesim.resources.SmallSteps;
-import org.raftactors.journal.machine.Command;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,11 +19,13 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.resources.SmallSteps;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.journal.RaftLease;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalSetup;
+import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
 import org.raftactors.journal.reading.QuerySettings;
 import org.raftactors.journal.streams.EventQueries;
@@ -89,6 +89,10 @@ final class Hosts {
   /** Starts or stops the faults of the processes in the mode client. */
   void storm(boolean on) {
     remotes.storm(on);
+  }
+
+  void killClients() {
+    remotes.killAll();
   }
 
   /** Returns the processes that run, even if their nodes have not started yet. */

@@ -24,6 +24,7 @@ abstract class Instance {
   final World world;
   long number;
   String last = "";
+  long recoveredAt;
   private boolean isBusy;
   private boolean hasEnded;
 
@@ -72,10 +73,19 @@ abstract class Instance {
     say("writes " + newest.name + " as " + newest.number);
     number = newest.number;
     last = newest.name;
+    boolean isErased = history.wasErasedAfter(recoveredAt);
+    if (isErased) {
+      world.count("write of an erased instance");
+    }
     return call(
         what,
         () -> request.get().thenApplyAsync(result -> newest, Runnable::run),
-        history::acknowledged,
+        write -> {
+          if (isErased) {
+            history.fail("erasures", "has stored " + write.name + " for an erased instance");
+          }
+          history.acknowledged(write);
+        },
         failure -> {
           if (isDefinite(failure, newest)) {
             writes.forEach(write -> history.refused(write, failure.getMessage()));

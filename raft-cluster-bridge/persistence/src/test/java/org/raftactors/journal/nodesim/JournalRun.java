@@ -1,7 +1,5 @@
 package org.raftactors.journal.nodesim;
 
-import org.raftactors.cluster.nodesim.resources.HeavySchedules;
-import org.raftactors.cluster.nodesim.resources.HeavyRun;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -22,12 +20,15 @@ import org.raftactors.cluster.nodesim.judges.Exits;
 import org.raftactors.cluster.nodesim.judges.Maps;
 import org.raftactors.cluster.nodesim.judges.Plans;
 import org.raftactors.cluster.nodesim.judges.Progress;
+import org.raftactors.cluster.nodesim.judges.Quorums;
 import org.raftactors.cluster.nodesim.losses.Losses;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.process.Trace;
 import org.raftactors.cluster.nodesim.process.Violation;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.resources.HeavyRun;
+import org.raftactors.cluster.nodesim.resources.HeavySchedules;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
@@ -54,7 +55,12 @@ final class JournalRun {
   private final Projections projections;
   private final Probes probes;
   private final Contenders contenders;
-  private final Progress progress;
+  private final Erasures erasures;
+  private final Imports imports;
+  private final Chains chains;
+  private final Points points;
+  private final Disasters disasters;
+  private Progress progress;
 
   private JournalRun(World world, Schedule schedule) {
     this.world = world;
@@ -65,9 +71,12 @@ final class JournalRun {
     this.projections = new Projections(world, hosts, entities);
     this.probes = new Probes(world, hosts, entities);
     this.contenders = new Contenders(world, hosts, schedule);
-    // That judge knows the partitions of a key only if they are ranges.
-    List<String> keys = JournalSchedules.isAlone(schedule.shape()) ? Probes.KEYS : List.of();
-    this.progress = new Progress(site, keys, probes::ofKey);
+    this.erasures = new Erasures(world, hosts, entities, Feature.ERASURE.isIn(site.shape()));
+    this.imports = new Imports(world, hosts, entities, Feature.IMPORT.isIn(site.shape()));
+    this.chains = new Chains(world, hosts, entities, site.shape().networkNanos());
+    this.points = new Points(site, chains::aimAfter);
+    this.disasters = new Disasters(site, hosts, entities, projections, points);
+    judgeProgressAnew();
     var unusedExits = new Exits(site);
     var unusedMaps = new Maps(site);
     var unusedOldCopies = new OldCopies(site);
@@ -103,27 +112,59 @@ final class JournalRun {
     }
     Storm storm = new Storm(site, schedule);
     Losses losses = new Losses(site, storm);
+    losses.rebuildBy(disasters::rebuild);
     for (int round = 0; round < schedule.rounds(); round++) {
+      long begunAt = world.now();
       load(true);
       storm.rage(round);
       load(false);
       countReshapes();
+      disasters.judgePoints(begunAt, world.now());
+      if (losses.rebuildIfStruck()) {
+        beginAgain();
+      }
       progress.demand();
       projections.demandProgress(probes::usesAllPartitions);
       new Plans(site).demandTheirEnd();
+      if (storm.hasHealed() && losses.hasLostNothing() && !site.hasLostData()) {
+        demandAPoint();
+      }
     }
     storm.heal();
     if (!losses.hasLostNothing()) {
       world.count("run with a lost disk");
     }
-    if (!losses.replaceWithoutARecovery()) {
-      world.count("run that needs a recovery"); // The judges would not know what it may lose.
-      return;
+    if (losses.replaceTheLost()) {
+      world.count("run that needs a recovery");
+      beginAgain();
     }
     progress.demand();
     new Plans(site).demandTheirEnd();
     finish();
+    long end = world.now();
+    demandAPoint();
+    disasters.judgePoints(end, world.now());
+    world.count("run with its final checks");
     world.runFor(Duration.ZERO);
+  }
+
+  /** The judge remembers the partitions of one cluster, and knows them only if they are ranges. */
+  private void judgeProgressAnew() {
+    List<String> keys = JournalSchedules.isAlone(site.shape()) ? Probes.KEYS : List.of();
+    progress = new Progress(site, keys, probes::ofKey);
+  }
+
+  private void beginAgain() {
+    judgeProgressAnew();
+    demand(
+        "the new cluster can be read",
+        () -> steadyNode() != null && disasters.beginAgain(steadyNode()));
+  }
+
+  private void demandAPoint() {
+    if (Feature.ARCHIVE.isIn(site.shape()) && Quorums.areWorking(site)) {
+      points.demandANewPoint();
+    }
   }
 
   private void load(boolean on) {
@@ -131,6 +172,9 @@ final class JournalRun {
     entities.load(on);
     projections.load(on);
     contenders.load(on);
+    erasures.load(on);
+    imports.load(on);
+    chains.load(on);
   }
 
   private void countReshapes() {
@@ -151,6 +195,12 @@ final class JournalRun {
     demand(
         "a node uses all partitions",
         () -> steadyNode() != null && probes.usesAllPartitions(steadyNode()));
+    for (History history : imports.histories()) {
+      demand(
+          history.id + " is imported",
+          () -> steadyNode() != null && succeeds(imports.run(steadyNode(), history)));
+      demand(history.id + " recovers and writes", () -> recoversAndWrites(history));
+    }
     for (History history : entities.working()) {
       demand(history.id + " recovers and writes", () -> recoversAndWrites(history));
     }
@@ -258,7 +308,7 @@ final class JournalRun {
     }
     List<String> known =
         entities.histories().values().stream()
-            .filter(each -> each.highest() > 0 && !each.id.startsWith(Entities.DURABLE))
+            .filter(each -> each.highest() > 0 && !each.isOfAState())
             .map(each -> each.id)
             .toList();
     var query =

@@ -18,6 +18,7 @@ import org.raftactors.cluster.nodesim.losses.LossFault;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.operator.Operator;
 import org.raftactors.cluster.nodesim.operator.PartitionCall;
+import org.raftactors.cluster.nodesim.resources.HeavySchedules;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Guests;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
@@ -29,10 +30,7 @@ import org.raftactors.cluster.nodesim.state.StateFault;
 import org.raftactors.journal.connection.JournalSettings;
 import org.raftactors.testkit.actors.Randoms;
 
-/**
- * Draws the schedules for the journal. They never lose the disks of a majority, since that leads to
- * a recovery or a restore, after which projections must be rebuilt.
- */
+/** Draws the schedules for the journal. */
 final class JournalSchedules {
 
   static final String MODE = JournalSettings.PATH + ".mode";
@@ -74,8 +72,17 @@ final class JournalSchedules {
 
   private JournalSchedules() {}
 
-  /** Draws faults and calls as the simulation of nodes does, and adds splits and merges. */
   static Schedule draw(long seed) {
+    return draw(seed, Feature.parse(System.getProperty("journal.with", "")));
+  }
+
+  static Schedule draw(long seed, List<Feature> forced) {
+    Schedule drawn = Crowd.sometimesInsteadOf(drawPlain(seed));
+    return HeavySchedules.has(drawn) ? drawn : Feature.addTo(drawn, forced);
+  }
+
+  /** Draws faults and calls as the simulation of nodes does, and adds splits and merges. */
+  static Schedule drawPlain(long seed) {
     RandomGenerator random = new Randoms(seed).of("journal");
     Schedule usual = Operator.addTo(Schedule.draw(seed, FAULTS));
     Shape shape = withJournal(usual.shape(), random);
@@ -90,7 +97,7 @@ final class JournalSchedules {
     if (random.nextInt(3) > 0) {
       addLosses(steps, usual.rounds(), random);
     }
-    return Crowd.sometimesInsteadOf(new Schedule(seed, shape, usual.rounds(), List.copyOf(steps)));
+    return new Schedule(seed, shape, usual.rounds(), List.copyOf(steps));
   }
 
   /** A loss is left out while it could take a majority, so each storm has an attempt. */

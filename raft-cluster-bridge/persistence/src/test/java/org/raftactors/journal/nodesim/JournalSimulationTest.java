@@ -31,6 +31,7 @@ class JournalSimulationTest {
   private static final long FIRST_SEED = Long.getLong("nodes.seed", 1);
   private static final int SCHEDULES = Integer.getInteger("nodes.schedules", HAS_SEED ? 1 : 4);
   private static final String STEPS = System.getProperty("nodes.steps");
+  private static final String FORCED = System.getProperty("journal.with");
   private static final boolean SHRINKS =
       Boolean.parseBoolean(System.getProperty("nodes.shrink", String.valueOf(STEPS == null)));
 
@@ -74,6 +75,33 @@ class JournalSimulationTest {
     }
   }
 
+  @Test
+  @DisabledIfSystemProperty(named = "nodes.seed", matches = ".*")
+  void forcedFeatures_areReachedAndBreakNoPromise() {
+    reach(
+        "archive,erasure,import",
+        "cluster from a point",
+        "point with a later write",
+        "point demanded",
+        "projection set back to an earlier offset",
+        "write of an erased instance",
+        "import");
+    reach("backup", "cluster from a backup", "history that has lost its end");
+    reach("recovery", "recovery that may lose writes");
+  }
+
+  /** Plays single storms without other faults, until they have reached all situations. */
+  private static void reach(String features, String... situations) {
+    List<String> open = new ArrayList<>(List.of(situations));
+    for (long seed = 1; seed <= 10 && !open.isEmpty(); seed++) {
+      var oneStorm = new Schedule(seed, JournalSchedules.drawPlain(seed).shape(), 1, List.of());
+      Outcome outcome = JournalRun.of(Feature.addTo(oneStorm, Feature.parse(features)));
+      assertThat(outcome.violation()).as("seed %d with %s", seed, features).isNull();
+      open.removeAll(outcome.counters().keySet());
+    }
+    assertThat(open).as("the situations that no run with %s has reached", features).isEmpty();
+  }
+
   /** Pekko gives each persistent actor a random id, so the bytes and the digests differ. */
   @Test
   @DisabledIfSystemProperty(named = "nodes.seed", matches = ".*")
@@ -99,13 +127,14 @@ class JournalSimulationTest {
         SHRINKS ? Shrinker.shrink(schedule, shorter -> failsAlike(shorter, outcome)) : schedule;
     Outcome last = SHRINKS ? JournalRun.of(shortest) : outcome;
     String steps = Shrinker.numbers(shortest).stream().map(String::valueOf).collect(joining(","));
-    return "%n%s%n  trace: %s%n  replay: mvn test -pl raft-cluster-bridge/persistence -am %s -Dnodes.seed=%d -Dnodes.steps=%s"
+    return "%n%s%n  trace: %s%n  replay: mvn test -pl raft-cluster-bridge/persistence -am %s -Dnodes.seed=%d -Dnodes.steps=%s%s"
         .formatted(
             (last.violation() == null ? outcome : last).violation().getMessage(),
             writeTrace(schedule.seed(), last),
             "-Dtest=JournalSimulationTest -Dsurefire.failIfNoSpecifiedTests=false",
             schedule.seed(),
-            steps.isEmpty() ? "none" : steps);
+            steps.isEmpty() ? "none" : steps,
+            FORCED == null ? "" : " -Djournal.with=" + FORCED);
   }
 
   private static boolean failsAlike(Schedule schedule, Outcome original) {

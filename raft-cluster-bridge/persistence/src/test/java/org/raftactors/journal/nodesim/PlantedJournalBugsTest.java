@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,8 +74,12 @@ class PlantedJournalBugsTest {
 
     /** The switch must have been asked for, so that the violation can come from the bug. */
     private static Optional<String> find(NodeBug bug) {
+      List<Feature> features =
+          Stream.of(Feature.values())
+              .filter(each -> bug.name().toUpperCase(Locale.ROOT).startsWith(each + "-"))
+              .toList();
       for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
-        var schedule = JournalSchedules.draw(seed);
+        var schedule = JournalSchedules.draw(seed, features);
         if (!bug.fits(new Traits(schedule))) {
           continue;
         }

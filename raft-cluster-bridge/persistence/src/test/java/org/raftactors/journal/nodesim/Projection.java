@@ -1,6 +1,8 @@
 package org.raftactors.journal.nodesim;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -23,13 +25,17 @@ final class Projection {
 
   private record Stream(Caller at, SharedKillSwitch end, boolean isLive) {}
 
+  /** What the consumer has stored at a time: its offset, and the numbers that have changed. */
+  private record Commit(long time, Seen last, Map<String, Long> numbers) {}
+
   private final World world;
   private final Hosts hosts;
   private final Entities entities;
   private final Subject subject;
   private final Map<String, Long> numbers = new HashMap<>();
-  // A current query begins with a linearizable read, so it must see the deletions known by then.
+  // A query begins with a linearizable read, so it must see the deletions known by then.
   private final Map<String, Long> deletedBefore = new HashMap<>();
+  private final List<Commit> commits = new ArrayList<>();
   private Seen last = Seen.NOTHING;
   private long owedAfter = -1;
   private @Nullable Stream stream;
@@ -47,9 +53,26 @@ final class Projection {
    * @param before the changes that were stored before that call, which must not be emitted
    */
   void beginAt(long offset, Map<String, Long> before) {
-    last = new Seen("", 0, "", offset);
-    numbers.putAll(before);
+    commit(new Commit(world.now(), new Seen("", 0, "", offset), before));
     owedAfter = world.now();
+  }
+
+  /** Restores the consumer's own database to what it had before a time. */
+  void rollBackTo(long time) {
+    suspend();
+    List<Commit> kept = commits.stream().filter(each -> each.time < time).toList();
+    commits.clear();
+    numbers.clear();
+    last = Seen.NOTHING;
+    owedAfter = kept.isEmpty() ? -1 : owedAfter;
+    kept.forEach(this::commit);
+    world.count(kept.isEmpty() ? "projection rebuilt" : "projection set back to an earlier offset");
+  }
+
+  private void commit(Commit commit) {
+    commits.add(commit);
+    numbers.putAll(commit.numbers);
+    last = commit.last;
   }
 
   /** Returns the highest number of each id that is known to be stored now. */
@@ -82,9 +105,7 @@ final class Projection {
     stream = mine;
     Map<String, Long> known = known();
     deletedBefore.clear();
-    if (!isLive) {
-      known.keySet().forEach(id -> deletedBefore.put(id, entities.historyOf(id).deletedTo()));
-    }
+    known.keySet().forEach(id -> deletedBefore.put(id, entities.historyOf(id).deletedTo()));
     Seen from = last;
     say(at, (isLive ? "live" : "current") + " after " + from);
     world.count(from.offset() == 0 ? "query from the beginning" : "query from a stored offset");
@@ -142,14 +163,13 @@ final class Projection {
     } else if (seen.number() <= numbers.getOrDefault(seen.id(), 0L)) {
       fail("has repeated " + seen);
     } else if (seen.number() <= deletedBefore.getOrDefault(seen.id(), 0L)) {
-      fail("has emitted the deleted event " + seen);
+      fail("has emitted the deleted or erased change " + seen);
     } else if (seen.offset() <= last.offset()) {
       fail("has gone back from " + last + " to " + seen);
     }
     lacking(Map.of(seen.id(), seen.number() - 1))
         .ifPresent(change -> fail("has skipped " + change + " before " + seen));
-    numbers.put(seen.id(), seen.number());
-    last = seen;
+    commit(new Commit(world.now(), seen, Map.of(seen.id(), seen.number())));
     world.count("change projected");
   }
 

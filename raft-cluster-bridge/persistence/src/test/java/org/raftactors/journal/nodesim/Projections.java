@@ -43,6 +43,11 @@ final class Projections {
     isLoading = on;
   }
 
+  /** Sets all projections back to a time, as an operator does after a restore. */
+  void rollBackTo(long time) {
+    all.forEach(each -> each.rollBackTo(time));
+  }
+
   /** Only the first kind, a query by id, takes no offset. */
   private Projection draw(int kind) {
     int min = random.nextBoolean() ? 0 : random.nextInt(Slices.COUNT / 2);

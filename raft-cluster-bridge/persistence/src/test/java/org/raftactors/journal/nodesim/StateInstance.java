@@ -27,6 +27,7 @@ final class StateInstance extends Instance {
   @Override
   CompletableFuture<Boolean> recover() {
     long highest = history.highest();
+    long erasedTo = history.erasedTo();
     return call(
         "recovery of a state",
         () -> store().getObject(history.id),
@@ -36,6 +37,9 @@ final class StateInstance extends Instance {
           if (number > 0) {
             history.found(number, last, "a recovery in " + at.process());
           }
+          recoveredAt = world.now();
+          history.recoveredNothingUpTo(
+              number - (state.value().isPresent() ? 1 : 0), erasedTo, true);
           history.recovered("its state", number, highest);
         },
         failure -> stop());

@@ -63,6 +63,12 @@ public final class Remotes {
     }
   }
 
+  /** Kills all clients. The next storm starts new clients. */
+  public void killAll() {
+    clients.forEach(client -> client.at().process().kill());
+    clients.clear();
+  }
+
   /** Returns the processes in which an application can make a request now. */
   public List<RemoteProcess> up() {
     return clients.stream().map(Client::at).filter(RemoteProcess::isUp).toList();

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.archive.Archives;
 import org.raftactors.cluster.nodesim.judges.Quorums;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -34,6 +36,7 @@ public final class Losses {
   private final List<Machine> held = new ArrayList<>();
 
   private final Map<Machine, Machine> successors = new HashMap<>();
+  private @Nullable Consumer<List<Machine>> otherRebuilding;
   private boolean struck;
   private int disasters;
 
@@ -43,6 +46,11 @@ public final class Losses {
     this.addresses = new Addresses(site);
     this.rebuilding = new Rebuilding(site);
     site.addPart(Losses.class, this);
+  }
+
+  /** Lets a program without ledgers make each new cluster, from the machines that are usable. */
+  public void rebuildBy(Consumer<List<Machine>> program) {
+    otherRebuilding = program;
   }
 
   Addresses addresses() {
@@ -104,10 +112,14 @@ public final class Losses {
   }
 
   boolean loseAll(Occasion on) {
-    if (struck
-        || disasters > 0
-        || (site.part(Clusters.class).clients().finishedBackups().isEmpty()
-            && Archives.of(site).filter(Archives::hasAPoint).isEmpty())) {
+    return (!site.part(Clusters.class).clients().finishedBackups().isEmpty()
+            || Archives.of(site).filter(Archives::hasAPoint).isPresent())
+        && loseAllMachines(on);
+  }
+
+  /** Loses all machines, unless the run has had a disaster. The caller must have a backup. */
+  public boolean loseAllMachines(Occasion on) {
+    if (struck || disasters > 0) {
       return false;
     }
     site.machines().forEach(machine -> lose(on, machine));
@@ -154,7 +166,11 @@ public final class Losses {
     List<Machine> stopped = List.copyOf(site.machines());
     stopped.forEach(Machine::hold);
     storm.heal();
-    rebuilding.rebuild();
+    if (otherRebuilding == null) {
+      rebuilding.rebuild();
+    } else {
+      otherRebuilding.accept(stopped.stream().filter(rebuilding::isUsable).toList());
+    }
     stopped.forEach(Machine::release);
     held.forEach(Machine::release);
     rebuilding.start();
@@ -170,13 +186,8 @@ public final class Losses {
    */
   public boolean replaceTheLost() {
     // A request that is committed only now can still create a partition on a lost machine.
-    struck = !replaceWithoutARecovery();
+    struck = !lost.stream().allMatch(this::replace);
     return rebuildIfStruck();
-  }
-
-  /** Replaces the lost machines, and returns false if only a recovery could do that. */
-  public boolean replaceWithoutARecovery() {
-    return lost.stream().allMatch(this::replace);
   }
 
   /** Returns false if a partition has no majority, so that the machine cannot be replaced. */
