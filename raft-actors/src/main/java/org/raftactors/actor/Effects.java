@@ -100,10 +100,11 @@ final class Effects {
   }
 
   /** Shows the recovered log at the node's gate. To be called before any effect is executed. */
-  void begin() {
+  WriteGate.Seat begin() {
     seat =
         WriteGate.get(context.getSystem())
             .join(blueprint.spec(), durable.last(), core.vitals().cautious());
+    return seat;
   }
 
   /** Takes the log end away from the gate, where it would be outdated by the next run. */

@@ -1,9 +1,9 @@
 package org.raftactors.actor;
 
-import java.time.Duration;
 import java.util.List;
 import org.raftactors.archive.CopiedLog;
 import org.raftactors.archive.CopyLog;
+import org.raftactors.archive.WriteGate;
 import org.raftactors.codec.EntryPages;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.SnapshotBase;
@@ -14,7 +14,7 @@ import org.raftactors.core.log.SnapshotBase;
  */
 final class LogCopier {
 
-  private static final long HOLD_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final long HOLD_NANOS = WriteGate.HOLD.toNanos();
 
   /** A page for another node must not hold up the other messages on its connection. */
   private static final int REMOTE_PAGE_BYTES = 192 << 10;
@@ -25,9 +25,14 @@ final class LogCopier {
   private long heldFrom = Long.MAX_VALUE;
   private long heldSince;
   private boolean reading;
+  private boolean hasSnapshot;
 
   LogCopier(ReplicaLog log) {
     this.log = log;
+  }
+
+  void noteSnapshot() {
+    hasSnapshot = true;
   }
 
   void receive(CopyLog request, long now) {
@@ -38,8 +43,12 @@ final class LogCopier {
       request.replyTo().tell(CopiedLog.NOT_NOW);
       return;
     }
+    // A new archive does not begin with commands that a snapshot covers. They may be of any age,
+    // and the present code need not read them.
     boolean isGap =
-        after < base || (after <= applied && log.terms().termAt(after) != request.afterTerm());
+        after < base
+            || (after == 0 && hasSnapshot)
+            || (after <= applied && log.terms().termAt(after) != request.afterTerm());
     heldFrom = 1 + (isGap ? applied : after);
     heldSince = now;
     long last = Math.min(applied, request.upTo());

@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.LongSupplier;
 import org.raftactors.LogPage;
 import org.raftactors.LoggedCommand;
 import org.raftactors.RangeChange;
 import org.raftactors.ReadLog;
 import org.raftactors.archive.CopyLog;
+import org.raftactors.archive.WriteGate;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.stream.AppliedRange;
 import org.raftactors.stream.FollowLog;
@@ -43,6 +45,7 @@ final class LogReaders {
   private final UnansweredRequests.Progress host;
   private final int maxReaders;
   private final Map<String, Hold> holds = new HashMap<>();
+  private LongSupplier heldForRounds = () -> Long.MAX_VALUE;
   private final Map<String, ReadLog> waiting = new HashMap<>();
   private final Queue<Early> early = new ArrayDeque<>(0);
 
@@ -57,6 +60,14 @@ final class LogReaders {
 
   void follow(FollowLog request, long now) {
     feed.receive(request, now);
+  }
+
+  void holdForRounds(WriteGate.Seat seat) {
+    heldForRounds = seat::heldFrom;
+  }
+
+  void noteSnapshot() {
+    copier.noteSnapshot();
   }
 
   void copy(CopyLog request, long now) {
@@ -171,7 +182,7 @@ final class LogReaders {
 
   /** The same as {@link #heldFrom}, with the hold of the log archive. No plan waits for that. */
   long keptFrom(long now) {
-    return Math.min(heldFrom(now), copier.heldFrom(now));
+    return Math.min(heldFrom(now), Math.min(copier.heldFrom(now), heldForRounds.getAsLong()));
   }
 
   /** The lowest index that a reader holds, {@link Long#MAX_VALUE} if nobody holds any. */

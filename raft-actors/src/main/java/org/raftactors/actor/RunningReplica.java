@@ -166,7 +166,7 @@ final class RunningReplica<C, Q, R> {
 
   /** From now on it votes and acknowledges; its state machine comes when it can. */
   void begin() {
-    effects.begin();
+    logReaders.holdForRounds(effects.begin());
     settle(clock.nanos());
   }
 

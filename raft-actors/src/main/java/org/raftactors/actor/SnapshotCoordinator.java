@@ -307,6 +307,7 @@ final class SnapshotCoordinator {
       DurableState durable,
       long now) {
     newest = info;
+    readers.noteSnapshot();
     long heldFrom = Math.max(readers.keptFrom(now), retention.readersFrom(durable));
     core.snapshotSaved(
         retention
@@ -320,6 +321,8 @@ final class SnapshotCoordinator {
     SnapshotInfo snapshot = outcome.snapshot();
     if (snapshot != null) {
       saved(snapshot, outcome.oldestKept(), durable, now);
+    } else if (outcome.newest() != null) {
+      readers.noteSnapshot();
     }
   }
 

@@ -34,6 +34,9 @@ public final class WriteGate implements Extension {
   /** The longest pause that anybody can ask for. */
   public static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
+  /** The time for which a pause, or a read of the archiver, holds a log. */
+  public static final Duration HOLD = Duration.ofSeconds(30);
+
   /** The least time from the beginning of a pause to the beginning of the next. */
   private static final long SPACING_NANOS = 1_000_000_000;
 
@@ -115,6 +118,7 @@ public final class WriteGate implements Extension {
     for (Seat seat : seats) {
       if (seat.replica.clusterId().equals(cluster)) {
         boolean isSure = !seat.isCautious && seat.joinedIn != number;
+        seat.noteRound();
         ends.add(new LogEnd(seat.replica.partition(), seat.replica.self(), seat.end, isSure));
       }
     }
@@ -138,6 +142,9 @@ public final class WriteGate implements Extension {
     private final long joinedIn;
     private LogPosition end;
     private boolean isCautious;
+    private long shownIndex;
+    private long heldFrom = Long.MAX_VALUE;
+    private long shownAt;
 
     private Seat(ReplicaSpec replica, LogPosition end, boolean isCautious, long joinedIn) {
       this.replica = replica;
@@ -159,6 +166,22 @@ public final class WriteGate implements Extension {
         }
         end = durable;
         return true;
+      }
+    }
+
+    private void noteRound() {
+      heldFrom = shownIndex + 1;
+      shownIndex = end.index();
+      shownAt = process.nanoTime();
+    }
+
+    /**
+     * Returns the first index that the latest round has to copy, or {@link Long#MAX_VALUE} if the
+     * rounds have stopped. So a log is held before the archiver has read from this replica.
+     */
+    public long heldFrom() {
+      synchronized (WriteGate.this) {
+        return process.nanoTime() - shownAt < HOLD.toNanos() ? heldFrom : Long.MAX_VALUE;
       }
     }
 
