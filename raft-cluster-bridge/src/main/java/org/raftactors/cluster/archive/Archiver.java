@@ -60,6 +60,7 @@ final class Archiver implements LogCopy.Sink {
   private final List<Page> pages = new ArrayList<>();
   private Lines lines = new Lines(null);
   private ClusterMap map;
+  private Duration answerTime = LogCopy.ANSWER;
   private long pageBytes;
   private long instantMillis;
   private @Nullable Table stored;
@@ -163,12 +164,14 @@ final class Archiver implements LogCopy.Sink {
     }
     upkeep.mayPrune(true);
     upkeep.takeAudit().ifPresent(this::apply);
-    new LogCopy(node, lines, this).run(map, paused.cut(), tenure);
+    LogCopy copy = new LogCopy(node, lines, this, answerTime);
+    copy.run(map, paused.cut(), tenure);
     lines.nameBases();
     Optional<String> obstacle =
         lines
             .missingBase()
             .or(() -> paused.cut().objection(before, after, id -> lines.get(id).end()));
+    answerTime = copy.nextAnswerTime(obstacle.isEmpty());
     if (obstacle.isEmpty() || lines.differsFrom(stored)) {
       store(obstacle.isEmpty());
     }

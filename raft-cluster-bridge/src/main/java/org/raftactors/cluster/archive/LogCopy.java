@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.archive.CopiedLog;
@@ -35,14 +36,21 @@ import org.raftactors.process.ProcessEnvironment;
  *
  * <p>The partitions take turns, a page at a time, so that each keeps the hold on its log. A replica
  * on this node is asked first. If a replica cannot go on, the next one is asked. A partition is
- * left for the next round after five seconds without progress.
+ * left for the next round after five seconds without progress. So is a node that does not answer in
+ * time, because its page may still be on a narrow link.
  */
 final class LogCopy {
 
   /** The most pages that are on their way. */
   private static final int WINDOW = 8;
 
-  private static final Duration ANSWER = Duration.ofSeconds(2);
+  /** The part of the heap for those pages. A replica on this node holds its page twice. */
+  private static final int PART_OF_HEAP = 16;
+
+  /** The time for an answer, unless pages have recently taken longer. */
+  static final Duration ANSWER = Duration.ofSeconds(2);
+
+  private static final Duration LONGEST_ANSWER = Duration.ofSeconds(32);
   private static final Duration PATIENCE = Duration.ofSeconds(5);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -57,15 +65,32 @@ final class LogCopy {
   private final ProcessEnvironment process;
   private final Lines lines;
   private final Sink sink;
+  private final Duration answerTime;
+  private final int window;
+  private final AtomicLong slowestAnswerNanos = new AtomicLong();
 
-  /** Nodes that have not answered in this round. They would slow every further partition. */
+  /** Nodes that have not answered in this round. */
   private final Set<NodeId> silent = new HashSet<>();
 
-  LogCopy(Surroundings node, Lines lines, Sink sink) {
+  LogCopy(Surroundings node, Lines lines, Sink sink, Duration answerTime) {
     this.node = node;
     this.process = node.process();
     this.lines = lines;
     this.sink = sink;
+    this.answerTime = answerTime;
+    long entry =
+        node.system().settings().config().getBytes("raft-actors.partition.max-entry-bytes");
+    this.window =
+        (int) Math.max(1, Math.min(WINDOW, process.maxHeapBytes() / PART_OF_HEAP / entry));
+  }
+
+  /** Returns the time for an answer in the next round, which grows until the pages arrive. */
+  Duration nextAnswerTime(boolean gavePoint) {
+    long nanos =
+        gavePoint
+            ? 2 * slowestAnswerNanos.get()
+            : answerTime.toNanos() * (silent.isEmpty() ? 1 : 2);
+    return Duration.ofNanos(Math.max(ANSWER.toNanos(), Math.min(nanos, LONGEST_ANSWER.toNanos())));
   }
 
   void run(ClusterMap map, Cut cut, Tenure tenure) throws InterruptedException {
@@ -77,8 +102,8 @@ final class LogCopy {
     }
     readers.removeIf(Reader::isDone);
     while (!readers.isEmpty() && !tenure.isOver()) {
-      for (int from = 0; from < readers.size(); from += WINDOW) {
-        List<Reader> wave = readers.subList(from, Math.min(readers.size(), from + WINDOW));
+      for (int from = 0; from < readers.size(); from += window) {
+        List<Reader> wave = readers.subList(from, Math.min(readers.size(), from + window));
         List<CompletionStage<CopiedLog>> answers = wave.stream().map(Reader::ask).toList();
         for (int i = 0; i < wave.size(); i++) {
           wave.get(i).take(node.attempt(answers.get(i)));
@@ -121,17 +146,25 @@ final class LogCopy {
     }
 
     CompletionStage<CopiedLog> ask() {
-      if (silent.contains(replica().node()) && replicas.size() > 1 && !hasAskedAll()) {
+      if (silent.contains(replica().node())) {
         return CompletableFuture.completedStage(CopiedLog.NOT_NOW);
       }
       LogPosition after = after();
+      long began = process.nanoTime();
       return DirectAsk.<RaftPartition.Command, CopiedLog>stage(
-          node.addresses()
-              .replica(
-                  Objects.requireNonNull(map.node(replica().node())), partition, replica().id()),
-          replyTo -> new CopyLog(after.index(), after.term(), target.index(), replyTo),
-          ANSWER,
-          node.system());
+              node.addresses()
+                  .replica(
+                      Objects.requireNonNull(map.node(replica().node())),
+                      partition,
+                      replica().id()),
+              replyTo -> new CopyLog(after.index(), after.term(), target.index(), replyTo),
+              answerTime,
+              node.system())
+          .thenApply(
+              page -> {
+                slowestAnswerNanos.accumulateAndGet(process.nanoTime() - began, Math::max);
+                return page;
+              });
     }
 
     void take(Optional<CopiedLog> answer) throws InterruptedException {
