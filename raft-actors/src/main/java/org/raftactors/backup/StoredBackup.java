@@ -4,21 +4,40 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
  * One backup in a store, under a name that the user has chosen. It passes through a local file,
  * because a backup is read more than once.
+ *
+ * @param asArchive the backup's own URL as a store, in case the user has named an archive
  */
 @InternalApi
-public record StoredBackup(BackupStore store, String name) {
+public record StoredBackup(BackupStore store, String name, BackupStore asArchive) {
 
-  public StoredBackup {
-    StoreProvider.checkName(name);
+  /**
+   * Reads a URL, whose last part before any options is the name of the object.
+   *
+   * @throws IllegalArgumentException as {@link StoreProvider#open} does
+   */
+  public static StoredBackup at(String url) {
+    BackupStore whole = StoreProvider.of(url);
+    String path = url.split("\\?", 2)[0];
+    int slash = path.lastIndexOf('/');
+    String name = path.substring(slash + 1);
+    if (slash < path.indexOf("://") + 3 || !StoreProvider.isName(name)) {
+      throw new IllegalArgumentException(
+          "must end with the name of one backup, as in s3://bucket/prefix/kv.backup. A name"
+              + " consists of letters, digits, '.', '-' and '_'");
+    }
+    String parent = path.substring(0, slash) + url.substring(path.length());
+    return new StoredBackup(StoreProvider.of(parent), name, whole);
   }
 
   /** Checks a backup, uploads it and reads it back. Refuses what {@link BackupFile#write} does. */
@@ -46,18 +65,41 @@ public record StoredBackup(BackupStore store, String name) {
     throw new FileAlreadyExistsException(toString(), null, BackupFile.NEVER_OVER_ANOTHER);
   }
 
-  /** Downloads the backup into an empty file, and checks it there. */
-  public BackupContents copyTo(Path file) throws IOException {
-    try (InputStream stream = store.get(name);
-        FileChannel copy =
-            FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      UnfinishedBackup backup = new UnfinishedBackup(file, copy);
-      backup.fill(stream);
-      return backup.verify();
+  /** Downloads the backup into an empty file, and gives that file to the reader. */
+  public BackupContents read(Path file, BackupReader reader) throws IOException {
+    try {
+      download(file);
+      return reader.read(file);
     } catch (UnusableBackupException e) {
-      throw new UnusableBackupException(
-          String.valueOf(e.getMessage()).replace(file.toString(), toString()), e);
+      String message = String.valueOf(e.getMessage()).replace(file.toString(), toString());
+      throw explained(new UnusableBackupException(message, e));
     }
+  }
+
+  private void download(Path file) throws IOException {
+    try (InputStream stream = store.get(name);
+        FileChannel copy = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      new UnfinishedBackup(file, copy).fill(stream);
+    } catch (IOException e) {
+      throw explained(e);
+    }
+  }
+
+  /** Never chooses from an archive, because each node might get another newest backup. */
+  private IOException explained(IOException failure) {
+    try {
+      List<BackupName> found = name.endsWith(".backup") ? List.of() : BackupArchive.list(asArchive);
+      if (!found.isEmpty()) {
+        return new FileSystemException(
+            toString(),
+            null,
+            "it is an archive, so name one of its backups. The newest are "
+                + found.stream().limit(5).map(each -> asArchive + "/" + each).toList());
+      }
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+    }
+    return failure;
   }
 
   @Override

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupContents;
+import org.raftactors.cluster.Restore;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -113,7 +114,7 @@ final class Commands {
       @Mixin WorkDirectory work,
       @Mixin TextOutput output)
       throws IOException {
-    BackupContents contents = place.restore(dataDir, work.path());
+    BackupContents contents = place.read(work.path(), file -> Restore.restore(file, dataDir));
     output.say("restored for the first start of the node that keeps its data in " + dataDir);
     output.say("once this is done for every initial node, start them all");
     output.print(contents);

@@ -3,6 +3,7 @@ package org.raftactors.admin.cli;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.raftactors.PartitionId;
@@ -81,18 +82,23 @@ final class Values {
   }
 
   private static BackupPlace backup(String value) {
-    return isUrl(value) ? BackupPlace.ofUrl("", value) : new BackupPlace.InFile(file(value));
+    return isUrl(value)
+        ? url("", value, BackupPlace.InStore::at)
+        : new BackupPlace.InFile(file(value));
   }
 
   private static BackupStore archive(String value) {
-    if (!value.contains("://")) {
-      return BackupStore.inDirectory(file(value));
-    }
+    return value.contains("://")
+        ? url("", value, StoreProvider::of)
+        : BackupStore.inDirectory(file(value));
+  }
+
+  static <T> T url(String name, String value, Function<String, T> open) {
     try {
-      return StoreProvider.of(value.strip());
+      return open.apply(value.strip());
     } catch (IllegalArgumentException e) {
       throw new BadArgumentException(
-          " is '" + StoreProvider.withoutSecrets(value) + "', but " + e.getMessage());
+          name + " is '" + StoreProvider.withoutSecrets(value) + "', but " + e.getMessage());
     }
   }
 }

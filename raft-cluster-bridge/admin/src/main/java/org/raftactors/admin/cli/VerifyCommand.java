@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.raftactors.backup.BackupContents;
+import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.UnusableBackupException;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.inspect.Finding;
@@ -31,7 +32,7 @@ final class VerifyCommand {
       throws IOException {
     BackupPlace place =
         Values.isUrl(name)
-            ? BackupPlace.ofUrl("FILE", name)
+            ? Values.url("FILE", name, BackupPlace.InStore::at)
             : new BackupPlace.InFile(Values.path("FILE", name));
     return (place instanceof BackupPlace.InFile local && Files.isDirectory(local.file()))
         ? node(local.file(), places, json, output)
@@ -49,7 +50,7 @@ final class VerifyCommand {
       throws IOException {
     BackupContents contents;
     try {
-      contents = place.verify(work);
+      contents = place.read(work, BackupFile::verify);
     } catch (UnusableBackupException e) {
       if (json) {
         Path file =
