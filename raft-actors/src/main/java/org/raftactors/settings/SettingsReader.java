@@ -123,7 +123,15 @@ public final class SettingsReader {
     return duration(
         key,
         value -> value.compareTo(min) >= 0 && value.compareTo(max) <= 0,
-        "from " + min.toMillis() + " ms to " + max.toMillis() + " ms");
+        "from " + written(min) + " to " + written(max));
+  }
+
+  private static String written(Duration time) {
+    long ms = time.toMillis();
+    if (ms == 0 || ms % 1000 != 0) {
+      return ms + " ms";
+    }
+    return ms % 86_400_000 == 0 ? time.toDays() + " d" : time.toSeconds() + " s";
   }
 
   public Duration duration(String key, Predicate<Duration> valid, String range) {

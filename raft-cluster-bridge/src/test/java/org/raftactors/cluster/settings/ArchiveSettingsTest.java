@@ -41,6 +41,11 @@ class ArchiveSettingsTest {
   }
 
   @Test
+  void daysWithoutTheirUnit_areRefusedWithAReadableRange() {
+    assertThatThrownBy(() -> read("keep = 14")).hasMessageContaining("from 100 s to 400 d");
+  }
+
+  @Test
   void store_isMadeFromItsClass() {
     ClassLoader loader = getClass().getClassLoader();
 
