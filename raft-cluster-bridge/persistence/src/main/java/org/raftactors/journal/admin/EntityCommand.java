@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.event.Logging;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalSettings;
 import picocli.CommandLine.Option;
@@ -81,6 +82,8 @@ abstract class EntityCommand implements Callable<Boolean> {
       return fail(cause.getMessage() == null ? cause.toString() : cause.getMessage());
     } finally {
       if (system != null) {
+        // Remoting warns about each connection that its own termination closes.
+        system.eventStream().setLogLevel(Logging.ErrorLevel());
         var unused = system.terminate();
         // With TLS, the termination of Pekko's remoting sometimes never completes.
         var end = system.getWhenTerminated().toCompletableFuture().thenApply(ended -> true);
@@ -96,7 +99,7 @@ abstract class EntityCommand implements Callable<Boolean> {
     } finally {
       if (journal.cluster().owners().isEmpty()) {
         tool.remark(
-            "no journal was found at %s. Check that their actor system is named '%s', and that they can connect to %s"
+            "no journal was found at %s. Check that these nodes run, that their actor system is named '%s', and that they can connect to %s"
                 .formatted(
                     system.settings().config().getStringList(NODES),
                     system.name(),
