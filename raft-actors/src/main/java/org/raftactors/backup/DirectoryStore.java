@@ -44,7 +44,12 @@ record DirectoryStore(Path directory) implements BackupStore {
   public List<String> list() throws IOException {
     if (Files.notExists(directory) || Files.isRegularFile(directory)) {
       throw new FileSystemException(
-          directory.toString(), null, "there is no such directory: mount it, or create it");
+          directory.toString(),
+          null,
+          directory.toString().contains("/s3:")
+              ? "there is no such directory. A bucket is written with two slashes, as in"
+                  + " s3://bucket/prefix"
+              : "there is no such directory: mount it, or create it");
     }
     try (Stream<Path> files = Files.list(directory)) {
       return files.map(file -> String.valueOf(file.getFileName())).toList();

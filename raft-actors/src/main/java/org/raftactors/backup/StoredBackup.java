@@ -4,11 +4,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.process.ProcessEnvironment;
 
@@ -72,7 +70,7 @@ public record StoredBackup(BackupStore store, String name, BackupStore asArchive
       return reader.read(file);
     } catch (UnusableBackupException e) {
       String message = String.valueOf(e.getMessage()).replace(file.toString(), toString());
-      throw explained(new UnusableBackupException(message, e));
+      throw new UnusableBackupException(message, e);
     }
   }
 
@@ -80,26 +78,7 @@ public record StoredBackup(BackupStore store, String name, BackupStore asArchive
     try (InputStream stream = store.get(name);
         FileChannel copy = FileChannel.open(file, StandardOpenOption.WRITE)) {
       new UnfinishedBackup(file, copy).fill(stream);
-    } catch (IOException e) {
-      throw explained(e);
     }
-  }
-
-  /** Never chooses from an archive, because each node might get another newest backup. */
-  private IOException explained(IOException failure) {
-    try {
-      List<BackupName> found = name.endsWith(".backup") ? List.of() : BackupArchive.list(asArchive);
-      if (!found.isEmpty()) {
-        return new FileSystemException(
-            toString(),
-            null,
-            "it is an archive, so name one of its backups. The newest are "
-                + found.stream().limit(5).map(each -> asArchive + "/" + each).toList());
-      }
-    } catch (IOException e) {
-      failure.addSuppressed(e);
-    }
-    return failure;
   }
 
   @Override

@@ -2,12 +2,18 @@ package org.raftactors.admin.cli;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupFile;
+import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupReader;
+import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.StoredBackup;
+import org.raftactors.cluster.archive.LogArchive;
 
 /**
  * One backup as a command line names it: a file, or an object such as {@code
@@ -21,6 +27,31 @@ sealed interface BackupPlace {
   /** Gives the reader the backup as a local file, which may be gone afterwards. */
   BackupContents read(Path work, BackupReader reader) throws IOException;
 
+  /**
+   * Says what to do instead if the user has named an archive or a log archive in place of a backup.
+   * It never chooses from an archive, because each node might get another newest backup.
+   */
+  static void refuseArchive(BackupStore named) throws FileSystemException {
+    String advice;
+    try {
+      List<BackupName> found = BackupArchive.list(named);
+      if (!found.isEmpty()) {
+        advice =
+            "it is an archive, so name one of its backups. The newest are "
+                + found.stream().limit(5).map(name -> named + "/" + name).toList();
+      } else if (!LogArchive.in(named, any -> true, progress -> {}).isEmpty()) {
+        advice =
+            "it is a log archive. Write a backup of one of its points with log-archive restore, or"
+                + " try it out with log-archive check";
+      } else {
+        return;
+      }
+    } catch (IOException noArchive) {
+      return; // The caller reports why the place cannot be read.
+    }
+    throw new FileSystemException(named.toString(), null, advice);
+  }
+
   /** A local file. */
   record InFile(Path file) implements BackupPlace {
 
@@ -31,6 +62,10 @@ sealed interface BackupPlace {
 
     @Override
     public BackupContents read(Path work, BackupReader reader) throws IOException {
+      if (Files.isDirectory(file)) {
+        refuseArchive(BackupStore.inDirectory(file));
+        throw new FileSystemException(toString(), null, "it is a directory, and not a backup file");
+      }
       return reader.read(file);
     }
 
@@ -58,6 +93,11 @@ sealed interface BackupPlace {
       copy.toFile().deleteOnExit(); // for Ctrl-C
       try {
         return backup.read(copy, reader);
+      } catch (IOException e) {
+        if (!backup.name().endsWith(".backup")) {
+          refuseArchive(backup.asArchive());
+        }
+        throw e;
       } finally {
         Files.deleteIfExists(copy);
       }

@@ -116,7 +116,10 @@ final class Commands {
       throws IOException {
     BackupContents contents = place.read(work.path(), file -> Restore.restore(file, dataDir));
     output.say("restored for the first start of the node that keeps its data in " + dataDir);
-    output.say("once this is done for every initial node, start them all");
+    output.say(
+        "once this is done for every initial node, start them all, this time with"
+            + " raft-actors.node.bootstrap = on");
+    output.say("the cluster gets a new id, so first give its periodic backups a new location");
     output.print(contents);
     return true;
   }

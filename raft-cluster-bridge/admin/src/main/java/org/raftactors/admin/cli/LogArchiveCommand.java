@@ -159,8 +159,12 @@ final class LogArchiveCommand {
     LogArchive.Comparison compared = archive.compare(means);
     compared.differences().forEach(output::complain);
     output.say(
-        "replayed %d partitions from their previous base, and compared the writes of %d: %d differ"
-            .formatted(compared.replayed(), compared.withWrites(), compared.differences().size()));
+        compared.replayed() == 0 && compared.differences().isEmpty()
+            ? "nothing was compared with the replicas, because no partition has two bases with all"
+                + " entries between them yet"
+            : "replayed %d partitions from their previous base, and compared the writes of %d: %d differ"
+                .formatted(
+                    compared.replayed(), compared.withWrites(), compared.differences().size()));
     long began = System.nanoTime();
     BackupLabel label =
         archive
@@ -225,10 +229,12 @@ final class LogArchiveCommand {
                 output.complain(progress);
               });
       if (archives.isEmpty()) {
+        var others = LogArchive.in(store, any -> true, output::complain).keySet();
         output.complain(
-            store
-                + " has no log archive"
-                + (source.cluster == null ? "" : " of the cluster " + source.cluster));
+            others.isEmpty()
+                ? store + " has no log archive"
+                : "--cluster is '%s', but must be the whole id of a cluster in %s: %s"
+                    .formatted(source.cluster, store, others));
       }
       return !archives.isEmpty() && work.with(archives);
     } catch (IOException | RuntimeException e) {

@@ -153,7 +153,7 @@ final class StandbyCommand {
           "promoted: the node in %s begins with all that cluster %s had acknowledged by %s"
               .formatted(dataDir, label.clusterId(), label.createdAt()));
       output.say(
-          "promote every other initial node with --backup %.16s, then start them all, with %d partitions"
+          "promote every other initial node with --backup %.16s, then start them all as for a first start, with %d partitions"
               .formatted(label.id(), label.partitions()));
     }
     return true;

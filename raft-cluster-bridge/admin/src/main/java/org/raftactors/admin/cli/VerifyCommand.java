@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupFile;
+import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.UnusableBackupException;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.inspect.Finding;
@@ -34,9 +35,13 @@ final class VerifyCommand {
         Values.isUrl(name)
             ? Values.url("FILE", name, BackupPlace.InStore::at)
             : new BackupPlace.InFile(Values.path("FILE", name));
-    return (place instanceof BackupPlace.InFile local && Files.isDirectory(local.file()))
-        ? node(local.file(), places, json, output)
-        : backup(place, work.path(), json, output);
+    if (place instanceof BackupPlace.InFile local && Files.isDirectory(local.file())) {
+      if (!Files.exists(local.file().resolve("CURRENT"))) { // Every node's store has this file.
+        BackupPlace.refuseArchive(BackupStore.inDirectory(local.file()));
+      }
+      return node(local.file(), places, json, output);
+    }
+    return backup(place, work.path(), json, output);
   }
 
   /** A lone argument is a file, also if it begins with a hyphen. */

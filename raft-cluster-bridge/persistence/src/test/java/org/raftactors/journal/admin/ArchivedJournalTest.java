@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.StateMachine;
 import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.cluster.RaftApplication;
-import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.archive.ArchiveWatch;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.machine.Answer;
@@ -82,7 +81,13 @@ class ArchivedJournalTest {
 
       assertThat(journalAdmin(0, restore(before)))
           .contains("the restore point " + before, "pekko-lease");
-      Restore.restore(directory.resolve("backup"), nodes.directory(1));
+      String archive = directory.resolve("archive").toString();
+      assertThat(journalAdmin(0, List.of("log-archive", "check", "--from", archive)))
+          .contains("nothing was compared", "restored and verified");
+      String backup = directory.resolve("backup").toString();
+      String data = nodes.directory(1).toString();
+      assertThat(journalAdmin(0, List.of("restore", "--from", backup, "--data-dir", data)))
+          .contains("raft-actors.node.bootstrap = on", "periodic backups");
       nodes.start(1, "raft-actors.node.bootstrap = on");
       nodes.awaitReady();
 
