@@ -34,6 +34,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.placement.MoveStep;
+import org.raftactors.cluster.placement.MoveWatch;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.AutoReshapeSettings;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -86,6 +87,9 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
      */
     default void seen(MappedPartition partition, PartitionStatus status) {}
 
+    /** Takes the status of a follower whose state machine must prove that it works. */
+    default void trialSeen(PartitionStatus follower) {}
+
     /** Notes the reason why a move waits; empty if it goes on. */
     void waits(Move move, String reason);
   }
@@ -112,6 +116,8 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   private record Described(PartitionStatus status) implements Event {}
 
   private record Receives(MappedPartition partition, PartitionStatus status) implements Event {}
+
+  private record OnTrial(PartitionStatus status) implements Event {}
 
   /** The map had that version after a change was decided on. */
   private record Rechecked(
@@ -240,6 +246,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
         .onMessage(Applied.class, this::onApplied)
         .onMessage(Described.class, this::onDescribed)
         .onMessage(Receives.class, this::onReceives)
+        .onMessage(OnTrial.class, this::onTrial)
         .onMessage(Rechecked.class, this::onRechecked)
         .onMessage(Refused.class, this::onRefused)
         .build();
@@ -383,6 +390,8 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     if (attempt.isLeader(status, now)) {
       planning.seen(partition, status);
       askReceiver(partition, status);
+      MoveWatch.onTrial(partition, status)
+          .forEach(follower -> ask(partition.id(), follower, Describe::new, OnTrial::new));
       MoveStep step = MoveStep.next(confirmed, partition, status, planning.sight());
       boolean isNew = attempt.isNew(step, now);
       if (isNew) {
@@ -416,6 +425,11 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
 
   private Behavior<Event> onReceives(Receives event) {
     planning.seen(event.partition(), event.status());
+    return this;
+  }
+
+  private Behavior<Event> onTrial(OnTrial event) {
+    planning.trialSeen(event.status());
     return this;
   }
 

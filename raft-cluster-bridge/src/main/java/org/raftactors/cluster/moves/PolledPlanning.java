@@ -79,6 +79,11 @@ final class PolledPlanning implements MoveController.Planning {
   }
 
   @Override
+  public void trialSeen(PartitionStatus follower) {
+    placement.moves().trialSeen(follower);
+  }
+
+  @Override
   public void waits(Move move, String reason) {
     placement.planWaits(move.id(), reason);
     if (reason.equals(MoveStep.Wait.FOR_REPORTS.reason()) && poll.isDone()) {

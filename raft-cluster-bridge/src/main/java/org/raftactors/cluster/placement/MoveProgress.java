@@ -8,7 +8,8 @@ import org.raftactors.core.membership.ReplicaId;
 /**
  * How an open move has been getting on.
  *
- * @param lagging the followers that do not keep up with the leader
+ * @param lagging the followers that do not keep up with the leader, by their logs or by their state
+ *     machines
  * @param stalled true if the move has made no progress for some seconds
  * @param overdue true if it has made no progress for so long that it should wait no further
  */

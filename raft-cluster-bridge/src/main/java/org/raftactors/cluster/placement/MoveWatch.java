@@ -6,6 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -47,6 +49,8 @@ public final class MoveWatch {
     final Move move;
     final long membersIndex;
     final Map<ReplicaId, Long> smallestGaps = new HashMap<>();
+    final Map<ReplicaId, Long> applied = new HashMap<>();
+    final Map<ReplicaId, Long> smallestBacklogs = new HashMap<>();
     final Map<NodeId, SnapshotEffort.Sample> efforts = new HashMap<>();
     final Map<NodeId, Long> passes = new HashMap<>();
     long seenAt;
@@ -146,6 +150,40 @@ public final class MoveWatch {
     }
   }
 
+  /**
+   * Returns the followers whose state machines must prove that they work, which no leader can tell.
+   * These are the new voters, and a voter that is to be left alone. A leader whose own state
+   * machine does not work has nothing to lose.
+   */
+  public static List<MappedReplica> onTrial(MappedPartition partition, PartitionStatus leader) {
+    if (partition.id().equals(ClusterMap.SYSTEM) || !leader.detail().isEmpty()) {
+      return List.of();
+    }
+    List<MappedReplica> wanted = Occupancy.voters(partition);
+    return wanted.stream()
+        .filter(voter -> wanted.size() == 1 || !leader.voters().contains(voter.id()))
+        .filter(
+            voter -> leader.peers().stream().anyMatch(peer -> peer.replica().equals(voter.id())))
+        .toList();
+  }
+
+  /** Takes the status of a follower that is {@linkplain #onTrial on trial}. */
+  public synchronized void trialSeen(PartitionStatus follower) {
+    Stage stage = stages.get(follower.partition());
+    if (stage == null) {
+      return;
+    } else if (follower.state() != PartitionStatus.State.RUNNING || !follower.detail().isEmpty()) {
+      stage.applied.remove(follower.replica());
+      return;
+    }
+    stage.applied.put(follower.replica(), follower.appliedIndex());
+    long backlog = Math.max(0, stage.dueIndex - follower.appliedIndex());
+    if (backlog < stage.smallestBacklogs.getOrDefault(follower.replica(), Long.MAX_VALUE)) {
+      stage.smallestBacklogs.put(follower.replica(), backlog);
+      stage.idleNanos = 0;
+    }
+  }
+
   /** Takes the status of a follower that is sent a snapshot, whose progress no leader tells. */
   public synchronized void receiverSeen(PartitionStatus receiver) {
     Stage stage = stages.get(receiver.partition());
@@ -198,6 +236,7 @@ public final class MoveWatch {
   private void snapshotAdvances(Stage stage) {
     stage.idleNanos = 0;
     stage.smallestGaps.clear(); // The log grows meanwhile.
+    stage.smallestBacklogs.clear();
     excuseMovesBeside(stage);
   }
 
@@ -227,8 +266,14 @@ public final class MoveWatch {
             .max()
             .orElse(0);
     long idle = stage.idleNanos / (stage.restoring ? RESTORE_FACTOR : 1);
+    Set<ReplicaId> lagging = new TreeSet<>(MoveProgress.lacking(leader, stage.dueIndex));
+    long due = Math.min(stage.dueIndex, leader.appliedIndex());
+    onTrial(partition, leader).stream()
+        .map(MappedReplica::id)
+        .filter(voter -> stage.applied.getOrDefault(voter, -1L) < due)
+        .forEach(lagging::add);
     return new MoveProgress(
-        MoveProgress.lacking(leader, stage.dueIndex),
+        lagging,
         stage.idleNanos >= STALL.toNanos(),
         (idle >> Math.min(earlier, MOST_DOUBLINGS)) >= patienceNanos);
   }
