@@ -14,6 +14,11 @@ final class FailureRemedies {
   private static final String EVERYWHERE =
       " Every replica fails at the same entry, so replacing the replica does not help.";
 
+  private static final String ONLY_HERE =
+      " The leader has applied that entry, so look for what differs on this node, such as the"
+          + " version of the application, its settings or its libraries. The replica is replaced"
+          + " after raft-actors.node.repair-after.";
+
   private static final String RESHAPE =
       "Keep its files. Deploy a state machine whose split and merge succeed, and restart the node."
           + EVERYWHERE;
@@ -75,8 +80,12 @@ final class FailureRemedies {
 
   private FailureRemedies() {}
 
-  /** The earliest wording counts, because the application's own message follows it. */
-  static String of(String detail) {
+  /**
+   * The earliest wording counts, because the application's own message follows it.
+   *
+   * @param leaderGoesOn whether the leader has applied all entries that it has committed
+   */
+  static String of(String detail, boolean leaderGoesOn) {
     if (detail.startsWith("the state machine failed")
         && detail.contains("cannot change its kind")) {
       return OTHER_KIND;
@@ -87,7 +96,7 @@ final class FailureRemedies {
         .filter(remedy -> detail.startsWith("the state machine failed"))
         .filter(remedy -> detail.contains(remedy.wording()))
         .min(Comparator.comparingInt(remedy -> detail.indexOf(remedy.wording())))
-        .map(Remedy::text)
+        .map(remedy -> leaderGoesOn ? remedy.text().replace(EVERYWHERE, ONLY_HERE) : remedy.text())
         .orElse(OTHERWISE);
   }
 }

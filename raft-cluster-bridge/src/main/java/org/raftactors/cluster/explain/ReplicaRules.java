@@ -21,7 +21,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
       // The kind of failure stands before its particulars.
       found(severity(), Code.REPLICA_FAILED, "has stopped for good: " + status.detail())
           .cause(status.detail().split("[:(]", 2)[0])
-          .remedy(FailureRemedies.of(status.detail()));
+          .remedy(FailureRemedies.of(status.detail(), leaderGoesOn()));
     } else if (status.state() == PartitionStatus.State.RESTARTING) {
       found(
               Severity.WARNING,
@@ -33,6 +33,22 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
       setbacks(member.setbacks());
       group.leader().ifPresent(leader -> unheard(facts, leader));
     }
+  }
+
+  /**
+   * A replica fails only at a committed entry. Under load, a leader is compared with what it had
+   * committed a moment ago.
+   */
+  private boolean leaderGoesOn() {
+    ReplicaFacts leader = group.leader().flatMap(Member::facts).orElse(null);
+    if (leader == null) {
+      return false;
+    }
+    PartitionStatus status = leader.status();
+    long committed = leader.earlier().map(each -> each.commitIndex()).orElse(status.commitIndex());
+    return status.leaderPublished()
+        && status.detail().isEmpty()
+        && status.appliedIndex() >= committed;
   }
 
   /** Such a replica may lack no entry, but it keeps its node from being ready. */
