@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
+import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.planted.Results;
@@ -111,14 +112,17 @@ public final class BugSearch implements Callable<List<String>> {
     return next == null || sought.fits(new Traits(next)) ? next : nextFor(sought);
   }
 
-  /** The state is on disk only in the schedules with transfers, which some bugs need. */
+  /** The state is on disk only in the schedules with transfers or a changed apply. */
   private static Schedule draw(long seed) {
     Schedule plain = Run.draw(seed);
     if (HeavySchedules.isDue(seed)) {
       return Scarcity.addTo(plain);
     }
     Schedule onDisk = OnDisk.addTo(plain);
-    return WithArchive.addTo(onDisk.shape().settings().containsKey(Bank.SETTING) ? onDisk : plain);
+    boolean isChanged =
+        onDisk.steps().stream().anyMatch(step -> step.action() == ApplicationFault.CHANGED_APPLY);
+    return WithArchive.addTo(
+        isChanged || onDisk.shape().settings().containsKey(Bank.SETTING) ? onDisk : plain);
   }
 
   private Queue<Long> waitingFor(NodeBug bug) {

@@ -12,11 +12,15 @@ import org.raftactors.cluster.nodesim.archive.Archives;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.faults.DataLoss;
+import org.raftactors.cluster.nodesim.faults.Deployments;
 import org.raftactors.cluster.nodesim.faults.DiskFault;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.faults.OldCopies;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.faults.SpaceFault;
+import org.raftactors.cluster.nodesim.faults.Timings;
+import org.raftactors.cluster.nodesim.judges.Applications;
+import org.raftactors.cluster.nodesim.judges.AutomaticPlans;
 import org.raftactors.cluster.nodesim.judges.Bystanders;
 import org.raftactors.cluster.nodesim.judges.Convergence;
 import org.raftactors.cluster.nodesim.judges.Copies;
@@ -81,6 +85,8 @@ final class Run {
   private final Schedule schedule;
   private final Site site;
   private final Clusters clusters = new Clusters();
+  private final Applications applications;
+  private final AutomaticPlans automaticPlans;
   private Progress progress;
 
   private Run(World world, Schedule schedule) {
@@ -90,6 +96,9 @@ final class Run {
     clusters.begin(site);
     Archives.addTo(site);
     judgeProgressAnew();
+    Timings.applyTo(site);
+    this.applications = new Applications(site);
+    this.automaticPlans = new AutomaticPlans(site);
     var unused = new Exits(site);
     var unusedMaps = new Maps(site);
     var unusedChanges = new VoterChanges(site);
@@ -101,7 +110,7 @@ final class Run {
   static Schedule draw(long seed) {
     Schedule ordinary = Aftermath.addTo(Operator.addTo(Schedule.draw(seed, ACTIONS)));
     Schedule hosted = Guests.addTo(Rush.sometimesInsteadOf(Volleys.addTo(ordinary, ACTIONS)));
-    return LostAnswer.addTo(WithOutbox.addTo(hosted));
+    return LostAnswer.addTo(WithOutbox.addTo(Deployments.addTo(hosted)));
   }
 
   static Outcome of(Schedule schedule) {
@@ -173,6 +182,8 @@ final class Run {
     new Plans(site).demandTheirEnd();
     new Convergence(site).demand();
     clusters.clients().finish();
+    applications.demandHealing(clusters.clients());
+    automaticPlans.demand(clusters.clients());
     Archives.of(site).ifPresent(Archives::finish);
     losses.finish();
     readEverything();

@@ -105,13 +105,13 @@ public enum ProcessFault implements Action {
 
   private static boolean cutPower(Occasion on, List<Machine> machines) {
     Site site = on.site();
+    boolean hasAllCopies =
+        site.fewestVoters() >= 3 && !site.hasLostData() && !site.anyHas(Mark.DIVERGED);
     // Machines that do the same work are likely to be hit in the middle of the same write.
-    boolean tearsAll =
-        site.fewestVoters() >= 3 && !site.hasLostData() && on.random().nextInt(3) == 0;
+    boolean tearsAll = hasAllCopies && on.random().nextInt(3) == 0;
     for (Machine machine : machines) {
       // One machine of a run may lose an acknowledged write, which is never a majority of copies.
-      boolean mayLose =
-          site.fewestVoters() >= 3 && !site.anyHas(Mark.LOST_WRITE) && !site.hasLostData();
+      boolean mayLose = hasAllCopies && !site.anyHas(Mark.LOST_WRITE);
       LastBatch last =
           mayLose || site.marks(machine).contains(Mark.LOST_WRITE)
               ? on.oneOf(List.of(LastBatch.WHOLE, LastBatch.ABSENT, LastBatch.UNREADABLE))

@@ -10,7 +10,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.PartitionPlan;
+import org.raftactors.cluster.nodesim.faults.Timings;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
+import org.raftactors.cluster.nodesim.machine.Application.Symptom;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
@@ -33,6 +35,13 @@ final class Causes {
     DISK_BELOW_ITS_RESERVE("disk-full"),
     WRITE_HAS_FAILED("disk-failing"),
     WRITE_HANGS("disk-slow"),
+    APPLICATION_IS_MISSING("application-missing"),
+    APPLICATION_HAS_THROWN("replica-failed"),
+    /** A replica that waits for its factory or for a restore has not started. */
+    APPLICATION_HANGS("state-machine-hung replica-starting"),
+    /** The replica has rows of a changed apply, and all other voters can compare theirs. */
+    REPLICA_IS_OUTVOTED("replica-failed"),
+    TIMINGS_DIFFER("settings-differ"),
     STATE_LOST("state-missing"),
     MAJORITY_DOWN("no-majority"),
     /** This is a cause only as long as the partition does not serve. */
@@ -139,7 +148,40 @@ final class Causes {
       add(Kind.WRITE_HAS_FAILED, it, null);
     } else if (device.hangs() && device.isWriteInFlight()) {
       add(Kind.WRITE_HANGS, it, null);
+    } else if (Majorities.hasWorkingDisk(site, machine)) {
+      ofDeployment(machine);
     }
+  }
+
+  private void ofDeployment(Machine machine) {
+    List<Machine> it = List.of(machine);
+    if (Timings.differ(machine, asked)) {
+      add(Kind.TIMINGS_DIFFER, List.of(), null);
+    }
+    if (view.partitions().stream().anyMatch(each -> Applications.isMissing(site, machine, each))) {
+      add(Kind.APPLICATION_IS_MISSING, it, null);
+    }
+    Applications.struck(machine, asked)
+        .forEach(
+            (id, symptom) -> {
+              if (symptom == Symptom.THROWS) {
+                add(Kind.APPLICATION_HAS_THROWN, it, id);
+              } else if (symptom == Symptom.HANGS) {
+                add(Kind.APPLICATION_HANGS, it, id);
+              } else if (canBeOutvoted(machine, id)) {
+                add(Kind.REPLICA_IS_OUTVOTED, it, id);
+              }
+            });
+  }
+
+  private boolean canBeOutvoted(Machine machine, PartitionId id) {
+    List<Machine> others = majorities.voters(id).stream().filter(each -> each != machine).toList();
+    return others.size() >= 2
+        && !site.part(Applications.class).mayHaveSpread()
+        && areAllHeard(others)
+        && others.stream()
+            .allMatch(each -> isSound(each, machine) && Majorities.hasWorkingDisk(site, each))
+        && majorities.groupFor(List.of(id)).containsAll(others);
   }
 
   /** A store also opens below its reserve, as long as there is any space. */
@@ -215,6 +257,7 @@ final class Causes {
             each ->
                 site.serving().contains(each)
                     && !site.marks(each).contains(Mark.BAD_DISK)
+                    && !Applications.isFaulty(site, each)
                     && isSound(each, asked)
                     && machines.stream().allMatch(other -> isSound(each, other)));
   }

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import org.raftactors.cluster.nodesim.mail.WithOutbox;
 import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +14,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.mail.WithOutbox;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Pair;
 import org.raftactors.cluster.nodesim.operator.Advice;
@@ -43,9 +43,10 @@ final class Claims {
   static {
     // No schedule has the causes of these findings.
     refute("certificate connection-refused plain-text older-release", (claims, finding) -> true);
-    refute("states-differ timers-unreadable outbox-on-disk", (claims, finding) -> true);
+    refute("timers-unreadable outbox-on-disk", (claims, finding) -> true);
     refute("own-pekko-cluster", (claims, finding) -> true);
 
+    refute("states-differ", (claims, finding) -> !claims.site.anyHas(Mark.DIVERGED));
     refute("other-cluster", (claims, finding) -> claims.isTheOnlyCluster());
     refute("node-ignored", (claims, finding) -> claims.isTheOnlyCluster() && claims.isAllWell());
     refute("two-pekko-clusters", (claims, finding) -> !claims.areGuests() && claims.isAllWell());

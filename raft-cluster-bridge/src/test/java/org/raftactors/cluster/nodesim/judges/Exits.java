@@ -145,6 +145,9 @@ public final class Exits {
         && causes.stream().anyMatch(each -> each.getClass().getName().endsWith("StorageStalled"))) {
       return; // operating.md, "Later starts": a write waits for the answers of the other nodes.
     }
+    if (Applications.explain(site, causes)) {
+      return; // state-machine.md, "When your code throws" and "Comparing what replicas write"
+    }
     if (machine.state().explains(causes)) {
       return; // state-on-disk.md: a failure of the state store restarts all its replicas.
     }

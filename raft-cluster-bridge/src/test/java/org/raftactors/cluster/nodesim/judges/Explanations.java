@@ -225,11 +225,13 @@ public final class Explanations {
 
   /**
    * operating.md, "Stopping a node": the check sees only what the nodes have noticed. It misses
-   * cuts, disks with no failed write, and disks that are about to fill.
+   * cuts, disks with no failed write, disks that are about to fill, and defects that no call has
+   * met.
    */
   private boolean hidesNoFault(Machine machine, List<Machine> staying, List<Machine> failed) {
     return (!site.marks(machine).contains(Mark.BAD_DISK) || failed.contains(machine))
         && machine.room().isSteady()
+        && !Applications.isFaulty(site, machine)
         && staying.stream().allMatch(each -> site.network().isSound(machine.name(), each.name()));
   }
 }

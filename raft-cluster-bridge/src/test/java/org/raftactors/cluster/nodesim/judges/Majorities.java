@@ -180,6 +180,7 @@ final class Majorities {
   private boolean mustTakeOver(Machine voter, PartitionId partition) {
     return isHealthy(voter)
         && hindrances.mayLead(voter, partition)
+        && !Applications.hinder(site, view, List.of(voter), List.of(partition))
         && site.machines().stream().allMatch(each -> !runs(each) || isSound(voter, each));
   }
 
@@ -277,6 +278,17 @@ final class Majorities {
     return false;
   }
 
+  /** Tells whether a machine has no majority since a change that relied on a bad application. */
+  boolean dependsOnABadApplication(
+      Machine machine, ClusterPartition partition, List<Machine> former) {
+    List<Machine> voters = voters(partition.id());
+    return !(voters.containsAll(former)
+            && former.containsAll(voters)
+            && logs(partition.id()).configurations().size() == 1)
+        && Applications.hinder(site, view, voters, List.of(partition.id()))
+        && !ableToServe(partition).contains(machine);
+  }
+
   /** Tells whether a machine has a majority only with voters that lose or delay some messages. */
   boolean needsAVoterOnASlowNetwork(Machine machine, ClusterPartition partition) {
     return !ableToServe(partition).contains(machine)
@@ -369,6 +381,7 @@ final class Majorities {
     List<Machine> starting = site.machines().stream().filter(usable).toList();
     return groups.stream()
         .filter(starting::containsAll)
+        .filter(group -> !Applications.hinder(site, view, group, partitions))
         .filter(group -> partitions.stream().allMatch(each -> isMajority(group, each)));
   }
 

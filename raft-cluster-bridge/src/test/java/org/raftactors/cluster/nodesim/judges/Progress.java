@@ -237,6 +237,9 @@ public final class Progress {
       excuse = "a voter without room was taken away"; // the same section
     } else if (isReshaped && isUnable) {
       excuse = "a split or merge lacks a majority"; // reshaping.md, "Failures during a plan"
+    } else if (majorities.dependsOnABadApplication(machine, owner, demand.voters())) {
+      excuse =
+          "a bad application has shown after a move"; // placement.md, "Nodes with bad applications"
     } else if (cannotLearnTheRange(demand, majorities)) {
       excuse = "no node has the new range"; // the same section
     } else if (majorities.needsAVoterWithAnEarlierMap(machine, owner.id())) {

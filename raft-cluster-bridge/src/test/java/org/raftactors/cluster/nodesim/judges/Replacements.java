@@ -103,7 +103,11 @@ final class Replacements {
             .filter(each -> listed.contains(each.nodeId()))
             .toList();
     return partition.plan().stream().allMatch(plan -> plan.kind() == PartitionPlan.Kind.MOVE)
-        && voters.stream().anyMatch(VoterChanges::isOutOfOrder)
+        && voters.stream()
+            .anyMatch(
+                each ->
+                    VoterChanges.isOutOfOrder(each)
+                        || Applications.haveStopped(site, each, partition))
         && majorities
             .groupToChange(
                 List.of(Majorities.SYSTEM, partition.id()),

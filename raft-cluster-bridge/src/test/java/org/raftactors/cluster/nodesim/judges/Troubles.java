@@ -84,13 +84,15 @@ final class Troubles {
   /**
    * Tells whether a fault comes and goes, or has not shown yet. No finding can then say for sure
    * what will help. This holds for a network that loses or delays some messages, for a disk that
-   * lags or has not been tried, and for a disk at the edge of its reserve.
+   * lags or has not been tried, for a disk at the edge of its reserve, and for an application that
+   * fails only in some calls.
    */
   boolean areErratic() {
     return site.serving().stream()
         .anyMatch(
             one ->
                 !one.room().isSteady()
+                    || Applications.isFaulty(site, one)
                     || (site.marks(one).contains(Mark.BAD_DISK)
                         && !one.device().hasFailedForGood()
                         && !(one.device().hangs() && one.device().isWriteInFlight()))

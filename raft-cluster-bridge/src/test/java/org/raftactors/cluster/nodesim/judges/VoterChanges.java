@@ -70,6 +70,7 @@ public final class VoterChanges {
           each,
           serving.contains(each)
               && !unableSince.containsKey(each)
+              && !Applications.isFaulty(site, each)
               && Majorities.hasWorkingDisk(site, each));
       for (Machine other : site.machines()) {
         List<Machine> pair = List.of(each, other);

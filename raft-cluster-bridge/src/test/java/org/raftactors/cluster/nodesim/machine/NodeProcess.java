@@ -110,6 +110,10 @@ public final class NodeProcess implements Caller {
   }
 
   private StateMachineFactory<String, String, String> ledgers(boolean second) {
+    return machine.application().around(soundLedgers(second), second, this);
+  }
+
+  private StateMachineFactory<String, String, String> soundLedgers(boolean second) {
     Ledgers onHeap = new Ledgers(second);
     if (!second && WithOutbox.isIn(machine.settings())) {
       return Mailroom.around(onHeap, machine.observer());

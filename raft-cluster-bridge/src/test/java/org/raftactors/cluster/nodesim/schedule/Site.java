@@ -48,6 +48,12 @@ public final class Site {
     LENDS_ITS_ADDRESS,
     /** The disk is failing, hanging or slow at present. */
     BAD_DISK,
+    /** The applications throw or hang at present. */
+    BAD_APPLICATION,
+    /** Only the named application throws, hangs or is missing at present. */
+    BAD_NAMED_APPLICATION,
+    /** The node has had a changed {@code apply}, or a replica of it has been outvoted. */
+    DIVERGED,
     /** The wall clock has jumped at some time, which a node takes for a pause. */
     CLOCK_JUMPED,
     /** The disk has failed or hung at some time, or the process has stood still. */
@@ -190,7 +196,7 @@ public final class Site {
 
   /** Tells whether a fault may have destroyed a copy of a write, so that no other copy may go. */
   public boolean hasRiskedCopies() {
-    return anyHas(Mark.POWER_CUT) || hasLostData();
+    return anyHas(Mark.POWER_CUT) || anyHas(Mark.DIVERGED) || hasLostData();
   }
 
   /** Tells whether a node has lost its disk, its snapshots or a journal. */

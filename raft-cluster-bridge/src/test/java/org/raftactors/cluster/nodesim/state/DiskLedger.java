@@ -41,6 +41,8 @@ public record DiskLedger(PartitionId partition, Ledger.Observer observer, boolea
   /** For this entry, the bad release writes another row at each replica. */
   public static final String RANDOM = "random";
 
+  static final int FIRST_ROW = 100_000;
+
   private record Snapshot(long index, long term, InputStream state) implements SnapshotReader {}
 
   @Override
@@ -48,7 +50,7 @@ public record DiskLedger(PartitionId partition, Ledger.Observer observer, boolea
     String key = command.substring(0, command.indexOf(' '));
     Rows rows = state.of(key);
     List<Row> last = rows.scan(RowRange.all().descending(), 1);
-    int number = last.isEmpty() ? 100_000 : Integer.parseInt(last.get(0).name()) + 1;
+    int number = last.isEmpty() ? FIRST_ROW : Integer.parseInt(last.get(0).name()) + 1;
     String entry = command.substring(key.length() + 1);
     if (changed && entry.equals(RANDOM)) {
       entry += System.identityHashCode(this);

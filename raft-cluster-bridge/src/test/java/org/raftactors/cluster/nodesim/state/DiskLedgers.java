@@ -4,14 +4,17 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
+import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.cluster.nodesim.machine.Application;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.money.Bank;
@@ -25,13 +28,16 @@ public record DiskLedgers(
     implements StateMachineFactory<String, String, String> {
 
   private StateMachineFactory<String, String, String> real(PartitionId partition) {
-    return real(partition, new OpenBatches(machine));
+    return real(partition, null, new OpenBatches(machine));
   }
 
   private StateMachineFactory<String, String, String> real(
-      PartitionId partition, OpenBatches batches) {
+      PartitionId partition, @Nullable ReplicaSpec replica, OpenBatches batches) {
     boolean changed = system.get().settings().config().hasPath(DiskLedger.CHANGED);
     var ledger = batches.around(new DiskLedger(partition, observer, changed));
+    if (machine.settings().containsKey(Application.SETTING)) {
+      ledger = new ChangedLedger(ledger, machine.application(), replica);
+    }
     if (machine.settings().containsKey(Bank.SETTING)) {
       ledger = new Bank(ledger, (at, booking) -> observer.booked(partition, at, booking));
     }
@@ -63,7 +69,8 @@ public record DiskLedgers(
     PartitionId partition = replica.spec().partition();
     machine.discarded().remove(partition);
     OpenBatches batches = new OpenBatches(machine);
-    StateMachine<String, String, String> made = real(partition, batches).create(replica);
+    StateMachine<String, String, String> made =
+        real(partition, replica.spec(), batches).create(replica);
     var life = machine.state().crashes().created(replica.spec(), made.durableIndex());
     return new Watched(this, partition, made, life, batches);
   }

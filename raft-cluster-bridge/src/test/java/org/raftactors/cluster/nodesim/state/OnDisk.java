@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.PaymentAction;
+import org.raftactors.cluster.nodesim.faults.Deployments;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.losses.LossFault;
 import org.raftactors.cluster.nodesim.money.Bank;
@@ -35,8 +36,8 @@ public final class OnDisk {
     RandomGenerator random = new Randoms(schedule.seed()).of("state on disk");
     String drawn = random.nextInt(4) > 0 ? "heap" : random.nextInt(3) < 2 ? "transfers" : "disk";
     return switch (System.getProperty("nodes.state", drawn)) {
-      case "transfers" -> withTransfers(schedule);
-      case "disk" -> of(schedule);
+      case "transfers" -> Deployments.addChangedApplyTo(withTransfers(schedule));
+      case "disk" -> Deployments.addChangedApplyTo(of(schedule));
       case "refusals" -> withRefusals(of(schedule));
       case "heap" -> schedule;
       default ->
