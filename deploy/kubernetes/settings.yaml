@@ -57,7 +57,7 @@ data:
 
       # Yours: for each, s3://bucket/prefix or a directory that all pods mount. Empty switches it off.
       log-archive.directory = ""
-      periodic-backups.location = ""
+      periodic-backups.directory = ""
     }
 
   join.conf: |

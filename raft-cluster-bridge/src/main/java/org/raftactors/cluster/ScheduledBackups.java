@@ -30,7 +30,7 @@ final class ScheduledBackups {
    */
   static void planIfSet(ActorSystem<?> system, NodeState state, Backups backups) {
     var reader = SettingsReader.of(system.settings().config(), "raft-actors.periodic-backups");
-    String location = reader.text("location");
+    String location = reader.text("directory");
     if (location.isBlank()) {
       return;
     }
@@ -38,7 +38,7 @@ final class ScheduledBackups {
     String work = reader.text("work-directory");
     BackupArchive archive =
         new BackupArchive(
-            storeAt(reader.path("location"), location),
+            storeAt(reader.path("directory"), location),
             reader.number("keep"),
             ProcessEnvironment.of(system)
                 .path(work.isBlank() ? System.getProperty("java.io.tmpdir") : work));

@@ -120,7 +120,7 @@ class OperatedJournalTest {
       persistence.replicated { mode = %2$s, partitions-beside = 2, deadline = 2m }
       persistence.rocksdb.store.directory = "%3$s/%4$s"
       admin.server.port = %5$d
-      periodic-backups { location = "%3$s/backups", every = 2s, keep = 1000 }
+      periodic-backups { directory = "%3$s/backups", every = 2s, keep = 1000 }
     }
     """
         .formatted(ports.get(0), mode, directory, folder, ofNode);

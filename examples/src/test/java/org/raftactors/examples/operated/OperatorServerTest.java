@@ -135,8 +135,8 @@ class OperatorServerTest {
           admin.server.https { certificate = "DIR/text", key = "DIR/text" } | raft-actors.admin.server.https.certificate = DIR/text
           admin.server.interface = 0.0.0.0, security.tokens = "DIR/text" | would speak plain text beyond loopback
           admin.server.interface = 0.0.0.0, security.plain-text = refused | would speak plain text beyond loopback
-          periodic-backups.location = "tape://a" | raft-actors.periodic-backups.location: The location is 'tape://a', but
-          periodic-backups { location = "DIR", keep = 0 } | raft-actors.periodic-backups.keep = 0 must be
+          periodic-backups.directory = "tape://a" | raft-actors.periodic-backups.directory: The location is 'tape://a', but
+          periodic-backups { directory = "DIR", keep = 0 } | raft-actors.periodic-backups.keep = 0 must be
           """)
   void node_isRefusedBeforeItHasData_forAWrongSetting(String setting, String message)
       throws IOException {

@@ -68,7 +68,7 @@ class ScheduledBackupsTest {
   private static TestCluster start(Path location, String every) {
     return TestCluster.builder(RaftApplication.of(Counters.CODECS, partition -> new Counters()))
         .settings(
-            "raft-actors.periodic-backups { location = \"%s\", every = %s }"
+            "raft-actors.periodic-backups { directory = \"%s\", every = %s }"
                 .formatted(location, every))
         .start();
   }

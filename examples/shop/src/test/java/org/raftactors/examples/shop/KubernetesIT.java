@@ -35,7 +35,7 @@ class KubernetesIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final String VOLUME = "/var/lib/raft";
   private static final String BACKUPS =
-      "raft-actors.periodic-backups { location = \"CLUSTER/backups\", every = 2s, keep = 1000 }";
+      "raft-actors.periodic-backups { directory = \"CLUSTER/backups\", every = 2s, keep = 1000 }";
   private static final String SECRETS =
       """
       set -e
