@@ -90,6 +90,8 @@ class PurgeScenariosTest {
     start(
         3,
         Map.of(
+            "raft-actors.node.partitions",
+            12,
             "raft-actors.node.eager-partitions",
             0,
             "raft-actors.node.background-starts-per-second",
@@ -188,7 +190,7 @@ class PurgeScenariosTest {
 
   private void start(int nodes, Map<String, Object> further) {
     Map<String, Object> settings = new HashMap<>(further);
-    settings.put("raft-actors.node.partitions", 1);
+    settings.putIfAbsent("raft-actors.node.partitions", 1);
     settings.put("raft-actors.sleep.after", "2s");
     cluster = new CountingCluster(nodes, settings);
   }
