@@ -40,7 +40,7 @@ public record ArchiveSettings(
     in.check(
         settings.directory.isEmpty() || settings.store.isEmpty(),
         "store",
-        "must be empty if directory is set");
+        "empty if directory is set");
     in.refuseOtherKeys("blocking-dispatcher");
     return settings;
   }
