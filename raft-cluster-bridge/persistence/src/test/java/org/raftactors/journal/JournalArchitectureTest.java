@@ -3,7 +3,6 @@ package org.raftactors.journal;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
-import org.raftactors.core.step.StepBound;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.core.step.StepBound;
 
 @AnalyzeClasses(
     packages = "org.raftactors.journal",

@@ -1,11 +1,11 @@
 package org.raftactors.cluster.client;
 
-import org.raftactors.UnknownReason;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
+import org.raftactors.UnknownReason;
 import org.raftactors.core.log.Payload;
 
 /** A proposal that has not been answered yet. Changed by its pipeline only. */

@@ -2,7 +2,6 @@ package org.raftactors.journal.connection;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import org.raftactors.core.step.StepBound;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,6 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

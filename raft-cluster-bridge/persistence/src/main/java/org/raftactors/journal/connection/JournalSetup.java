@@ -6,7 +6,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.setup.Setup;
-import org.raftactors.journal.machine.Command;
 
 /** The clock and the randomness of the plugins, which a simulation replaces. */
 public final class JournalSetup extends Setup {

@@ -1,10 +1,10 @@
 package org.raftactors.journal.machine;
 
-import org.raftactors.core.step.StepBound;
 import java.util.List;
 import java.util.UUID;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.Codec;
+import org.raftactors.core.step.StepBound;
 
 /**
  * A command of the journal. Every command is safe to retry, and a late copy changes nothing that

@@ -1,9 +1,9 @@
 package org.raftactors.journal.machine;
 
-import org.raftactors.core.step.StepBound;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.Codec;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.state.Rows;
 
 /** Appends, deletes and replays the events of an entity. */

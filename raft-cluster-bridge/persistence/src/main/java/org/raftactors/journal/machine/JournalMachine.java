@@ -1,8 +1,8 @@
 package org.raftactors.journal.machine;
 
-import org.raftactors.core.step.StepBound;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;

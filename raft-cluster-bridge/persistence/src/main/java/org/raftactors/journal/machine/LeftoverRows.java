@@ -1,8 +1,8 @@
 package org.raftactors.journal.machine;
 
-import org.raftactors.core.step.StepBound;
 import java.util.ArrayList;
 import java.util.List;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;

@@ -1,11 +1,11 @@
 package org.raftactors.journal.moving;
 
-import org.raftactors.core.step.StepBound;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.moving.Side.Event;
 
 /** Reads the events of one entity in pages, and refuses numbers that do not rise. */

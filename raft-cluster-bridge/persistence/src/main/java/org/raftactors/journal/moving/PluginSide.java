@@ -1,6 +1,5 @@
 package org.raftactors.journal.moving;
 
-import org.raftactors.core.step.StepBound;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
@@ -35,6 +34,7 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.plugin.RaftJournal;
 import scala.jdk.javaapi.CollectionConverters;

@@ -2,11 +2,11 @@ package org.raftactors.journal.plugin;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import org.raftactors.core.step.StepBound;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.PersistentRepr;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.Handover;

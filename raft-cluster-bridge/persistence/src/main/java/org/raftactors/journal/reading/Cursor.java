@@ -1,8 +1,8 @@
 package org.raftactors.journal.reading;
 
-import org.raftactors.core.step.StepBound;
 import java.util.BitSet;
 import java.util.List;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.machine.Stored;
 
 /** One running query. It emits a batch of changes for each request, and ends or fails once. */

@@ -1,10 +1,10 @@
 package org.raftactors.journal.reading;
 
-import org.raftactors.core.step.StepBound;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.machine.Stamps;

@@ -1,6 +1,5 @@
 package org.raftactors.journal.streams;
 
-import org.raftactors.core.step.StepBound;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalCluster;
