@@ -165,7 +165,8 @@ final class ArchiveDuties {
       if (passed.compareTo(CHECK_PATIENCE) > 0) {
         watch.checked("the store " + store + " does not answer");
       }
-    } else if (newest != null && passed.compareTo(check.join() ? CHECK_EVERY : CHECK_AGAIN) >= 0) {
+    } else if ((newest != null || watch.hasHeardOfAnObstacle())
+        && passed.compareTo(check.join() ? CHECK_EVERY : CHECK_AGAIN) >= 0) {
       checkedAt = process.nanoTime();
       check =
           CompletableFuture.supplyAsync(() -> canRead(archive, newest), threads)
@@ -173,9 +174,10 @@ final class ArchiveDuties {
     }
   }
 
-  private boolean canRead(Archive archive, SegmentName newest) {
+  /** An archiver that cannot list the store names no segment, so the node then lists it, too. */
+  private boolean canRead(Archive archive, @Nullable SegmentName newest) {
     try {
-      var unused = archive.table(newest);
+      var unused = newest == null ? store.list() : archive.table(newest);
       watch.checked("");
       return true;
     } catch (IOException | RuntimeException e) {

@@ -83,6 +83,10 @@ public final class ArchiveWatch implements Extension {
     return Optional.ofNullable(news).flatMap(latest -> SegmentName.parse(latest.segment()));
   }
 
+  synchronized boolean hasHeardOfAnObstacle() {
+    return news != null && !news.obstacle().isEmpty();
+  }
+
   /** Returns the time of the newest restore point that this node has heard of. */
   public synchronized Optional<Instant> newestPoint() {
     return pointMillis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(pointMillis));
