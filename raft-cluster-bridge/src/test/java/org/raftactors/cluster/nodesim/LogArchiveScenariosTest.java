@@ -295,6 +295,17 @@ class LogArchiveScenariosTest {
   }
 
   @Test
+  @Tag("long")
+  void storeThatNeverWorked_isReportedAsUnreadable() {
+    try (var archived = new ArchivedCluster(scratch, Map.of())) {
+      archived.store.isAway = true;
+      archived.cluster.start().pass(40);
+
+      assertThat(archived.alarms()).anyMatch(text -> text.startsWith("log-archive-unreadable"));
+    }
+  }
+
+  @Test
   void rounds_wakeNoPartitionAndNameANodeWithoutSettings() {
     try (var archived = new ArchivedCluster(scratch, Map.of())) {
       ApplicationCluster cluster = archived.cluster.start();
