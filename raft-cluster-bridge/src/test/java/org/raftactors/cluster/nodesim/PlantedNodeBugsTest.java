@@ -3,16 +3,21 @@ package org.raftactors.cluster.nodesim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.cluster.nodesim.archive.WithArchive;
+import org.raftactors.cluster.nodesim.planted.BlindSearch;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.planted.Patch;
+import org.raftactors.cluster.nodesim.resources.Scarcity;
+import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.cluster.nodesim.state.OnDisk;
 
 /**
  * Random schedules of whole nodes find the bugs in {@code src/test/resources/planted-bugs}. Almost
@@ -40,15 +45,31 @@ class PlantedNodeBugsTest {
   @Test
   @EnabledIfSystemProperty(named = "planted.all", matches = "true")
   void soughtBugs_areFoundByRandomSchedules(@TempDir Path directory) throws Exception {
-    ClassLoader before = Thread.currentThread().getContextClassLoader();
-    try (URLClassLoader buggy = allBugs().plant(directory)) {
-      Thread.currentThread().setContextClassLoader(buggy);
-      Callable<?> search =
-          (Callable<?>) buggy.loadClass(BugSearch.class.getName()).getConstructor().newInstance();
+    assertThat(allBugs().search(BugSearch.class, directory))
+        .as("the bugs that were not found")
+        .isEqualTo(List.of());
+  }
 
-      assertThat(search.call()).as("the bugs that were not found").isEqualTo(List.of());
-    } finally {
-      Thread.currentThread().setContextClassLoader(before);
+  @Test
+  @EnabledIfSystemProperty(named = "planted.blind", matches = "true")
+  void blindBugs_areFoundByConsecutiveSeeds(@TempDir Path directory) throws Exception {
+    assertThat(allBugs().search(Blind.class, directory))
+        .as("the bugs that were not found")
+        .isEqualTo(List.of());
+  }
+
+  /** Runs in the copy of the code that has the bugs. */
+  public static final class Blind implements Callable<List<String>> {
+
+    public Blind() {}
+
+    @Override
+    public List<String> call() throws IOException {
+      return new BlindSearch(seed -> Optional.ofNullable(Run.of(draw(seed)).violation())).run();
+    }
+
+    private static Schedule draw(long seed) {
+      return Scarcity.addTo(WithArchive.addTo(OnDisk.addTo(Run.draw(seed))));
     }
   }
 }

@@ -3,7 +3,6 @@ package org.raftactors.journal.nodesim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +13,9 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.cluster.nodesim.planted.BlindSearch;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.planted.Patch;
 import org.raftactors.cluster.nodesim.planted.Switches;
@@ -30,16 +31,34 @@ class PlantedJournalBugsTest {
 
   @Test
   void bugs_areFoundByRandomSchedules(@TempDir Path directory) throws Exception {
-    Patch patch = new Patch(NodeBug.all().stream().flatMap(bug -> bug.edits().stream()).toList());
-    ClassLoader before = Thread.currentThread().getContextClassLoader();
-    try (URLClassLoader buggy = patch.plant(directory)) {
-      Thread.currentThread().setContextClassLoader(buggy);
-      Callable<?> search =
-          (Callable<?>) buggy.loadClass(Search.class.getName()).getConstructor().newInstance();
+    assertFoundBy(Search.class, directory);
+  }
 
-      assertThat(search.call()).as("the bugs that were not found").isEqualTo(List.of());
-    } finally {
-      Thread.currentThread().setContextClassLoader(before);
+  @Test
+  @EnabledIfSystemProperty(named = "planted.blind", matches = "true")
+  void blindBugs_areFoundByConsecutiveSeeds(@TempDir Path directory) throws Exception {
+    assertFoundBy(Blind.class, directory);
+  }
+
+  private static void assertFoundBy(Class<? extends Callable<?>> search, Path directory)
+      throws Exception {
+    Patch patch = new Patch(NodeBug.all().stream().flatMap(bug -> bug.edits().stream()).toList());
+
+    assertThat(patch.search(search, directory))
+        .as("the bugs that were not found")
+        .isEqualTo(List.of());
+  }
+
+  /** Runs in the copy of the code that has the bugs. */
+  public static final class Blind implements Callable<List<String>> {
+
+    public Blind() {}
+
+    @Override
+    public List<String> call() throws IOException {
+      return new BlindSearch(
+              seed -> Optional.ofNullable(JournalRun.of(JournalSchedules.draw(seed)).violation()))
+          .run();
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import javax.tools.ToolProvider;
 
 /** The production sources after some edits. Nothing is changed in the project's own files. */
@@ -50,6 +51,18 @@ public final class Patch {
   /** Returns the paths of the changed files. */
   public List<String> files() {
     return List.copyOf(sources.keySet());
+  }
+
+  /** Runs a search in a copy of the code that has the edits, and returns its result. */
+  public Object search(Class<? extends Callable<?>> search, Path directory) throws Exception {
+    ClassLoader before = Thread.currentThread().getContextClassLoader();
+    try (URLClassLoader buggy = plant(directory)) {
+      Thread.currentThread().setContextClassLoader(buggy);
+      return ((Callable<?>) buggy.loadClass(search.getName()).getConstructor().newInstance())
+          .call();
+    } finally {
+      Thread.currentThread().setContextClassLoader(before);
+    }
   }
 
   /** Compiles the changed files into a directory, and loads the class path anew on top of that. */
