@@ -57,6 +57,7 @@ final class ReadPlan {
   private ReplicaId target;
   private int hops;
   private int losses;
+  private long roundBegan;
   private int skips;
   private Rejected<byte[]> last = NO_ANSWER;
 
@@ -82,6 +83,9 @@ final class ReadPlan {
 
   /** The next attempt: at the start, and after a pause. */
   Step proceed(long now) {
+    if (losses % replicas.size() == 0) {
+      roundBegan = now;
+    }
     long timeout = attemptTimeout << Math.min(MAX_DOUBLINGS, losses / replicas.size());
     return now >= deadline
         ? new Step.Finish(last)
@@ -110,12 +114,19 @@ final class ReadPlan {
     return pause(skipsWait ? 0 : pauses.next(wait), now);
   }
 
-  /** The replica did not answer in time. */
+  /**
+   * The replica did not answer in time, or has stopped. Asking a replica that has stopped fails at
+   * once, so a round of losses that took less than one attempt is followed by a pause.
+   */
   Step lost(long now) {
     losses++;
     last = Retries.toReport(last, NO_ANSWER);
     target = next();
-    return proceed(now);
+    if (losses % replicas.size() != 0) {
+      return proceed(now);
+    }
+    boolean wasQuick = now - roundBegan < attemptTimeout;
+    return pause(wasQuick ? pauses.next(Duration.ZERO) : 0, now);
   }
 
   private Step pause(long nanos, long now) {

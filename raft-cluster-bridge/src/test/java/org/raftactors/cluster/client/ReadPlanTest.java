@@ -60,6 +60,14 @@ class ReadPlanTest {
   }
 
   @Test
+  void replicasThatHaveStopped_areAskedAgainOnlyAfterAPause() {
+    assertThat(asked(plan.proceed(0))).isEqualTo(ONE);
+    assertThat(asked(plan.lost(1))).isEqualTo(TWO);
+    assertThat(asked(plan.lost(2))).isEqualTo(THREE);
+    assertThat(plan.lost(3)).isInstanceOf(ReadPlan.Step.Pause.class);
+  }
+
+  @Test
   void attempt_endsAtTheDeadline() {
     long late = 5 * SECOND - 7;
     assertThat(plan.proceed(late)).isEqualTo(new ReadPlan.Step.Ask(ONE, 7));

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.rows;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
@@ -8,11 +9,15 @@ import java.io.IOException;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.raftactors.cluster.nodesim.planted.BlindSearch;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.planted.Patch;
 import org.raftactors.testkit.SimulationFailure;
@@ -80,6 +85,25 @@ class PlantedStateBugsTest {
       ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.OFF);
       new StateOnDiskTest.Search().run();
     }
+  }
+
+  /** Runs in the copy of the code that has the blindly planted bugs. */
+  public static final class Blind implements Callable<List<String>> {
+    @Override
+    public List<String> call() throws IOException {
+      ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.OFF);
+      return new BlindSearch(StateOnDiskTest::failureOf).run();
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "planted.blind", matches = "true")
+  void blindBugs_areFoundByConsecutiveSeeds(@TempDir Path directory) throws Exception {
+    Patch patch = new Patch(NodeBug.all().stream().flatMap(bug -> bug.edits().stream()).toList());
+
+    assertThat(patch.search(Blind.class, directory))
+        .as("the bugs that were not found")
+        .isEqualTo(List.of());
   }
 
   @ParameterizedTest(name = "{0}")

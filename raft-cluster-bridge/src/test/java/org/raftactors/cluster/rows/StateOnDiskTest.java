@@ -8,6 +8,7 @@ import static org.raftactors.testkit.Fault.STOPS;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,6 +19,7 @@ import org.raftactors.state.simulation.SimulatedStore;
 import org.raftactors.state.storage.Fault;
 import org.raftactors.state.storage.MemoryDisk;
 import org.raftactors.testkit.Feature;
+import org.raftactors.testkit.SimulationFailure;
 import org.raftactors.testkit.SimulationReport;
 import org.raftactors.testkit.StateMachineSimulation;
 
@@ -39,6 +41,20 @@ class StateOnDiskTest {
           .splitsAndMerges()
           .seeds(1, 60)
           .run();
+    }
+  }
+
+  /** Plays one seed with all features, as the search for blindly planted bugs does. */
+  static Optional<Throwable> failureOf(long seed) {
+    try {
+      checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.load(seed % 2 == 0)))
+          .using(Feature.values())
+          .splitsAndMerges()
+          .seeds(seed, 1)
+          .run();
+      return Optional.empty();
+    } catch (SimulationFailure failure) {
+      return Optional.of(failure);
     }
   }
 

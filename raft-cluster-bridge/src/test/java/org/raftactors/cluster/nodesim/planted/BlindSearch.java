@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import org.raftactors.cluster.nodesim.planted.Switches.Played;
-import org.raftactors.cluster.nodesim.process.Violation;
 
 /**
  * Searches for the bugs that were planted without knowledge of the judges. It plays consecutive
@@ -27,7 +26,7 @@ public final class BlindSearch {
   private static final int SCHEDULES = Integer.getInteger("planted.schedules", 1_000);
   private static final int LONGEST_VIOLATION = 400;
 
-  private final LongFunction<Optional<Violation>> simulation;
+  private final LongFunction<Optional<Throwable>> simulation;
   private final Path folder =
       Files.createDirectories(Path.of(System.getProperty("planted.results", "target/blind-bugs")));
   private final Results results = new Results(folder.resolve("results.tsv"));
@@ -36,7 +35,7 @@ public final class BlindSearch {
   private final Map<List<String>, Played<String>> runs = new HashMap<>();
 
   /** Takes the function that draws and plays the schedule of a seed. */
-  public BlindSearch(LongFunction<Optional<Violation>> simulation) throws IOException {
+  public BlindSearch(LongFunction<Optional<Throwable>> simulation) throws IOException {
     this.simulation = simulation;
   }
 
@@ -105,7 +104,7 @@ public final class BlindSearch {
     return played;
   }
 
-  private static String line(Violation violation) {
+  private static String line(Throwable violation) {
     String text = String.valueOf(violation.getMessage()).replaceAll("\\s+", " ");
     return text.substring(0, Math.min(text.length(), LONGEST_VIOLATION));
   }

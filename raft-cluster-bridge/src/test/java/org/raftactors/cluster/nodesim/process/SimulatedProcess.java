@@ -75,6 +75,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
   private final FileSystem files;
   private final RandomGenerator random;
   private final Heap heap;
+  private final Spins spins;
   private final List<Runnable> held = new ArrayList<>();
   private final List<Runnable> onEnd = new ArrayList<>();
   private final List<Setup> setups = new ArrayList<>(List.of(asSetup()));
@@ -96,6 +97,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
     this.files = files;
     this.random = world.random("process " + name);
     this.heap = new Heap(this, world.heapJudge());
+    this.spins = new Spins(world, name);
     world.prepare(this);
   }
 
@@ -206,6 +208,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
       held.add(task);
     } else if (alive) {
       heap.runsATask();
+      spins.runs(task);
       world.runIn(this, task);
     }
   }
