@@ -22,6 +22,12 @@ import org.raftactors.examples.process.NodeProcess;
  */
 record Place(int number, int port, int httpPort, int linkPort, Path root) {
 
+  /**
+   * A longer run needs the JVM's second compiler. Only that compiler lets the processor's own
+   * instructions compute the checksums of snapshots.
+   */
+  private static final int LONG_RUN_SECONDS = 300;
+
   String advertised() {
     return "127.0.1." + (number + 1);
   }
@@ -61,13 +67,18 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
       arguments.addAll(List.of("--state", "disk"));
     }
     arguments.addAll(cluster);
-    return new NodeProcess(
-        options.script(),
-        id,
-        new InetSocketAddress(bound(), httpPort),
-        settings(options),
-        arguments,
-        root.resolve(id + ".log"));
+    NodeProcess process =
+        new NodeProcess(
+            options.script(),
+            id,
+            new InetSocketAddress(bound(), httpPort),
+            settings(options),
+            arguments,
+            root.resolve(id + ".log"));
+    if (options.seconds() > LONG_RUN_SECONDS) {
+      process.javaOptions("-XX:TieredStopAtLevel=4");
+    }
+    return process;
   }
 
   private List<String> settings(ChaosOptions options) {
