@@ -15,9 +15,9 @@ import org.raftactors.cluster.nodesim.planted.Switches.Played;
  * Searches for the bugs that were planted without knowledge of the judges. It plays consecutive
  * seeds, exactly as an ordinary search does, and uses no traits.
  *
- * <p>A seed is first played with all open bugs switched on. If that run fails, the bugs that it has
- * reached are halved until single bugs remain. A bug is found if a schedule fails with only that
- * bug, and passes without any bug.
+ * <p>A seed is first played with all open bugs switched on. If that run fails, these bugs are
+ * halved until single bugs remain. A bug is found if a schedule fails with only that bug, and
+ * passes without any bug.
  */
 public final class BlindSearch {
 
@@ -69,20 +69,17 @@ public final class BlindSearch {
     if (on.isEmpty()) {
       return;
     }
-    Played<String> played = play(seed, on);
-    if (played.outcome().isEmpty() || !play(seed, List.of()).outcome().isEmpty()) {
+    String violation = play(seed, on).outcome();
+    if (violation.isEmpty() || !play(seed, List.of()).outcome().isEmpty()) {
       return;
     }
+    // A bug that the sound run does not reach cannot change that run by itself.
+    List<String> suspects = on.stream().filter(play(seed, List.of()).reached()::contains).toList();
     if (on.size() == 1) {
-      violations.put(on.get(0), played.outcome());
-      return;
-    }
-    List<String> reached = on.stream().filter(played.reached()::contains).toList();
-    blame(seed, reached.subList(0, reached.size() / 2), violations);
-    blame(seed, reached.subList(reached.size() / 2, reached.size()), violations);
-    if (!reached.isEmpty()) {
-      // The failure may have ended the run before the other bugs had their turn.
-      blame(seed, on.stream().filter(bug -> !reached.contains(bug)).toList(), violations);
+      violations.put(on.get(0), violation);
+    } else {
+      blame(seed, suspects.subList(0, suspects.size() / 2), violations);
+      blame(seed, suspects.subList(suspects.size() / 2, suspects.size()), violations);
     }
   }
 
