@@ -8,7 +8,10 @@ public enum UnknownReason {
   SUPERSEDED,
   /** The replica stopped while the proposal was under way. */
   STOPPED,
-  /** No answer came within the caller's deadline. */
+  /**
+   * No answer came in time: within the caller's deadline, or before the client gave up a silent
+   * connection for another way to the leader.
+   */
   TIMED_OUT,
   /**
    * It was applied, but what came out of it is lost: the result codec could not encode it, it does

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
+import org.raftactors.UnknownReason;
 import org.raftactors.cluster.settings.ClientSettings;
 
 /**
@@ -25,6 +26,7 @@ final class LeaderSilence {
   private long lookedAt;
   private long lookedHereAt;
   private long replacedSince = NEVER;
+  private UnknownReason reason = UnknownReason.LEADERSHIP_LOST;
 
   LeaderSilence(ClientSettings settings, LeaderTracker leader) {
     this.leader = leader;
@@ -42,9 +44,15 @@ final class LeaderSilence {
     return now - leader.silentSince() >= suspectAfter;
   }
 
-  /** Notes that another leader, or a later term, serves. */
-  void replaced(long now) {
+  /** Notes that another leader, a later term, or another way to the leader serves. */
+  void replaced(UnknownReason why, long now) {
     replacedSince = Math.min(replacedSince, now);
+    reason = why;
+  }
+
+  /** Returns the reason for the outcome of the proposals whose grace is over. */
+  UnknownReason reason() {
+    return reason;
   }
 
   boolean isGraceOver(long now) {

@@ -225,9 +225,10 @@ final class PartitionClient {
 
   private final class Effects implements PipelineEffects, WriteLink.Waiter {
 
-    /** The number of messages that are not settled, and the node through which they went. */
+    /** The number of messages that are not settled. */
     private int unsettled;
 
+    /** The node through which these messages went; null once a message could not follow them. */
     private @Nullable Address way;
 
     @Override
@@ -238,6 +239,12 @@ final class PartitionClient {
     @Override
     public long timeWhenFull(ReplicaId to) {
       return environment.links().timeWhenFull(owner.replica(environment.routes(), to));
+    }
+
+    @Override
+    public boolean hasChangedWay(ReplicaId to) {
+      ActorRef<RaftPartition.Command> replica = owner.replica(environment.routes(), to);
+      return replica != null && !replica.path().address().equals(way);
     }
 
     @Override
@@ -262,6 +269,7 @@ final class PartitionClient {
       }
       // On another way, this message could overtake the earlier messages. So it waits for them.
       if (replica == null || !replica.path().address().equals(way)) {
+        way = null;
         ProposalResult<byte[]> no = Rejections.withoutRoute(owner, environment.routes());
         answered(batch, 0, Collections.nCopies(batch.proposals.size(), no));
       } else {

@@ -19,6 +19,11 @@ interface PipelineEffects {
     return 0;
   }
 
+  /** Tells whether a replica is no longer reached on the way that the batches in flight took. */
+  default boolean hasChangedWay(ReplicaId to) {
+    return false;
+  }
+
   /** Send it, and report the answers as they come. */
   void send(ProposalBatch batch);
 

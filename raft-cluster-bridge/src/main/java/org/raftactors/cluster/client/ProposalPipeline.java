@@ -40,13 +40,13 @@ import org.raftactors.core.membership.ReplicaId;
  * <p>Only a rejection is ever followed by another attempt, since only then is it certain that the
  * command has not been appended. Whatever was sent and not answered is reported as unknown: at its
  * deadline, or once another leader, or a later term of the same one, has been serving for a while.
- * A leader that has been silent for a while is sent nothing more until it answers, but one message
- * each time it says that it still leads: what it did not answer may be lost. Proposals go to the
- * replica on this node, which answers quickly in every state, or to a replica that was named as the
- * leader: never to one about which nothing is known, which may be dead. A leader that was not heard
- * for a moment counts as one about which nothing is known: it may have stopped since. If the
- * nearest replica is broken, all replicas are asked who leads, and the leader's own answer ends the
- * pause.
+ * It is also given up if the leader answers only on another way, and other proposals wait. A leader
+ * that has been silent for a while is sent nothing more until it answers, but one message each time
+ * it says that it still leads: what it did not answer may be lost. Proposals go to the replica on
+ * this node, which answers quickly in every state, or to a replica that was named as the leader:
+ * never to one about which nothing is known, which may be dead. A leader that was not heard for a
+ * moment counts as one about which nothing is known: it may have stopped since. If the nearest
+ * replica is broken, all replicas are asked who leads, and the leader's own answer ends the pause.
  */
 final class ProposalPipeline {
 
@@ -210,8 +210,12 @@ final class ProposalPipeline {
       }
       if (!leader.isTarget(named) || term > termOfTarget) {
         leader.hint(named);
-        silence.replaced(now);
+        silence.replaced(UnknownReason.LEADERSHIP_LOST, now);
         probing = false;
+      } else if (itself && !waiting.isEmpty() && effects.hasChangedWay(named)) {
+        // Nothing may overtake the proposals in flight, whose deadlines can be far away.
+        leader.hint(named);
+        silence.replaced(UnknownReason.TIMED_OUT, now);
       } else if (itself) {
         probing = true;
         sendWaiting(now);
@@ -236,7 +240,7 @@ final class ProposalPipeline {
     tickedAt = now;
     if (!inFlight.isEmpty() && isQuiet(now)) {
       if (silence.isGraceOver(now)) {
-        giveUp(UnknownReason.LEADERSHIP_LOST);
+        giveUp(silence.reason());
         goOn(now);
       } else {
         silence.look(effects, now);
