@@ -85,6 +85,7 @@ public final class LargeMessages implements Extension {
   private final Reassembly arriving;
   private final QueuedAnswers queuedReads;
   private final QueuedAnswers queuedResults;
+  private final QueuedAnswers queuedRequests;
   private final AtomicLong leavingBytes = new AtomicLong();
 
   private LargeMessages(ActorSystem<?> system) {
@@ -96,6 +97,7 @@ public final class LargeMessages implements Extension {
     this.queuedReads = new QueuedAnswers(2 * maxReadBytes);
     // A result that finds no room may be lost, so this room is ample and has no upper limit.
     this.queuedResults = new QueuedAnswers(process.maxHeapBytes() / 4);
+    this.queuedRequests = new QueuedAnswers(maxBytes / 2);
     Config config = system.settings().config();
     boolean remoting = system.address().hasGlobalScope();
     this.frameRoom = remoting ? room(config, "maximum-frame-size") : Long.MAX_VALUE;
@@ -170,6 +172,23 @@ public final class LargeMessages implements Extension {
     return needsParts(replica, payloadBytes)
         ? sendAllButLast(replica.narrow(), message, null)
         : message;
+  }
+
+  /**
+   * Passes on the request of another process, whose own bounds end at this process. Returns false,
+   * and sends nothing, if too many such requests wait for the network.
+   */
+  boolean offerRequest(
+      ActorRef<RaftPartition.Command> replica, RaftPartition.Command request, long payloadBytes) {
+    if (payloadBytes < COUNTED_FROM_BYTES) {
+      replica.tell(request);
+      return true;
+    } else if (!queuedRequests.hasRoom(replica.path().address())) {
+      return false;
+    }
+    replica.tell(fit(replica, request, payloadBytes));
+    countUntilArrival(replica, payloadBytes, queuedRequests);
+    return true;
   }
 
   /**
@@ -250,19 +269,24 @@ public final class LargeMessages implements Extension {
         && to.path().address().hasGlobalScope();
   }
 
-  /** A question after each answer would cost too much, so a random sample stands for all. */
   private <T> boolean answerInAFrame(ActorRef<T> to, T answer, long bytes, QueuedAnswers queued) {
     Address asker = to.path().address();
     if (!queued.hasRoom(asker)) {
       return false;
     }
     to.tell(answer);
-    if (process.random().nextInt(SAMPLE_BYTES.get()) < bytes) {
-      long counted = Math.max(bytes, SAMPLE_BYTES.get());
-      queued.add(asker, counted);
-      var unused = receiverBeside(to).whenComplete((any, failure) -> queued.remove(asker, counted));
-    }
+    countUntilArrival(to, bytes, queued);
     return true;
+  }
+
+  /** A question after each message would cost too much, so a random sample stands for all. */
+  private void countUntilArrival(ActorRef<?> to, long bytes, QueuedAnswers queued) {
+    if (process.random().nextInt(SAMPLE_BYTES.get()) < bytes) {
+      Address other = to.path().address();
+      long counted = Math.max(bytes, SAMPLE_BYTES.get());
+      queued.add(other, counted);
+      var unused = receiverAt(other).whenComplete((any, failure) -> queued.remove(other, counted));
+    }
   }
 
   /**

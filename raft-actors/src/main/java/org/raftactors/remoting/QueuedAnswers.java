@@ -7,7 +7,8 @@ import org.apache.pekko.actor.Address;
 /**
  * The bytes of answers that fit a frame, and have not reached their askers yet. Remoting bounds its
  * queues by messages only, so these answers could fill the heap and a slow link. One asker gets
- * half of the room at most. Thread-safe; nothing is durable.
+ * half of the room at most. The requests that a {@link RequestRelay} has passed on are counted in
+ * the same way. Thread-safe; nothing is durable.
  */
 final class QueuedAnswers {
 

@@ -4,8 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRefProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -46,7 +48,8 @@ import scala.collection.Iterator;
  * </ul>
  *
  * <p>Each message is passed on at most once, and in order. So a relay can only lose or delay
- * messages, as the network can. The replica gets an ordinary request, and may run any release.
+ * messages, as the network can. The replica gets an ordinary request, and may run any release. If
+ * too many bytes wait for the replica's node, the relay rejects a request instead of passing it on.
  */
 public final class RequestRelay {
 
@@ -62,8 +65,13 @@ public final class RequestRelay {
       ReadResult.Rejected.of(RejectCause.ANSWER_TOO_LARGE, Duration.ZERO);
   private static final ReadResult<Object> BUSY =
       ReadResult.Rejected.of(RejectCause.LARGE_ANSWERS_BUSY, Duration.ofMillis(100));
-  private static final List<ProposalResult<byte[]>> LOST =
-      List.of(new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST));
+  private static final ProposalResult<byte[]> LOST =
+      new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
+  private static final ProposalResult.Rejected<byte[]> NO_ROOM =
+      ProposalResult.Rejected.of(RejectCause.OVERLOADED, Duration.ofMillis(100));
+
+  /** So many rejections fit the smallest frame of remoting. */
+  private static final int REJECTIONS_IN_A_MESSAGE = 256;
 
   private final ActorRefProvider provider;
   private final ActorRefResolver resolver;
@@ -118,22 +126,24 @@ public final class RequestRelay {
 
   private void passOn(ActorRef<RaftPartition.Command> to, @Nullable Object request) {
     if (request instanceof ProposeBatch batch) {
-      send(
-          to,
-          new ProposeBatch(batch.id(), batch.commands(), back(batch.replyTo()), batch.generation()),
-          batch.commands());
+      List<Payload> all = batch.commands();
+      var passed = new ProposeBatch(batch.id(), all, back(batch.replyTo()), batch.generation());
+      if (!offer(to, passed, all)) {
+        reject(batch.replyTo(), all, (first, some) -> new BatchResults(batch.id(), first, some));
+      }
     } else if (request instanceof ProposeHosted batch) {
-      send(
-          to,
-          new ProposeHosted(
-              batch.id(), batch.requests(), back(batch.replyTo()), batch.generation()),
-          batch.requests());
+      List<Payload> all = batch.requests();
+      var passed = new ProposeHosted(batch.id(), all, back(batch.replyTo()), batch.generation());
+      if (!offer(to, passed, all)) {
+        reject(batch.replyTo(), all, (first, some) -> new HostedResult(batch.id(), first, some));
+      }
     } else if (request instanceof Read read) {
       ActorRef<?> replyTo = back(read.replyTo());
-      send(
-          to,
-          new Read(read.query(), read.level(), read.resultEncoded(), replyTo, read.generation()),
-          List.of(read.query()));
+      var passed =
+          new Read(read.query(), read.level(), read.resultEncoded(), replyTo, read.generation());
+      if (!offer(to, passed, List.of(read.query()))) {
+        read.replyTo().<Object>unsafeUpcast().tell(NO_ROOM.asReadResult());
+      }
     } else if (request instanceof Describe describe) {
       to.tell(new Describe(back(describe.replyTo())));
     } else if (request instanceof WakeUp wakeUp) {
@@ -141,11 +151,21 @@ public final class RequestRelay {
     }
   }
 
-  private void send(
+  private boolean offer(
       ActorRef<RaftPartition.Command> to, RaftPartition.Command request, List<Payload> payloads) {
     // Each payload also takes a few bytes for its length and its checksum.
     long bytes = payloads.stream().mapToLong(each -> each.length() + 16L).sum();
-    to.tell(large.fit(to, request, bytes));
+    return large.offerRequest(to, request, bytes);
+  }
+
+  private static void reject(
+      ActorRef<?> client,
+      List<Payload> commands,
+      BiFunction<Integer, List<ProposalResult<byte[]>>, Object> answer) {
+    for (int first = 0; first < commands.size(); first += REJECTIONS_IN_A_MESSAGE) {
+      int count = Math.min(REJECTIONS_IN_A_MESSAGE, commands.size() - first);
+      client.<Object>unsafeUpcast().tell(answer.apply(first, Collections.nCopies(count, NO_ROOM)));
+    }
   }
 
   private <T> ActorRef<T> back(ActorRef<?> client) {
@@ -157,11 +177,14 @@ public final class RequestRelay {
   private void passBack(String encoded, Object answer) {
     ActorRef<Object> client = resolver.resolveActorRef(decode(encoded));
     if (answer instanceof BatchResults some) {
-      passResults(
-          client, answer, some.results(), new BatchResults(some.batch(), some.first(), LOST));
+      Object lost = new BatchResults(some.batch(), some.first(), asLost(some.results()));
+      if (!offerResults(client, answer, some.results(), lost)) {
+        client.tell(lost);
+      }
     } else if (answer instanceof HostedResult some) {
-      passResults(
-          client, answer, some.results(), new HostedResult(some.batch(), some.first(), LOST));
+      // A hosted request is sent again if its answer is missing, and then gets its kept result.
+      Object lost = new HostedResult(some.batch(), some.first(), asLost(some.results()));
+      var unused = offerResults(client, answer, some.results(), lost);
     } else if (answer instanceof ReadResult.Answered<?> done
         && done.result() instanceof byte[] bytes) {
       large.answerRead(client, answer, bytes.length, TOO_LARGE, BUSY);
@@ -181,8 +204,8 @@ public final class RequestRelay {
     }
   }
 
-  /** A result that exceeds a frame comes alone. Other results are dropped if too many wait. */
-  private void passResults(
+  /** Returns false if nothing was sent. A result that exceeds a frame comes alone. */
+  private boolean offerResults(
       ActorRef<Object> client, Object answer, List<ProposalResult<byte[]>> results, Object lost) {
     long bytes = 0;
     for (ProposalResult<byte[]> result : results) {
@@ -190,8 +213,14 @@ public final class RequestRelay {
     }
     if (results.size() == 1 && large.needsParts(client, bytes)) {
       large.answerCommand(client, answer, bytes, lost);
-    } else {
-      var unused = large.offerResults(client, answer, bytes);
+      return true;
     }
+    return large.offerResults(client, answer, bytes);
+  }
+
+  private static List<ProposalResult<byte[]>> asLost(List<ProposalResult<byte[]>> results) {
+    return results.stream()
+        .map(result -> result instanceof ProposalResult.Committed ? LOST : result)
+        .toList();
   }
 }
