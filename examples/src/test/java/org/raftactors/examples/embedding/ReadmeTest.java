@@ -30,7 +30,12 @@ class ReadmeTest {
   private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
   private static final Path MANUAL = PROJECT.resolve("src-docs");
   private static final List<String> FOLDERS =
-      List.of("src-docs", "raft-actors/src", "raft-persistence-rocksdb/src");
+      List.of(
+          "src-docs",
+          "raft-actors/src",
+          "raft-persistence-rocksdb/src",
+          "raft-cluster-bridge/src",
+          "raft-cluster-bridge/persistence/src");
 
   private static final Pattern BLOCK =
       Pattern.compile(
@@ -45,7 +50,8 @@ class ReadmeTest {
   /** Every page of the project. */
   static Stream<Path> documents() throws IOException {
     List<Path> found = new ArrayList<>();
-    for (Path folder : List.of(PROJECT, PROJECT.resolve("examples"))) {
+    for (Path folder :
+        List.of(PROJECT, PROJECT.resolve("examples"), PROJECT.resolve("examples/tools"))) {
       try (Stream<Path> files = Files.list(folder)) {
         files.filter(ReadmeTest::isPage).forEach(found::add);
       }

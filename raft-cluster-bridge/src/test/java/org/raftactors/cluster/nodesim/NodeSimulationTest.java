@@ -23,8 +23,8 @@ import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.state.OnDisk;
 
 /**
- * Runs real nodes through random schedules. {@code src-docs/simulators.md} describes the simulation
- * and the system properties that choose its seeds.
+ * Runs real nodes through random schedules. The README here describes the simulation and the system
+ * properties that choose its seeds.
  */
 class NodeSimulationTest {
 

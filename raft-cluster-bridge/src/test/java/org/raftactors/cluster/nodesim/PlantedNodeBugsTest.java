@@ -37,8 +37,8 @@ class PlantedNodeBugsTest {
   }
 
   @Test
-  void manual_namesEachBugThatNoSearchHasFound() throws IOException {
-    assertThat(Files.readString(Path.of("../src-docs/simulators.md")))
+  void readme_namesEachBugThatNoSearchHasFound() throws IOException {
+    assertThat(Files.readString(Path.of("src/test/java/org/raftactors/cluster/nodesim/README.md")))
         .contains(NodeBug.all().stream().filter(NodeBug::isMissed).map(NodeBug::name).toList());
   }
 

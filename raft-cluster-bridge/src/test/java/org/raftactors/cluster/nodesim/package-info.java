@@ -1,2 +1,2 @@
-/** The deterministic simulation of whole nodes. {@code src-docs/simulators.md} describes it. */
+/** The deterministic simulation of whole nodes. The README here describes it. */
 package org.raftactors.cluster.nodesim;
