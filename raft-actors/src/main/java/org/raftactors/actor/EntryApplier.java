@@ -37,6 +37,11 @@ import org.raftactors.snapshot.HostedState;
  */
 public abstract class EntryApplier<C, R, X extends Exception> {
 
+  /** Applies the command at a place in an entry. */
+  private interface Step<R> {
+    R apply(int place);
+  }
+
   private final long partition;
   private final Supplier<@Nullable Post> posts;
   private final Supplier<Optional<KeyRange>> initialRange;
@@ -134,15 +139,12 @@ public abstract class EntryApplier<C, R, X extends Exception> {
       @Nullable Object waiter)
       throws X {
     Post post = posts.get();
-    Packet packet = hosted.body().packet();
+    Body body = hosted.body();
+    List<C> commands = commands(entry, body, waiter);
+    Step<R> command = i -> call(machine, at.of(body, i), entry, commands.get(i));
+    Packet packet = body.packet();
     if (packet != null) {
-      List<C> commands = commands(entry, hosted.body(), waiter);
-      int verdict =
-          Post.take(
-              post,
-              at,
-              packet,
-              i -> call(machine, at.of(hosted.body(), i), entry, commands.get(i)));
+      int verdict = Post.take(post, at, packet, command::apply);
       if (verdict == Post.DONE) {
         noteWrites(at, entry);
       } else if (!commands.isEmpty()) {
@@ -154,8 +156,9 @@ public abstract class EntryApplier<C, R, X extends Exception> {
     if (ofTimer && post != null) {
       post.withoutCaller(entry.index());
     }
+    boolean wanted = hosted instanceof HostedEntry.Plain ? waiter != null : !ofTimer;
     try {
-      byte[] encoded = applyCommands(machine, at, entry, hosted, waiter);
+      byte[] encoded = applyCommands(entry, body, command, wanted);
       noteWrites(at, entry);
       return encoded;
     } catch (KeyNotOwnedException e) {
@@ -174,22 +177,11 @@ public abstract class EntryApplier<C, R, X extends Exception> {
 
   /** Encodes each result at once: the next command may change the object. */
   private byte @Nullable [] applyCommands(
-      StateMachine<C, ?, R> machine,
-      EntryContext at,
-      LogEntry entry,
-      HostedEntry hosted,
-      @Nullable Object waiter)
-      throws X {
-    Body body = hosted.body();
-    List<C> commands = commands(entry, body, waiter);
-    boolean wanted =
-        hosted instanceof HostedEntry.Plain
-            ? waiter != null
-            : !(hosted instanceof HostedEntry.Fire);
-    List<byte[]> results = new ArrayList<>(commands.size());
+      LogEntry entry, Body body, Step<R> command, boolean wanted) {
+    List<byte[]> results = new ArrayList<>(body.commands().size());
     long bytes = 0;
-    for (int i = 0; i < commands.size(); i++) {
-      R result = call(machine, at.of(body, i), entry, commands.get(i));
+    for (int i = 0; i < body.commands().size(); i++) {
+      R result = command.apply(i);
       byte[] encoded = wanted ? encode(result, bytes, entry) : null;
       wanted = encoded != null;
       if (encoded != null) {
