@@ -46,6 +46,7 @@ class PurgeScenariosTest {
 
   private CountingCluster cluster;
   private int written;
+  private boolean deletesWork;
   private int stepsUntilCrash = -1;
 
   @AfterEach
@@ -186,6 +187,51 @@ class PurgeScenariosTest {
     restart(node);
     assertThat(purge(node)).isEmpty();
     assertPurged(node, old);
+  }
+
+  @Test
+  void purge_namesTheStagedCopyOfAMerge_untilItCanBeDeleted() {
+    start(1, Map.of("raft-actors.node.partitions", 2));
+    Machine node = cluster.first();
+    addOldDataWithoutDeletesOf(node, "/staged-");
+    var at = node.process();
+    cluster.await(in(at, () -> at.node().cluster().partitions().merge(P1, new PartitionId(2))), 30);
+    cluster.pass(30);
+
+    assertThat(purge(node)).singleElement().asString().contains("the files in", "/staged-");
+
+    assertPurgedOnceDeletesWork(node);
+  }
+
+  @Test
+  void purge_namesAnUnreadableLogEnd_untilItCanBeDeleted() {
+    start(1, Map.of());
+    Machine node = cluster.first();
+    addOldDataWithoutDeletesOf(node, ".log.unreadable");
+    assertThat(node.cutPower(LastBatch.UNREADABLE)).isNotEmpty();
+    restart(node);
+
+    assertThat(purge(node)).singleElement().asString().contains("an unreadable end of a log");
+
+    assertPurgedOnceDeletesWork(node);
+  }
+
+  private void addOldDataWithoutDeletesOf(Machine node, String part) {
+    node.disk()
+        .intercept(
+            (operation, path) -> {
+              if (!deletesWork && operation == Operation.DELETE && path.contains(part)) {
+                throw new IOException("the file cannot be deleted");
+              }
+            });
+    assertThat(cluster.await(propose("old"), 30)).isInstanceOf(ProposalResult.Committed.class);
+  }
+
+  private void assertPurgedOnceDeletesWork(Machine node) {
+    deletesWork = true;
+    node.kill();
+    restart(node);
+    assertThat(purge(node)).isEmpty();
   }
 
   private void start(int nodes, Map<String, Object> further) {
