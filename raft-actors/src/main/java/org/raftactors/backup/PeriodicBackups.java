@@ -3,6 +3,7 @@ package org.raftactors.backup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -68,6 +69,11 @@ public final class PeriodicBackups implements AutoCloseable {
 
   /** The first look since which this process has seen no backup that is young enough. */
   private volatile @Nullable Instant dueSince;
+
+  /** The number of attempts that have failed since then. */
+  private int failures;
+
+  private volatile @Nullable String lastingFailure;
 
   PeriodicBackups(
       BackupArchive archive,
@@ -152,6 +158,19 @@ public final class PeriodicBackups implements AutoCloseable {
     return Duration.between(Objects.requireNonNullElse(dueSince, now), now);
   }
 
+  /** {@return the last failure, if at least two attempts at the due backup have failed} */
+  @InternalApi
+  public Optional<String> lastingFailure() {
+    return Optional.ofNullable(lastingFailure);
+  }
+
+  private void noteBackup() {
+    dueSince = null;
+    failures = 0;
+    lastingFailure = null;
+    retry = retry.reset();
+  }
+
   private void run() {
     try {
       long pause = 0;
@@ -185,20 +204,20 @@ public final class PeriodicBackups implements AutoCloseable {
           archive.newest().map(newest -> Duration.between(newest.time(), now)).orElse(every);
       // A backup from the future, made by a wrong clock, must not hold up the next ones.
       if (!age.isNegative() && age.compareTo(every) < 0) {
-        dueSince = null;
+        noteBackup();
         return every.minus(age);
       } else if (!isInCharge.getAsBoolean() && overdue(now).compareTo(every) < 0) {
         return shortPause();
       }
       BackupName added = archive.add(source);
-      dueSince = null;
+      noteBackup();
       tell(() -> listener.added(added));
-      retry = retry.reset();
       return every;
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       if (closed.getCount() > 0) {
         Exception cause = e instanceof Exception known ? known : new ExecutionException(e);
+        lastingFailure = ++failures > 1 ? cause.toString() : null;
         tell(() -> listener.failed(cause));
       }
       Duration pause = retry.duration();

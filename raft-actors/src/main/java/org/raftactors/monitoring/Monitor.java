@@ -69,6 +69,7 @@ public final class Monitor implements Extension {
   private volatile @Nullable Supplier<StateStoreSample> stateStore;
   private volatile @Nullable Supplier<JournalSample> journal;
   private volatile @Nullable Supplier<Duration> backupOverdue;
+  private volatile Supplier<Optional<String>> backupFailure = Optional::empty;
 
   Monitor(String node, ProcessEnvironment process) {
     this.process = process;
@@ -150,13 +151,21 @@ public final class Monitor implements Extension {
   }
 
   /**
-   * Makes the node's periodic backups known to the metrics.
+   * Makes the node's periodic backups known to the metrics and to {@code explain}.
    *
    * @param overdue gives the time for which a backup has been due, without I/O
+   * @param failure gives the reason why the attempts keep failing, without I/O
    */
   @InternalApi
-  public void watchBackups(Supplier<Duration> overdue) {
+  public void watchBackups(Supplier<Duration> overdue, Supplier<Optional<String>> failure) {
     backupOverdue = overdue;
+    backupFailure = failure;
+  }
+
+  /** {@return the reason why the node's periodic backups keep failing, if they do} */
+  @InternalApi
+  public Optional<String> backupFailure() {
+    return backupFailure.get();
   }
 
   /** {@return the time for which a backup has been due, or empty without periodic backups} */

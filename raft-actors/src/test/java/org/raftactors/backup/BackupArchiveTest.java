@@ -229,6 +229,26 @@ class BackupArchiveTest {
   }
 
   @Test
+  void schedule_namesItsFailure_fromTheSecondAttemptUntilABackupIsThere() throws IOException {
+    BackupArchive.Source failing =
+        () -> {
+          throw new IllegalStateException("not started");
+        };
+    var backups =
+        new PeriodicBackups(archive(9), failing, HOUR.multipliedBy(2), listener, () -> true);
+    backups.step(at(1));
+    assertThat(backups.lastingFailure()).isEmpty();
+    backups.step(at(1));
+    assertThat(backups.lastingFailure().orElseThrow()).contains("not started");
+
+    archive(9).add(backup("c", 2));
+    backups.step(at(3));
+    assertThat(backups.lastingFailure()).as("after another node's backup").isEmpty();
+    assertThat(backups.step(at(7))).hasSeconds(10);
+    assertThat(backups.lastingFailure()).isEmpty();
+  }
+
+  @Test
   void schedule_stepsIn_whenTheNodeInChargeIsAnIntervalLate() throws IOException {
     PeriodicBackups backups =
         new PeriodicBackups(

@@ -62,7 +62,7 @@ final class ScheduledBackups {
     PeriodicBackups running =
         PeriodicBackups.startOnNode(
             archive, () -> backups.begin(SNAPSHOT), every, () -> SystemLeadership.bySample(system));
-    Monitor.get(system).watchBackups(running::overdue);
+    Monitor.get(system).watchBackups(running::overdue, running::lastingFailure);
     var unused = state.stopped().thenRun(running::close);
     unused = Stages.plain(system.getWhenTerminated()).thenRun(running::close).toCompletableFuture();
   }

@@ -16,6 +16,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.testkit.TestCluster;
@@ -44,8 +45,11 @@ class ScheduledBackupsTest {
     Path share = directory.resolve("share");
     try (TestCluster cluster = start(share, "1s")) {
       await().until(() -> overdue(cluster).stream().allMatch(late -> late.toSeconds() >= 2));
+      await().until(() -> failures(cluster).size() == cluster.nodes().size());
+      assertThat(failures(cluster)).allMatch(text -> text.contains("there is no such directory"));
       Files.createDirectory(share);
       await().until(() -> !list(share).isEmpty());
+      await().until(() -> failures(cluster).isEmpty());
 
       NodeId inCharge =
           await()
@@ -75,6 +79,14 @@ class ScheduledBackupsTest {
 
   private static boolean leads(TestCluster cluster, NodeId node) {
     return Monitor.get(cluster.system(node)).leads(new PartitionId(0));
+  }
+
+  private static List<String> failures(TestCluster cluster) {
+    var explanation = cluster.node(cluster.nodes().get(0)).cluster().explain();
+    return explanation.toCompletableFuture().join().findings().stream()
+        .filter(finding -> finding.code().equals("backups-fail"))
+        .map(Finding::text)
+        .toList();
   }
 
   private static List<Duration> overdue(TestCluster cluster) {

@@ -2,7 +2,10 @@ package org.raftactors.cluster.explain;
 
 import java.util.List;
 
-/** Reports the alarms of the log archive. An alarm about the whole archive is reported once. */
+/**
+ * Reports the alarms of the log archive and of periodic backups. An alarm about the whole log
+ * archive is reported once.
+ */
 record ArchiveRules(Findings findings) {
 
   private static final String CATCH_UP =
@@ -14,6 +17,11 @@ record ArchiveRules(Findings findings) {
       "Give all nodes the same raft-actors.log-archive, and access to the same store. Otherwise the"
           + " archive stops when this node leads p0.";
 
+  private static final String LET_BACK_UP =
+      "Remove that cause. The node needs access to raft-actors.periodic-backups.directory, and room"
+          + " for a backup in work-directory. It retries by itself, at least once in each"
+          + " interval.";
+
   void apply(List<NodeFacts> nodes) {
     String behind = "";
     String gap = "";
@@ -24,6 +32,12 @@ record ArchiveRules(Findings findings) {
       if (!view.unreadable().isEmpty()) {
         String text = node.node() + " cannot read the log archive: " + view.unreadable();
         findings.warning(Code.LOG_ARCHIVE_UNREADABLE, text).at(node.node()).remedy(GIVE_ACCESS);
+      }
+      if (node.backupFailure().isPresent()) {
+        String text =
+            "The periodic backups of %s keep failing: %s"
+                .formatted(node.node(), node.backupFailure().get());
+        findings.warning(Code.BACKUPS_FAIL, text).at(node.node()).remedy(LET_BACK_UP);
       }
     }
     if (!behind.isEmpty()) {

@@ -121,6 +121,11 @@ enum Code {
   /** The node cannot read the log archive, or has no settings for it. */
   LOG_ARCHIVE_UNREADABLE,
   /**
+   * The node's last two attempts at a periodic backup have failed, and it has not seen a backup of
+   * another node since. The finding gives the cause.
+   */
+  BACKUPS_FAIL,
+  /**
    * The cluster has a named application that the node was started without, so the node runs none of
    * its replicas.
    */

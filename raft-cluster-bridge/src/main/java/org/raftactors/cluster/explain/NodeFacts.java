@@ -27,6 +27,7 @@ import org.raftactors.cluster.disk.NodeCondition;
  * @param settings empty from releases before 0.4.0
  * @param messages empty from releases before 0.4.0
  * @param archive empty if the node neither has a log archive nor hears of one
+ * @param backupFailure empty unless its periodic backups keep failing
  */
 public record NodeFacts(
     NodeId node,
@@ -44,7 +45,8 @@ public record NodeFacts(
     Optional<StateStore> stateStore,
     Optional<SettingFacts> settings,
     Optional<Messages> messages,
-    Optional<Archive> archive) {
+    Optional<Archive> archive,
+    Optional<String> backupFailure) {
 
   /**
    * The log archive as the node sees it. Each text is the reason for an alarm, or is empty.
@@ -307,6 +309,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -325,6 +328,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         belonging,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

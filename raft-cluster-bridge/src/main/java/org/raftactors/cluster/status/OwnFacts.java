@@ -111,7 +111,8 @@ record OwnFacts(
                                     each.directory(), each.condition().name(), each.problem())),
                     Optional.of(SettingFacts.of(system.settings().config())),
                     Optional.of(messages()),
-                    ArchiveWatch.get(system).facts()));
+                    ArchiveWatch.get(system).facts(),
+                    Monitor.get(system).backupFailure()));
   }
 
   private NodeFacts.Messages messages() {

@@ -135,6 +135,7 @@ final class Scene {
             node.stateStore,
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         node.clockAheadMillis);
   }
