@@ -1,5 +1,6 @@
 package org.raftactors.actor;
 
+import java.util.Arrays;
 import java.util.List;
 import org.raftactors.archive.CopiedLog;
 import org.raftactors.archive.CopyLog;
@@ -16,7 +17,7 @@ final class LogCopier {
 
   private static final long HOLD_NANOS = WriteGate.HOLD.toNanos();
 
-  /** A page for another node must not hold up the other messages on its connection. */
+  /** A page for another node should fit a frame of remoting. */
   private static final int REMOTE_PAGE_BYTES = 192 << 10;
 
   private static final int LOCAL_PAGE_BYTES = 1 << 20;
@@ -53,7 +54,7 @@ final class LogCopier {
     heldSince = now;
     long last = Math.min(applied, request.upTo());
     if (isGap) {
-      log.send(request, CopiedLog.of(CopiedLog.Outcome.GAP, log.baseAt(applied), new byte[0]));
+      log.send(request, CopiedLog.of(CopiedLog.Outcome.GAP, log.baseAt(applied), 0, new byte[0]));
     } else if (after >= last) {
       request.replyTo().tell(CopiedLog.NOT_NOW);
     } else {
@@ -62,7 +63,7 @@ final class LogCopier {
       log.read(
           after + 1,
           last,
-          isRemote ? REMOTE_PAGE_BYTES : LOCAL_PAGE_BYTES,
+          Math.min(request.maxBytes(), isRemote ? REMOTE_PAGE_BYTES : LOCAL_PAGE_BYTES),
           entries -> found(request, entries));
     }
   }
@@ -73,7 +74,16 @@ final class LogCopier {
       request.replyTo().tell(CopiedLog.NOT_NOW);
     } else {
       SnapshotBase end = log.baseAt(entries.get(entries.size() - 1).index());
-      log.send(request, CopiedLog.of(CopiedLog.Outcome.READ, end, EntryPages.encode(entries)));
+      // The page is read again for each part, so a replica keeps nothing for an asker that is gone.
+      byte[] page = EntryPages.encode(entries);
+      int from = Math.min(request.offset(), page.length);
+      // Only one entry can be much larger than was asked for.
+      int length =
+          entries.size() > 1
+              ? page.length - from
+              : Math.min(page.length - from, request.maxBytes());
+      byte[] part = length == page.length ? page : Arrays.copyOfRange(page, from, from + length);
+      log.send(request, CopiedLog.of(CopiedLog.Outcome.READ, end, page.length, part));
     }
   }
 

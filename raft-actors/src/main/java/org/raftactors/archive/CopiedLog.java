@@ -13,11 +13,12 @@ import org.raftactors.core.membership.ConfigurationFormat;
  * @param index of the last entry of the page; after a gap, of the last applied entry
  * @param term of that entry
  * @param configuration in force at that entry, encoded
- * @param entries the bytes of a {@link Page}
+ * @param pageBytes the size of the whole {@link Page}
+ * @param entries the requested part of its bytes
  */
 @SuppressWarnings("ArrayRecordComponent") // It is never compared.
 public record CopiedLog(
-    Outcome outcome, long index, long term, byte[] configuration, byte[] entries)
+    Outcome outcome, long index, long term, byte[] configuration, int pageBytes, byte[] entries)
     implements JacksonMessage, DeadLetterSuppression {
 
   /** The kind of answer. */
@@ -31,14 +32,15 @@ public record CopiedLog(
   }
 
   public static final CopiedLog NOT_NOW =
-      new CopiedLog(Outcome.NOT_NOW, 0, 0, new byte[0], new byte[0]);
+      new CopiedLog(Outcome.NOT_NOW, 0, 0, new byte[0], 0, new byte[0]);
 
-  public static CopiedLog of(Outcome outcome, SnapshotBase end, byte[] entries) {
+  public static CopiedLog of(Outcome outcome, SnapshotBase end, int pageBytes, byte[] entries) {
     return new CopiedLog(
         outcome,
         end.position().index(),
         end.position().term(),
         ConfigurationFormat.write(end.configuration()),
+        pageBytes,
         entries);
   }
 

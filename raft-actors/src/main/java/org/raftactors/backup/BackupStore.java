@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -79,6 +80,17 @@ public interface BackupStore {
    * @throws IOException if not all can be listed
    */
   List<String> list() throws IOException;
+
+  /**
+   * Lists the same objects as {@link #list}, one at a time. The default calls that method. Override
+   * it for a large log archive, so that a node never holds all names in memory.
+   *
+   * @param action gets each name, and may delete that object
+   * @throws IOException if not all can be listed
+   */
+  default void forEachName(Consumer<String> action) throws IOException {
+    list().forEach(action);
+  }
 
   /**
    * Deletes an object.

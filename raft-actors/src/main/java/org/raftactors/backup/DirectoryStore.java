@@ -9,8 +9,10 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +44,13 @@ record DirectoryStore(Path directory) implements BackupStore {
 
   @Override
   public List<String> list() throws IOException {
+    List<String> names = new ArrayList<>();
+    forEachName(names::add);
+    return names;
+  }
+
+  @Override
+  public void forEachName(Consumer<String> action) throws IOException {
     if (Files.notExists(directory) || Files.isRegularFile(directory)) {
       throw new FileSystemException(
           directory.toString(),
@@ -52,7 +61,7 @@ record DirectoryStore(Path directory) implements BackupStore {
               : "there is no such directory: mount it, or create it");
     }
     try (Stream<Path> files = Files.list(directory)) {
-      return files.map(file -> String.valueOf(file.getFileName())).toList();
+      files.forEach(file -> action.accept(String.valueOf(file.getFileName())));
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }

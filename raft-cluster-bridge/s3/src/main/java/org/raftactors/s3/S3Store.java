@@ -50,11 +50,17 @@ final class S3Store implements BackupStore {
     return new Download(bucket, location.key(name));
   }
 
-  /** The SDK's paginator would take a truncated page without a token for the last page. */
   @Override
   public List<String> list() throws IOException {
-    String prefix = location.prefix();
     List<String> names = new ArrayList<>();
+    forEachName(names::add);
+    return names;
+  }
+
+  /** The SDK's paginator would take a truncated page without a token for the last page. */
+  @Override
+  public void forEachName(Consumer<String> action) throws IOException {
+    String prefix = location.prefix();
     ListObjectsV2Request.Builder next =
         ListObjectsV2Request.builder().bucket(location.bucket()).prefix(prefix).delimiter("/");
     while (true) {
@@ -64,9 +70,9 @@ final class S3Store implements BackupStore {
       page.contents().stream()
           .map(object -> object.key().substring(prefix.length()))
           .filter(name -> !name.isEmpty()) // A web console makes such an object for a folder.
-          .forEach(names::add);
+          .forEach(action);
       if (Boolean.FALSE.equals(page.isTruncated())) {
-        return names;
+        return;
       }
       String token = page.nextContinuationToken();
       if (token == null || token.equals(request.continuationToken())) {

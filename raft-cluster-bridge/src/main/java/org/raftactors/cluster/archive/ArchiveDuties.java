@@ -34,9 +34,6 @@ final class ArchiveDuties {
   private static final Duration CHECK_AGAIN = Duration.ofSeconds(15);
   private static final Duration CHECK_PATIENCE = Duration.ofMinutes(1);
 
-  /** The heap that a {@link Listing} needs for each object. */
-  private static final long LISTED_BYTES = 300;
-
   private interface Loop {
     void run() throws InterruptedException;
   }
@@ -66,16 +63,6 @@ final class ArchiveDuties {
     this.watch = ArchiveWatch.get(node.system());
     this.checkedAt = process.nanoTime() - CHECK_EVERY.toNanos();
     watch.switchOn();
-    long objects = node.settings().keep().dividedBy(node.settings().every());
-    if (objects * LISTED_BYTES > process.maxHeapBytes() / 4) {
-      log.warn(
-          "with {}.keep and every, the archive grows to {} objects. Their hourly listing will take"
-              + " {} MiB, which is more than a quarter of the heap. Lower keep, or raise every or"
-              + " the heap",
-          ArchiveSettings.PATH,
-          objects,
-          (objects * LISTED_BYTES) >> 20);
-    }
     var unused = node.state().stopped().thenRun(this::close);
   }
 
@@ -177,7 +164,11 @@ final class ArchiveDuties {
   /** An archiver that cannot list the store names no segment, so the node then lists it, too. */
   private boolean canRead(Archive archive, @Nullable SegmentName newest) {
     try {
-      var unused = newest == null ? store.list() : archive.table(newest);
+      if (newest == null) {
+        store.forEachName(any -> {});
+      } else {
+        var unused = archive.table(newest);
+      }
       watch.checked("");
       return true;
     } catch (IOException | RuntimeException e) {

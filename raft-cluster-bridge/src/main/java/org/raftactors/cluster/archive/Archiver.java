@@ -116,7 +116,8 @@ final class Archiver implements LogCopy.Sink {
   }
 
   private void resume() throws IOException {
-    Listing listing = Listing.of(archive);
+    Inventory inventory = Inventory.ofNode(archive, process);
+    Listing listing = Listing.newest(inventory);
     List<SegmentName> chain = listing.chain();
     SegmentName head = chain.isEmpty() ? null : chain.get(chain.size() - 1);
     if (head != null && head.stamp().term() > tenure.term()) {
@@ -132,7 +133,7 @@ final class Archiver implements LogCopy.Sink {
       lines.lose("the store has lost a segment before " + head, process.currentTimeMillis());
     }
     if (newest != null) {
-      upkeep.audit(listing, newest);
+      upkeep.audit(inventory, newest);
       for (SegmentName each : chain.subList(0, chain.indexOf(newest.name()) + 1)) {
         pointMillis = each.isPoint() ? each.millis() : pointMillis;
       }

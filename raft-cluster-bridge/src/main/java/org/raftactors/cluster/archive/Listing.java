@@ -3,29 +3,18 @@ package org.raftactors.cluster.archive;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The objects of one cluster as of one listing, and their <i>chain</i>.
+ * The objects of one cluster as of one listing. Only the tools hold all names like this.
  *
- * <p>The chain is the whole segment with the highest stamp, together with its predecessors. Other
- * segments are ignored, so a deposed archiver and a repeated upload do no harm. If a predecessor is
- * lost, the chain has a break there, and goes on with the next whole segment before it.
- *
- * @param segments all of them, by ascending stamp
- * @param chain the oldest first
+ * @param chain the segments of the {@link Chain}, the oldest first
  */
-record Listing(
-    Archive archive, List<SegmentName> segments, Set<BaseName> bases, List<SegmentName> chain) {
-
-  private record Link(long number, int id) {}
+record Listing(Archive archive, Set<BaseName> bases, List<SegmentName> chain) {
 
   /** Lists the store, which is slow for a large archive. */
   static Listing of(Archive archive) throws IOException {
@@ -33,38 +22,28 @@ record Listing(
   }
 
   static Listing of(Archive archive, List<String> names) throws IOException {
-    String prefix = archive.cluster() + ".";
-    List<SegmentName> segments = new ArrayList<>();
+    Inventory inventory = Inventory.of(archive, names);
     Set<BaseName> bases = new LinkedHashSet<>();
-    for (String name : names) {
-      if (name.startsWith(prefix)) {
-        SegmentName.parse(name.substring(prefix.length())).ifPresent(segments::add);
-        BaseName.parse(name.substring(prefix.length())).ifPresent(bases::add);
-      }
-    }
-    segments.sort(Comparator.comparing(SegmentName::stamp).thenComparing(SegmentName::id));
-    Map<Link, SegmentName> links = new HashMap<>();
-    segments.forEach(each -> links.put(new Link(each.number(), each.id()), each));
-    List<SegmentName> chain = new ArrayList<>();
-    SegmentName wanted = null;
-    for (int i = segments.size() - 1; i >= 0; i--) {
-      SegmentName each = segments.get(i);
-      if (wanted != null ? each.equals(wanted) : isWhole(archive, each)) {
-        chain.add(each);
-        wanted = links.get(new Link(each.number() - 1, each.previous()));
-      }
-    }
-    Collections.reverse(chain);
-    return new Listing(archive, segments, bases, chain);
+    inventory.forEach(
+        name -> {
+          if (name instanceof BaseName base) {
+            bases.add(base);
+          }
+        });
+    return new Listing(archive, bases, newest(inventory).chain());
   }
 
-  private static boolean isWhole(Archive archive, SegmentName name) throws IOException {
-    try {
-      var unused = archive.segment(name);
-      return true;
-    } catch (DamagedObjectException e) {
-      return false;
+  /** Lists no bases, and only as much of the chain's end as half of the inventory's limit. */
+  static Listing newest(Inventory inventory) throws IOException {
+    List<SegmentName> chain = new ArrayList<>();
+    Chain walk = new Chain(inventory);
+    for (var each = walk.next();
+        each != null && chain.size() < inventory.limit / 2;
+        each = walk.next()) {
+      chain.add(each);
     }
+    Collections.reverse(chain);
+    return new Listing(inventory.archive, Set.of(), chain);
   }
 
   /**

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.archive;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.archive.CopiedLog;
@@ -38,6 +40,9 @@ import org.raftactors.process.ProcessEnvironment;
  * on this node is asked first. If a replica cannot go on, the next one is asked. A partition is
  * left for the next round after five seconds without progress. So is a node that does not answer in
  * time, because its page may still be on a narrow link.
+ *
+ * <p>Other nodes are read at a {@link Pace}, so a large entry may come in parts. The pages of a
+ * wave are finished before the next partitions get their turn, which bounds the unfinished pages.
  */
 final class LogCopy {
 
@@ -67,6 +72,7 @@ final class LogCopy {
   private final Sink sink;
   private final Duration answerTime;
   private final int window;
+  private final Pace pace = new Pace();
   private final AtomicLong slowestAnswerNanos = new AtomicLong();
 
   /** Nodes that have not answered in this round. */
@@ -104,9 +110,9 @@ final class LogCopy {
     while (!readers.isEmpty() && !tenure.isOver()) {
       for (int from = 0; from < readers.size(); from += window) {
         List<Reader> wave = readers.subList(from, Math.min(readers.size(), from + window));
-        List<CompletionStage<CopiedLog>> answers = wave.stream().map(Reader::ask).toList();
-        for (int i = 0; i < wave.size(); i++) {
-          wave.get(i).take(node.attempt(answers.get(i)));
+        while (!wave.isEmpty() && !tenure.isOver()) {
+          read(wave);
+          wave = wave.stream().filter(Reader::isWithinAPage).toList();
         }
       }
       readers.removeIf(Reader::isDone);
@@ -116,12 +122,26 @@ final class LogCopy {
     }
   }
 
+  private void read(List<Reader> wave) throws InterruptedException {
+    int share =
+        pace.allowance() / (int) Math.max(1, wave.stream().filter(Reader::isRemote).count());
+    List<CompletionStage<CopiedLog>> answers = wave.stream().map(each -> each.ask(share)).toList();
+    for (int i = 0; i < wave.size(); i++) {
+      wave.get(i).take(node.attempt(answers.get(i)));
+    }
+    pace.endWave();
+  }
+
   private final class Reader {
     private final ClusterMap map;
     private final MappedPartition partition;
     private final LogPosition target;
     private final List<MappedReplica> replicas;
     private final Map<ReplicaId, SnapshotBase> gaps = new LinkedHashMap<>();
+
+    /** The page of one large entry, while only some of its parts have arrived. */
+    private @Nullable ByteBuffer unfinished;
+
     private int turn;
     private int failures;
     private long failingSince;
@@ -145,11 +165,23 @@ final class LogCopy {
       return lines.get(partition.id()).end().position();
     }
 
-    CompletionStage<CopiedLog> ask() {
+    boolean isRemote() {
+      return !node.isSelf(replica().node());
+    }
+
+    boolean isWithinAPage() {
+      return unfinished != null;
+    }
+
+    CompletionStage<CopiedLog> ask(int share) {
       if (silent.contains(replica().node())) {
         return CompletableFuture.completedStage(CopiedLog.NOT_NOW);
       }
       LogPosition after = after();
+      int offset = unfinished == null ? 0 : unfinished.position();
+      long upTo = unfinished == null ? target.index() : after.index() + 1;
+      boolean isRemote = isRemote();
+      int maxBytes = isRemote ? share : Integer.MAX_VALUE;
       long began = process.nanoTime();
       return DirectAsk.<RaftPartition.Command, CopiedLog>stage(
               node.addresses()
@@ -157,12 +189,16 @@ final class LogCopy {
                       Objects.requireNonNull(map.node(replica().node())),
                       partition,
                       replica().id()),
-              replyTo -> new CopyLog(after.index(), after.term(), target.index(), replyTo),
+              replyTo -> new CopyLog(after.index(), after.term(), upTo, offset, maxBytes, replyTo),
               answerTime,
               node.system())
           .thenApply(
               page -> {
-                slowestAnswerNanos.accumulateAndGet(process.nanoTime() - began, Math::max);
+                long took = process.nanoTime() - began;
+                slowestAnswerNanos.accumulateAndGet(took, Math::max);
+                if (isRemote) {
+                  pace.answered(page.entries().length, took);
+                }
                 return page;
               });
     }
@@ -178,6 +214,7 @@ final class LogCopy {
         gaps.clear();
         return;
       }
+      unfinished = null;
       failingSince = failures++ == 0 ? process.nanoTime() : failingSince;
       turn++;
       // A replica that cannot answer now may still have the entries, so it gets its time.
@@ -188,8 +225,19 @@ final class LogCopy {
       }
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // It is allocated here.
     private boolean add(CopiedLog copied) throws InterruptedException {
-      Page page = new Page(partition.id(), after(), copied.entries());
+      byte[] bytes = copied.entries();
+      if (bytes.length < copied.pageBytes()) {
+        ByteBuffer parts =
+            unfinished == null ? ByteBuffer.allocate(copied.pageBytes()) : unfinished;
+        unfinished = parts.put(bytes).hasRemaining() ? parts : null;
+        if (unfinished != null) {
+          return true;
+        }
+        bytes = parts.array();
+      }
+      Page page = new Page(partition.id(), after(), bytes);
       try {
         sink.add(page, page.entries(), copied.end());
         return true;

@@ -1,8 +1,7 @@
 package org.raftactors.cluster.archive;
 
 import java.io.IOException;
-import java.util.List;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.settings.ArchiveSettings;
 
 /**
@@ -18,47 +17,50 @@ final class Pruning {
 
   private Pruning() {}
 
-  /** Returns the names of the objects that may be deleted. */
-  static List<Object> unneeded(Listing listing, ArchiveSettings settings, long nowMillis)
+  /** Shows the names of the objects that may be deleted to a visitor. */
+  static void forEachUnneeded(
+      Inventory inventory, ArchiveSettings settings, long nowMillis, Inventory.Visitor visitor)
       throws IOException {
-    int place = listing.fullBefore(newestOldPoint(listing.chain(), settings, nowMillis));
-    Table horizon = place < 0 ? null : listing.tableAt(place).orElse(null);
-    if (horizon == null) {
-      return List.of();
+    Chain chain = new Chain(inventory);
+    SegmentName first = newestOldPoint(chain, settings, nowMillis);
+    while (first != null && !first.isFull()) {
+      first = chain.next();
     }
-    long needed =
-        horizon.lines().values().stream()
-            .mapToLong(line -> line.start().since())
-            .filter(since -> since > 0)
-            .min()
-            .orElse(Long.MAX_VALUE);
-    while (listing.isLinked(place) && listing.chain().get(place).number() > needed) {
-      place--;
+    if (first == null) {
+      return;
     }
-    Stamp first = listing.chain().get(place).stamp();
-    return Stream.<Object>concat(
-            listing.segments().stream().filter(each -> each.stamp().isBefore(first)),
-            listing.bases().stream().filter(each -> isReplaced(each, horizon)))
-        .toList();
+    Table horizon;
+    try {
+      horizon = inventory.archive.table(first);
+    } catch (DamagedObjectException e) {
+      return; // The next full segment will be the horizon.
+    }
+    Stamp firstKept = chain.backTo(first, horizon.firstNeeded()).stamp();
+    inventory.forEach(
+        name -> {
+          if ((name instanceof SegmentName segment && segment.stamp().isBefore(firstKept))
+              || (name instanceof BaseName base && isReplaced(base, horizon))) {
+            visitor.visit(name);
+          }
+        });
   }
 
-  private static int newestOldPoint(
-      List<SegmentName> chain, ArchiveSettings settings, long nowMillis) {
+  private static @Nullable SegmentName newestOldPoint(
+      Chain chain, ArchiveSettings settings, long nowMillis) throws IOException {
     long keep = settings.keep().toMillis();
     long longest = Math.min(ArchiveWatch.BEHIND.toMillis(), keep / 10);
     long covered = 0;
     long next = Long.MIN_VALUE;
-    for (int place = chain.size() - 1; place >= 0; place--) {
-      SegmentName each = chain.get(place);
+    for (SegmentName each = chain.next(); each != null; each = chain.next()) {
       if (each.isPoint()) {
         covered += next > each.millis() ? Math.min(longest, next - each.millis()) : 0;
         next = each.millis();
         if (covered >= keep / 2 && nowMillis - each.millis() > keep) {
-          return place;
+          return each;
         }
       }
     }
-    return -1;
+    return null;
   }
 
   /** A partition without a line has ended, unless it was made after the horizon. */

@@ -44,6 +44,15 @@ record Table(
     return with(changed);
   }
 
+  /** Returns the number of the first segment that a line needs, or {@link Long#MAX_VALUE}. */
+  long firstNeeded() {
+    return lines.values().stream()
+        .mapToLong(line -> line.start().since())
+        .filter(since -> since > 0)
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
   private Table with(SortedMap<PartitionId, Line> other) {
     return new Table(
         name, level, initialPartitions, lastPartition, namedBases, gap, gapMillis, other);

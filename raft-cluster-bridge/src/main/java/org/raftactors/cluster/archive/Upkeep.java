@@ -11,6 +11,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
@@ -33,10 +34,37 @@ final class Upkeep {
   /**
    * What a listing lacks of a table that was stored before the listing.
    *
-   * @param unbrokenFrom the number from which on no segment is missing
+   * @param unbrokenFrom a number from which on no segment is missing. It is the lowest such number
+   *     if the table needs an earlier segment
    * @param hasFullSegment false if the tables after it cannot be completed any more
    */
-  record Audit(Set<BaseName> lostBases, long unbrokenFrom, boolean hasFullSegment) {}
+  record Audit(Set<BaseName> lostBases, long unbrokenFrom, boolean hasFullSegment) {
+
+    static Audit of(Inventory inventory, Table stored) throws IOException {
+      Set<BaseName> lost = new HashSet<>();
+      stored.lines().values().stream()
+          .flatMap(line -> Stream.ofNullable(line.start().base()))
+          .forEach(lost::add);
+      inventory.forEach(lost::remove);
+      // An upload that seemed to fail may be whole. Until the next segment names its predecessor,
+      // the chain may end with that copy, which has the same stamp and the same content.
+      Stamp stamp = stored.name().stamp();
+      Chain chain = new Chain(inventory);
+      SegmentName each = chain.next();
+      while (each != null && stamp.isBefore(each.stamp())) {
+        each = chain.next();
+      }
+      long unbrokenFrom = stamp.number() + 1;
+      each = each != null && each.stamp().equals(stamp) ? each : null;
+      for (; each != null; each = chain.before(each)) {
+        if (each.isFull()) {
+          return new Audit(lost, chain.backTo(each, stored.firstNeeded()).number(), true);
+        }
+        unbrokenFrom = each.number();
+      }
+      return new Audit(lost, unbrokenFrom, false);
+    }
+  }
 
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(Upkeep.class));
   private final Surroundings node;
@@ -111,15 +139,19 @@ final class Upkeep {
   private void prune() {
     try {
       Table stored = newest;
-      Listing listing = Listing.of(archive);
+      Inventory inventory = Inventory.ofNode(archive, process);
       if (stored != null) {
-        audit(listing, stored);
+        audit(inventory, stored);
       }
-      for (Object name : Pruning.unneeded(listing, node.settings(), process.currentTimeMillis())) {
-        if (!tenure.isOver()) {
-          archive.delete(name);
-        }
-      }
+      Pruning.forEachUnneeded(
+          inventory,
+          node.settings(),
+          process.currentTimeMillis(),
+          name -> {
+            if (!tenure.isOver()) {
+              archive.delete(name);
+            }
+          });
       pruningProblem = "";
       prunedAt = process.nanoTime();
     } catch (IOException | RuntimeException e) {
@@ -128,24 +160,8 @@ final class Upkeep {
     }
   }
 
-  /** Compares a listing with a table that was stored before it. */
-  void audit(Listing listing, Table stored) {
-    Set<BaseName> lost = new HashSet<>();
-    for (Line line : stored.lines().values()) {
-      BaseName base = line.start().base();
-      if (base != null && !listing.bases().contains(base)) {
-        lost.add(base);
-      }
-    }
-    // An upload that seemed to fail may be whole. Until the next segment names its predecessor, the
-    // chain may end with that copy, which has the same stamp and the same content.
-    int place =
-        listing.chain().stream().map(SegmentName::stamp).toList().indexOf(stored.name().stamp());
-    long unbrokenFrom = place < 0 ? stored.name().number() + 1 : listing.unbrokenFrom(place);
-    int full = listing.fullBefore(place);
-    audit.set(
-        new Audit(
-            lost, unbrokenFrom, full >= 0 && listing.chain().get(full).number() >= unbrokenFrom));
+  void audit(Inventory inventory, Table stored) throws IOException {
+    audit.set(Audit.of(inventory, stored));
   }
 
   private void fetch(WantedBase request) throws InterruptedException {

@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -42,9 +44,8 @@ class ChainTest {
   }
 
   private void prune(long nowMillis) throws IOException {
-    for (Object name : Pruning.unneeded(history.listing(), SETTINGS, nowMillis)) {
-      history.archive.delete(name);
-    }
+    Pruning.forEachUnneeded(
+        new Inventory(history.archive, 3), SETTINGS, nowMillis, history.archive::delete);
   }
 
   @Test
@@ -64,6 +65,58 @@ class ChainTest {
     assertThat(history.listing().newestTable().orElseThrow().lines().values())
         .extracting(Line::lastIndex)
         .containsExactly(2L, 1L);
+  }
+
+  @Test
+  void chain_isTheSameWithAnyLimit_despiteStrayAndLostSegments() throws IOException {
+    for (int seed = 0; seed < 30; seed++) {
+      Random random = new Random(seed);
+      History writer = new History();
+      for (int term = 2; term < 5; term++) {
+        writer.stretch(1 + random.nextInt(4), P1);
+        for (int i = random.nextInt(4); i > 0; i--) {
+          writer.archive.write(writer.segment(false));
+        }
+        writer.store(false);
+        History deposed = writer;
+        writer = new History(writer.store, term, writer.listing().newestTable().orElseThrow());
+        deposed.stretch(random.nextInt(6), P1);
+      }
+      writer.stretch(3, P1);
+      writer.store.objects.keySet().removeIf(any -> random.nextInt(8) == 0);
+
+      for (int limit = 1; limit < 6; limit++) {
+        Chain chain = new Chain(new Inventory(writer.archive, limit));
+        List<SegmentName> found = new ArrayList<>();
+        for (SegmentName each = chain.next(); each != null; each = chain.next()) {
+          found.add(0, each);
+        }
+        assertThat(found).as("seed %d, limit %d", seed, limit).isEqualTo(writer.listing().chain());
+      }
+    }
+  }
+
+  @Test
+  void audit_findsLossesBeyondItsLimit_byListingAgain() throws IOException {
+    history.stretch(2, P2);
+    BaseName base = history.base(P2);
+    history.stretch(12, P1);
+    history.stretch(4, P1);
+    Table stored = history.listing().newestTable().orElseThrow();
+    Inventory inventory = new Inventory(history.archive, 4);
+    history.store.listings = 0;
+
+    assertThat(Upkeep.Audit.of(inventory, stored)).isEqualTo(new Upkeep.Audit(Set.of(), 3, true));
+    assertThat(history.store.listings).as("one for the bases, and four windows").isEqualTo(5);
+
+    history.archive.delete(base);
+    history.archive.delete(history.written.get(4));
+    assertThat(Upkeep.Audit.of(inventory, stored))
+        .isEqualTo(new Upkeep.Audit(Set.of(base), 6, true));
+
+    history.archive.delete(history.written.get(15));
+    assertThat(Upkeep.Audit.of(inventory, stored))
+        .isEqualTo(new Upkeep.Audit(Set.of(base), 17, false));
   }
 
   @Test
@@ -192,8 +245,12 @@ class ChainTest {
             SETTINGS.baseEvery(),
             SETTINGS.maxPause());
 
-    assertThat(Pruning.unneeded(history.listing(), often, 205_000))
-        .isEqualTo(history.written.subList(0, 9));
+    List<Object> unneeded = new ArrayList<>();
+
+    Pruning.forEachUnneeded(new Inventory(history.archive, 100), often, 205_000, unneeded::add);
+
+    assertThat(unneeded).isEqualTo(history.written.subList(0, 9));
+    assertThat(history.store.listings).isOne();
   }
 
   @Test

@@ -7,7 +7,9 @@ import static org.raftactors.cluster.nodesim.ArchivedCluster.SETTINGS;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,10 +22,14 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.cluster.purge.NodePurge;
+import org.raftactors.monitoring.Monitor;
 
-/** The log archive together with other features, with a narrow link and with a large store. */
+/** The log archive together with other features, and with a narrow link. */
 @Tag("long")
 class ArchiveHazardsTest {
+
+  /** The result of a write is the whole value, so these keys get no large entries. */
+  private static final List<String> SMALL_KEYS = List.of("k0", "k2", "m0", "m1");
 
   @SuppressWarnings("NullAway.Init") // JUnit sets it.
   @TempDir
@@ -118,36 +124,72 @@ class ArchiveHazardsTest {
   }
 
   @Test
-  void heap_isNamed_whenItCannotHoldTheListing() {
-    try (var archived = start(Map.of(SETTINGS + "keep", "400d"))) {
-      assertThat(archived.cluster.world.trace().lines())
-          .anyMatch(line -> line.contains("17280000 objects"));
+  void backlogOfLargeEntries_stopsNoWriteAndChangesNoLeader_onANarrowLink() {
+    try (var archived = withBacklog(1 << 20)) {
+      ApplicationCluster cluster = archived.cluster;
+      List<Long> terms = terms(cluster);
+      long points = archived.storedPoints();
+      cluster.site.network().setBandwidth(256 << 10);
+      archived.store.isAway = false;
+
+      NodeProcess at = archived.archiver().process();
+      for (int i = 0; i < 60 && archived.storedPoints() < points + 2; i++) {
+        for (String key : SMALL_KEYS) {
+          assertThat(propose(cluster, at, key, "a", Duration.ofSeconds(1)))
+              .as("the write of %s in second %d", key, i)
+              .isInstanceOf(ProposalResult.Committed.class);
+        }
+        cluster.pass(1);
+      }
+
+      assertThat(terms(cluster)).isEqualTo(terms);
+      assertThat(archived.storedPoints()).isGreaterThanOrEqualTo(points + 2);
+      assertThat(archived.alarms()).isEmpty();
     }
   }
 
   @Test
-  void points_goOn_whenAnEntryTakesOverTwoSecondsToArrive() {
-    try (var archived = start(Map.of("raft-actors.partition.max-entry-bytes", "8 MiB"))) {
-      ApplicationCluster cluster = archived.cluster;
-      cluster.ask(node -> node.cluster().replicate(1));
-      cluster.pass(40);
-      archived.awaitPoint();
-      archived.store.isAway = true;
-      cluster.pass(3);
-      NodeProcess at = cluster.any();
-      for (String key : KEYS) {
-        String command = key + " " + "x".repeat(1 << 20);
-        assertThat(
-                cluster.answer(
-                    ApplicationCluster.send(at, () -> at.client(key).propose(key, command))))
-            .isInstanceOf(ProposalResult.Committed.class);
-      }
-      cluster.site.network().setBandwidth(450 << 10);
+  void entriesInParts_areRestoredWhole_whenEachTakesOverTwoSecondsToArrive() throws IOException {
+    try (var archived = withBacklog(32 << 10)) {
+      archived.cluster.site.network().setBandwidth(12 << 10);
       archived.store.isAway = false;
 
       archived.awaitPoint();
 
-      assertThat(archived.alarms()).noneMatch(text -> text.contains("gap"));
+      assertThat(archived.alarms()).isEmpty();
+      assertThat(archived.values(Optional.empty(), false).values())
+          .hasSize(KEYS.size() - SMALL_KEYS.size())
+          .containsOnly("x".repeat(32 << 10) + " ");
     }
+  }
+
+  /** Leaves one replica of each partition, and writes large entries while the store is away. */
+  private ArchivedCluster withBacklog(int entryBytes) {
+    var archived = start(Map.of("raft-actors.partition.max-entry-bytes", "8 MiB"));
+    ApplicationCluster cluster = archived.cluster;
+    cluster.ask(node -> node.cluster().replicate(1));
+    cluster.pass(40);
+    archived.awaitPoint();
+    archived.store.isAway = true;
+    cluster.pass(3);
+    for (String key : KEYS.stream().filter(each -> !SMALL_KEYS.contains(each)).toList()) {
+      assertThat(
+              propose(cluster, cluster.any(), key, "x".repeat(entryBytes), ApplicationCluster.LONG))
+          .isInstanceOf(ProposalResult.Committed.class);
+    }
+    return archived;
+  }
+
+  private static ProposalResult<String> propose(
+      ApplicationCluster cluster, NodeProcess at, String key, String entry, Duration within) {
+    return cluster.answer(
+        ApplicationCluster.send(at, () -> at.client(key).propose(key, key + " " + entry, within)));
+  }
+
+  private static List<Long> terms(ApplicationCluster cluster) {
+    return cluster.site.serving().stream()
+        .flatMap(each -> Monitor.get(each.process().system()).replicas().stream())
+        .map(sample -> sample.status().term())
+        .toList();
   }
 }

@@ -64,7 +64,7 @@ final class ArchivedCluster implements AutoCloseable {
     }
   }
 
-  private long storedPoints() {
+  long storedPoints() {
     return cluster.site.serving().stream()
         .mapToLong(each -> Monitor.get(each.process().system()).total(Counter.ARCHIVE_POINTS))
         .sum();

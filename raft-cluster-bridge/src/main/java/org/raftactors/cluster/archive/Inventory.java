@@ -1,0 +1,83 @@
+package org.raftactors.cluster.archive;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.process.ProcessEnvironment;
+
+/**
+ * The names of one cluster's objects, of which only a limited number is in memory. If all names
+ * fit, the store is listed once. Otherwise each pass lists it again. Belongs to one thread.
+ */
+final class Inventory {
+
+  private static final int PART_OF_HEAP = 8;
+
+  /** The heap for a name here and in a {@link Chain}. */
+  private static final int NAME_BYTES = 200;
+
+  /** Takes a {@link SegmentName} or a {@link BaseName}. */
+  interface Visitor {
+    void visit(Object name) throws IOException;
+  }
+
+  final Archive archive;
+  final int limit;
+  private @Nullable List<Object> all;
+
+  Inventory(Archive archive, int limit) {
+    this.archive = archive;
+    this.limit = limit;
+  }
+
+  static Inventory ofNode(Archive archive, ProcessEnvironment process) {
+    long limit = process.maxHeapBytes() / PART_OF_HEAP / NAME_BYTES;
+    return new Inventory(archive, (int) Math.min(Integer.MAX_VALUE, limit));
+  }
+
+  /** Takes all names from an earlier listing of the store, without a limit. */
+  static Inventory of(Archive archive, List<String> names) {
+    Inventory inventory = new Inventory(archive, Integer.MAX_VALUE);
+    inventory.all = names.stream().flatMap(name -> inventory.parse(name).stream()).toList();
+    return inventory;
+  }
+
+  /** Passes over all names, in any order. */
+  void forEach(Visitor visitor) throws IOException {
+    Consumer<Object> visit =
+        name -> {
+          try {
+            visitor.visit(name);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        };
+    try {
+      if (all != null) {
+        all.forEach(visit);
+        return;
+      }
+      List<Object> kept = new ArrayList<>();
+      Consumer<Object> keep =
+          name -> {
+            if (kept.size() < limit) {
+              kept.add(name);
+            }
+          };
+      archive.store().forEachName(name -> parse(name).ifPresent(keep.andThen(visit)));
+      all = kept.size() < limit ? kept : null;
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
+    }
+  }
+
+  private Optional<Object> parse(String name) {
+    String prefix = archive.cluster() + ".";
+    String rest = name.startsWith(prefix) ? name.substring(prefix.length()) : "";
+    return SegmentName.parse(rest).<Object>map(each -> each).or(() -> BaseName.parse(rest));
+  }
+}
