@@ -28,6 +28,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A writer deletes only what is older than the backup that it has just read back and marked. So
  * the last good backup stays, whatever fails, also with several writers at once.
+ *
+ * <p>Each backup is an ordinary, full backup file, and the store needs room for one backup more
+ * than the archive keeps. A new backup gets a name that sorts after all earlier names, even if a
+ * clock is wrong. To keep daily backups as well as frequent backups, use a second archive.
  */
 public final class BackupArchive {
 

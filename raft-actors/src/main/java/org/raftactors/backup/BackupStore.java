@@ -34,7 +34,7 @@ public interface BackupStore {
    * Makes the store at a location, as settings and commands name it.
    *
    * @param location a directory, or {@code s3://bucket/prefix} if {@code raft-cluster-s3} is on the
-   *     class path; the manual's page on backups lists the options that may follow the prefix
+   *     class path; options may follow the prefix, as in {@code ?region=eu-central-1&timeout=60s}
    * @return the store, which has not been contacted yet
    * @throws IllegalArgumentException if the location names no store
    */

@@ -22,6 +22,10 @@ import org.slf4j.LoggerFactory;
  * first one to look makes the backup, now and then two of them.
  *
  * <p>The settings in {@code raft-actors.periodic-backups} run this on a node without any code.
+ *
+ * <p>A failed attempt is retried after 10 s, then after 20 s, and so on up to the interval. If the
+ * nodes do not share their directory, each node keeps backups of its own, which are lost with its
+ * machine.
  */
 public final class PeriodicBackups implements AutoCloseable {
 

@@ -14,6 +14,10 @@ import org.raftactors.process.ProcessEnvironment;
  * One backup in a store, under a name that the user has chosen. It passes through a local file,
  * because a backup is read more than once.
  *
+ * <p>A backup is not written over an existing object, but another upload to the same name at the
+ * same time goes unnoticed. If the user names an archive instead of a backup, the failure lists its
+ * newest backups, because every node must get the same backup.
+ *
  * @param asArchive the backup's own URL as a store, in case the user has named an archive
  */
 @InternalApi

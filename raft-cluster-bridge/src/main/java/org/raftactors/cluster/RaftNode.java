@@ -417,6 +417,15 @@ public final class RaftNode implements Extension {
    * it to a file with {@link org.raftactors.backup.BackupFile#write}, here or at the other end of a
    * connection, which checks it; {@link Restore} makes a new cluster begin with it.
    *
+   * <p>A backup contains neither settings nor node ids. It also does not contain the application's
+   * own persistent actors that use the node's store. To save those, copy the directory of a stopped
+   * node.
+   *
+   * <p>A backup does not delay splits or merges, and contains every key exactly once. It waits
+   * while a partition is sealed for a merge, and leaves out a named partition that is created
+   * meanwhile. It fails if the cluster reaches format level 5 meanwhile, and at once if no replica
+   * of a partition has the disk space for a snapshot.
+   *
    * @param within longest time for writing the snapshot of one partition; one that is refused, for
    *     want of a leader, is asked for again for a minute at most
    * @return blocks its reader; to be closed

@@ -29,6 +29,17 @@ import org.slf4j.LoggerFactory;
  * <p>States of a node's directory: empty; a file that is not whole yet, with which a node refuses
  * to start, and over which the next attempt writes; the whole backup, durable under its name; a
  * node that has taken it over, which removes it. A crash leaves one of these.
+ *
+ * <p>The new cluster has the partitions of the backup, whatever {@code raft-actors.node.partitions}
+ * says. The backup must be a regular file and not a pipe, because it is read more than once. A node
+ * waits at its start until it has room for the backup's snapshots and for {@code
+ * snapshot-min-free-disk}. If it finds its copy damaged, copy the file to {@code restored/backup}
+ * in its directory again, and leave the other files as they are.
+ *
+ * <p>The cluster id changes because a backup lacks the latest writes and the votes of the old
+ * nodes. With the old id, an old node could come back with different entries at the same index and
+ * term, and Raft would take those entries to be equal. Log indexes that clients received from the
+ * old cluster after the backup have no meaning in the new cluster.
  */
 public final class Restore {
 

@@ -16,6 +16,32 @@ import org.raftactors.journal.admin.JournalTool;
  *
  * <p>The program never starts a node. For {@code events} and {@code erase}, it reaches the cluster
  * as a client without a replica. The other commands use the nodes' routes for operators.
+ *
+ * <p>Those other commands do not read the configuration. Give them the servers for operators in
+ * {@code --nodes} or {@code RAFT_NODES}, as in {@code http://127.0.0.1:8558}.
+ *
+ * <p>{@code events} and {@code erase} work in every mode of the journal, and use the member's
+ * certificate. They take the name of the actor system from {@code pekko.cluster.seed-nodes}, or
+ * else from {@code --system}. The nodes must be able to connect to the program. So on another
+ * machine, set {@code -Dpekko.remote.artery.canonical.hostname}, and choose a port with {@code
+ * --port} if a firewall needs that. The events go to stdout, and the log goes to stderr.
+ *
+ * <p>{@code events} reads each event with its own serializer, and then writes it with the
+ * application's settings for {@code jackson-json}. A protobuf message shows its fields, and an
+ * object that Jackson cannot write shows its {@code toString}. The field {@code event} is what the
+ * journal stores. If an event adapter of the configuration changes it, the field {@code adapted}
+ * lists the results. An event that cannot be read has the fields {@code error} and {@code base64}
+ * instead, and the command then ends with status 1, as it does for an unknown id.
+ *
+ * <p>{@code erase} raises the cluster to format level 5, and fails for an unknown id. It skips one
+ * sequence number and one revision, so a running instance fails at its next write, and cannot save
+ * a snapshot. The id stays among the persistence ids. A query that was already running can still
+ * emit erased events that it had not reached. If an event or a deletion of the entity is to erase
+ * your read models, let the projections handle it first.
+ *
+ * <p>To replay the log archive, the program keeps rows in {@code java.io.tmpdir}, which needs room
+ * for the largest partition. It cannot replay a cluster in the mode {@code beside}, which needs
+ * {@link RaftPersistence#applicationsForReplay}.
  */
 public final class JournalAdmin {
 

@@ -15,6 +15,12 @@ import org.raftactors.journal.moving.Move;
  * so a run may crash at any time. No application may write to the target meanwhile.
  *
  * <p>The methods change this object and return it. It is not thread-safe.
+ *
+ * <p>The export needs no ids and no taggers, because the replicated journal has both. Most plugins
+ * give the exported events and snapshots new times. Stores accept only the next revision, so the
+ * export writes a durable state once for each revision that the target lacks. A journal remembers
+ * only the sequence numbers that it has stored. For an entity without events, the export therefore
+ * writes a placeholder event with the highest number, and deletes it at once.
  */
 public final class JournalExport {
 

@@ -20,6 +20,38 @@ import org.raftactors.journal.moving.Move;
  * that an application has written in the replicated journal.
  *
  * <p>The methods change this object and return it. It is not thread-safe.
+ *
+ * <p>Do not run two imports over the same ids at once. A further run also copies deletions of
+ * events, newest snapshots and durable states, and an entity whose events are all deleted keeps its
+ * highest sequence number. A further run does not correct the tags of what is already copied. To
+ * import several journals one after the other, limit each run to its own ids with {@link #only}.
+ *
+ * <p>The import reports a conflict, and leaves the entity alone, if the target is ahead of the
+ * source, if the target's last event differs from that event in the source, or if the target has
+ * deleted events that the source still has. If a sequence number occurs twice even with {@link
+ * #skipFilteredEvents}, or an event has more than 8 MiB, let the entity save a snapshot in the old
+ * system, and use {@link #skipEventsBeforeSnapshot}. An id of which the source has no trace is
+ * reported as failed, because ids from a file often carry blanks, quotation marks or a byte order
+ * mark.
+ *
+ * <p>The import has these limits:
+ *
+ * <ul>
+ *   <li>Events keep their times only if the old journal's replay gives them, which that of R2DBC
+ *       1.1.0 does not. Durable states get the time of the import.
+ *   <li>Events lose their order across entities.
+ *   <li>Events and states are deserialized and serialized again. So the target has them in the
+ *       format of today's serializers, without fields that today's classes ignore.
+ *   <li>A snapshot may have 64 MiB, and a durable state may have 8 MiB. Larger values need a
+ *       serializer that compresses.
+ *   <li>A durable state gets a higher revision than in the source, if the source has deleted the
+ *       state and begun again at revision 1 since an earlier run.
+ *   <li>If a journal's replay does not pass deleted events, each run needs one request for every
+ *       256 of them.
+ *   <li>All ids are kept in memory, which takes about 150 bytes for each id. Each thread also holds
+ *       up to 256 events and a snapshot of each side.
+ *   <li>The Cassandra plugin may write missing rows of tags, as it does in every replay.
+ * </ul>
  */
 public final class JournalImport {
 
@@ -127,6 +159,10 @@ public final class JournalImport {
    *   <li>The last events are missing below the journal's highest number. With this option, the
    *       import skips their numbers, which can never be filled afterwards.
    * </ul>
+   *
+   * <p>An entity that lacks its first events is copied even without this option, unless that would
+   * delete events or a snapshot that the target already has. Any other entity without an event or a
+   * snapshot counts as closed, and causes only a warning.
    *
    * @param ids tells whether the entity with a persistence id deletes events in that way
    * @return this object

@@ -9,6 +9,13 @@ import org.apache.pekko.persistence.query.Offset;
  * the side that is read, and the <em>target</em> is the side that is written. {@link #toString}
  * gives the report as text for an operator.
  *
+ * <p>After it has copied an id, a run reads that id from both sides. It compares the sequence
+ * numbers, the manifests, and a checksum of each event, snapshot and state, but neither times nor
+ * tags. If a serializer writes equal objects differently, the objects are compared with {@code
+ * equals}. The run also replays each side from the snapshot on, as a recovering entity does, and
+ * demands the same events from both. The logger {@code org.raftactors.journal.moving.Move} gets the
+ * progress and the report.
+ *
  * @param ids the number of ids in this run; an id with events and a durable state counts twice
  * @param idsDone the number of those ids that have been handled, with or without a problem
  * @param copied what this run has written; the deletion of a durable state counts as a state

@@ -101,6 +101,10 @@ public final class OtherPlugins {
    * Takes the plugins from another actor system of this process. That system may use the replicated
    * journal of another cluster.
    *
+   * <p>To change a journal between the modes {@code alone} and {@code beside}, import it into a new
+   * cluster. Name the plugin ids of {@link RaftPersistence} as the old plugins, and pass a client
+   * of the old cluster to this method.
+   *
    * @param other the actor system that has the settings of the plugins
    * @return this object
    */

@@ -28,6 +28,31 @@ import org.raftactors.journal.lease.LeaseMachine;
  * <p>Each instance is a holder of its own, whatever its owner name is. So a process that replaces
  * another process at the same address does not inherit the lease. Thread-safe. Callbacks run on
  * Pekko's dispatchers, and must not block.
+ *
+ * <p>The provider returns the same instance for the same three arguments. Pekko's owner name is
+ * {@code system.address().hostPort()}. It names the lease of a shard {@code
+ * SYSTEM-shard-TYPE-SHARD}, and the lease of a singleton {@code SYSTEM-singleton-PATH}, with the
+ * full path of the singleton's manager. For leases with other times, copy the section {@code
+ * raft-actors.lease}, and name the copy. A process renews up to 1,000 leases with one write.
+ *
+ * <p>Pekko's singleton releases a lost lease before its actor has stopped. Pekko then logs "Failed
+ * to release lease", which needs no action. After a failed acquisition, the cluster may have
+ * granted the lease all the same. Acquire it again or release it, or else other processes wait for
+ * one timeout.
+ *
+ * <p>A shard coordinator gets the lease of singletons, too. It is told of a loss at once, and logs
+ * a warning at its start, only where a second coordinator could do harm. That is so with an empty
+ * {@code pekko.cluster.sharding.use-lease}, and with {@code state-store-mode = persistence} on a
+ * journal other than the replicated journal. After a loss, a singleton's proxies find its new
+ * instance only on members that have {@code raft-cluster-persistence}.
+ *
+ * <p>The split brain resolver's strategy {@code lease-majority} must not use the leases of nodes
+ * that are members of the same Pekko cluster. A lease without a majority would end every member,
+ * and a side without replicas could win and end the nodes that keep its lease. A separate Raft
+ * cluster can serve the resolver. Make every member a client of that cluster, with the same name of
+ * the actor system, and set {@code
+ * pekko.cluster.split-brain-resolver.lease-majority.lease-implementation} to {@code
+ * "raft-actors.lease"}. These members cannot also be nodes.
  */
 public final class RaftLease extends Lease {
 
@@ -55,6 +80,11 @@ public final class RaftLease extends Lease {
 
   /**
    * Gives the named application that keeps all leases of a cluster, in one partition.
+   *
+   * <p>The application is named {@code pekko-lease}, and has the cluster's replication factor. In a
+   * cluster that began with more than five nodes, give its partition the factor 5. The leases that
+   * are held may take 64 MiB of a replica's heap, which is about 100,000 leases. Further grants
+   * then fail.
    *
    * @return the application, which every node passes to {@code RaftNode.start}
    */
@@ -136,6 +166,9 @@ public final class RaftLease extends Lease {
   /**
    * Gives the number under which the lease was granted. Each later grant has a higher number, so
    * another system can use it as a fencing token, and refuse writes that carry a lower number.
+   *
+   * <p>The numbers contain the log's time, so they keep rising after a restore or a recovery if the
+   * clocks are right.
    *
    * @return the number, or empty whenever {@link #checkLease()} is false
    */

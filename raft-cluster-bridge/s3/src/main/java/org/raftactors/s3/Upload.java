@@ -23,6 +23,9 @@ import software.amazon.awssdk.utils.Md5Utils;
  * The upload of one object. It holds one part in memory, so that a request can be retried although
  * the content can be read only once. The object appears whole or not at all. A crash leaves
  * invisible parts, which only a life-cycle rule of the bucket removes.
+ *
+ * <p>A part has 8 MiB for an object of up to 78 GiB, and grows to 64 MiB for an object of 625 GiB,
+ * which is the limit. A part of 8 MiB must be sent within four times the option {@code timeout}.
  */
 final class Upload {
 

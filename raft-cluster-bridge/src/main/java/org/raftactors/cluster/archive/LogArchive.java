@@ -34,6 +34,10 @@ import org.raftactors.snapshot.WriteDigest;
  * The archive of one cluster, for the tools that list, restore and check it. It reads only the
  * store, and changes nothing there. All methods block, and use the {@link ProcessEnvironment} of
  * their caller.
+ *
+ * <p>A restore compares the requested time with the clock of the node that stored a point. Until a
+ * partition has its second base, a check can compare nothing. If a state machine does not report
+ * its writes, a check proves only that all entries are there and can be applied.
  */
 public final class LogArchive {
 

@@ -7,6 +7,27 @@ import java.util.Arrays;
  * What the disk of a node allows the replicas there to do. Each node judges its own disk, and tells
  * the other nodes. The verdicts are ordered by how well the node can lead, beginning with the best.
  * A verdict is advice, and decides about no quorum.
+ *
+ * <p>As its disk fills, a node passes through three stages:
+ *
+ * <ul>
+ *   <li>With less than {@code min-free-disk} free, its leaders reject new writes with {@code
+ *       NO_SPACE}, except in the system partition. Its followers still store entries, and all its
+ *       replicas take snapshots early, so that their logs shrink. After about 2 s, the node
+ *       transfers its leaderships to nodes that have room, even if nobody writes. If no node is
+ *       known to have room, a leader that rejects writes or has a due timer tries the other voters
+ *       in turn, at growing intervals.
+ *   <li>With less than half of that, its followers store no commands, the system partition accepts
+ *       no changes here, and the node writes no snapshots. It still votes, serves reads, and
+ *       deletes obsolete logs and snapshots. A leader also rejects the writes that it has accepted
+ *       and not yet added to its log. If a majority of a partition's voters is in this stage while
+ *       its leader has room, writes end as unknown. If the disk fills so fast that the node skips
+ *       the first stage, the store refuses commands that a replica was about to store. That replica
+ *       restarts, and these writes end as unknown, too.
+ *   <li>With no space left, the store closes, and the writes in flight end as unknown. The store
+ *       opens again when there is room. A node that starts on a full disk waits for room, but may
+ *       exit with code 75 first if the disk fills up in the middle of its start.
+ * </ul>
  */
 public enum DiskVerdict {
   /** No trouble is known. */

@@ -54,6 +54,14 @@ import org.raftactors.util.BackOff;
  * <p>A step that fails is named in the status, and the others go on. Nothing is stored, and a crash
  * leaves what a crash of a replica with one kept snapshot leaves. The system partition holds no
  * data of the application, and is left alone.
+ *
+ * <p>The purge goes on if its caller is interrupted. It cannot finish while a plan is open, a
+ * replica does not run or has no leader, a follower or reader still holds the log, or a state
+ * machine has no snapshots. It also names other copies: the logs from before a recovery, an
+ * unreadable end of a log, a damaged state store, and the staged copy of a merge. The last three
+ * are deleted once the node's replicas have caught up. It does not name what the states still hold,
+ * such as the last message of each pair of an outbox, or the parts of an unfinished snapshot of the
+ * journal.
  */
 public final class NodePurge {
 

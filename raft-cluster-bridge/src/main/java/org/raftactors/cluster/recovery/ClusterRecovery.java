@@ -43,6 +43,26 @@ import org.slf4j.LoggerFactory;
  *
  * <p>All methods block. Those on a node's data throw if the node runs. If root calls them, the
  * files that they write are given to the owner of the node's store.
+ *
+ * <p><b>Which log is kept.</b> Each partition keeps the log whose last entry has the highest term,
+ * and among those the longest log. The logs of learners and of unfinished moves count too. The
+ * recovered log begins at the newest snapshot, so readers find no entries before that. A state
+ * machine's storage of its own is kept on the node whose log was chosen, and the other nodes call
+ * the factory's {@code discard}. A {@code cluster-id} setting can stay, because a recovered node
+ * also accepts its cluster's earlier ids.
+ *
+ * <p><b>Another attempt.</b> Until a node is started, you can collect new reports, make a new plan,
+ * and apply it. If a survivor is lost before its partitions have further replicas, recover again.
+ * The second recovery uses the old logs on the other survivors, unless a new replica has a more
+ * recent log.
+ *
+ * <p><b>Nodes that come back.</b> A lost node that hears from a recovered node exits with code 78,
+ * and does the same at every later start, but its data stays on disk. A survivor without the plan
+ * stops in the same way, until the plan is applied to it. Recovered nodes answer lost nodes, but
+ * never contact them first. So the old nodes miss the recovery if the survivors have new addresses,
+ * or if the old nodes have replaced the survivors meanwhile. A survivor with a different plan is a
+ * separate cluster. A recovered node logs an error for each node outside its cluster that it hears
+ * from.
  */
 public final class ClusterRecovery {
 
@@ -129,6 +149,9 @@ public final class ClusterRecovery {
   /**
    * Reads and checks the node's logs and newest snapshots. Changes nothing.
    *
+   * <p>It first syncs the node's files, so that a power cut cannot change them afterwards. If the
+   * disk reports an error, copy the files to a working disk. A read-only file system is accepted.
+   *
    * @return the report, which holds until the node runs again
    * @throws IOException if the node runs, or its store is missing or damaged as a whole
    */
@@ -174,6 +197,8 @@ public final class ClusterRecovery {
    * Makes the node one of the recovered cluster. Deletes none of its logs, and needs room for a
    * copy of those that were chosen here. May be repeated at any time.
    *
+   * <p>The copy needs room for the newest snapshots once, and for the entries after them twice.
+   *
    * @param plan the same for all survivors
    * @return false if it was applied here before
    * @throws RecoveryRefusedException if the plan is not for this store as it is now, or a loss was
@@ -218,6 +243,8 @@ public final class ClusterRecovery {
 
   /**
    * Deletes the logs and snapshots that the node still has from before the recovery.
+   *
+   * <p>This includes damaged logs, so inspect them first if you need them.
    *
    * @return the number of logs
    * @throws RecoveryRefusedException while a partition that is to have several replicas has only

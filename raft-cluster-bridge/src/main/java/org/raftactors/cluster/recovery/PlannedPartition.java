@@ -29,16 +29,30 @@ public record PlannedPartition(
 
   /** Loss of acknowledged writes. */
   public enum Loss {
-    /** None: each majority of the voters includes a survivor. */
+    /**
+     * None: each majority of the voters includes a survivor.
+     *
+     * <p>This assumes that no survivor runs on an older copy of its directory.
+     */
     NONE,
     /** Those behind the last index, if the lost nodes have acknowledged any by themselves. */
     POSSIBLE,
     /**
      * Those behind the last index: the log that had them is damaged, or the best one is from before
      * an earlier recovery. Or those to the keys of a child that has left no log, since its split.
+     *
+     * <p>The loss is also partial if a damaged replica shows that later entries were committed, or
+     * if a merge has to be undone after it took effect.
      */
     PARTIAL,
-    /** All: no survivor has anything of the partition. */
+    /**
+     * All: no survivor has anything of the partition.
+     *
+     * <p>The partition begins empty. A partition that no survivor has ever started counts as a
+     * total loss, too, although it may never have had data. If the cluster was restored from a
+     * backup, such a partition keeps its state from that backup instead. If no survivor has ever
+     * seen a cluster map, the plan does not list partition 0, and only warns.
+     */
     TOTAL
   }
 }

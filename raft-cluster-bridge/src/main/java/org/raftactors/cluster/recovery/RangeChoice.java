@@ -25,6 +25,31 @@ import org.raftactors.cluster.system.RecoveredMap;
  * their ranges may overlap or leave gaps; the generation of a key only grows, and decides. A parent
  * keeps the keys of a child that has left no log. Keys that no log holds go to empty partitions. No
  * I/O.
+ *
+ * <p>No split, merge or removal stays open. If that changes the range of a partition, its loss is
+ * at least possible. These are the outcomes, by what the survivors have:
+ *
+ * <ul>
+ *   <li>The parent before or during its split, and nothing of the child: the parent has all keys.
+ *   <li>The parent after its split but without a later snapshot, and nothing of the child: the
+ *       parent has all keys, but the child's writes are lost.
+ *   <li>The parent with a snapshot after its split, and nothing of the child: an empty partition
+ *       gets the child's keys.
+ *   <li>The child, and the parent from before the split: both go on, and the parent drops the
+ *       child's keys.
+ *   <li>The sealed source of a merge, or a copy of its state, and no log that has absorbed it: the
+ *       source accepts writes again.
+ *   <li>A partition that has absorbed the source, with a later snapshot: the merged partition goes
+ *       on.
+ *   <li>Such a partition without a later snapshot: both partitions are as before the merge, and the
+ *       later writes are lost.
+ * </ul>
+ *
+ * <p>A parent can take back the keys of several children, except for keys that a more recent log
+ * owns. A partition has one contiguous range, so if a more recent log owns the middle of an older
+ * log's range, the older log keeps only the lower part. Keys that the chosen log has given away
+ * before its newest snapshot, or in an earlier recovery, are not taken from an older log of the
+ * same partition.
  */
 final class RangeChoice {
 

@@ -21,6 +21,10 @@ import org.raftactors.snapshot.UnusableSnapshotException;
 /**
  * A stopped node's copies of the sources of merges. Each holds all that its partition had committed
  * up to a seal, and counts as a log of it that ends there. Changes nothing.
+ *
+ * <p>A copy is verified completely before it is used, and the plan warns of a damaged copy. If its
+ * merge was given up, the copy lacks all writes since then. The recovered cluster deletes these
+ * copies, so a second recovery cannot use them.
  */
 final class SourceCopies {
 

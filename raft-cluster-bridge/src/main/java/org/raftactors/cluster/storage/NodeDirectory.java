@@ -21,6 +21,11 @@ import org.raftactors.util.PosixFiles;
  * taken over. Version 0.1 kept the last two in siblings of that directory; they are still found
  * there.
  *
+ * <p>The state on disk is in the subdirectory {@code state}, and the snapshots are in {@code
+ * snapshots}, unless {@code raft-actors.partition.snapshot-directory} names another place. The
+ * store notices within about a second if its directory is deleted, moved or unmounted. It notices
+ * single deleted files only when it next reads them, which may be as late as its next start.
+ *
  * @param store the directory of the store
  */
 public record NodeDirectory(Path store) {

@@ -25,6 +25,36 @@ import org.raftactors.state.store.TemporaryFactory;
  * <p>The rows are a cache of the snapshots and logs. If the database fails, the store restarts the
  * replicas that use it, and opens it again. If a file is damaged, these replicas rebuild their rows
  * in a new database. All methods are thread-safe.
+ *
+ * <p><b>Damage.</b> RocksDB verifies a checksum whenever it reads a block, so damaged rows never
+ * become a result. Nothing reads the files only to check them. When a file is damaged or missing,
+ * the store renames the folder {@code state/current} to {@code state/damaged}. The replicas vote
+ * while they rebuild their rows, but the node is not ready. With a replication factor of 1, each
+ * partition is unavailable until it has its rows again.
+ *
+ * <p>The folder {@code state/damaged} is never read again, but it may hold the last copy of a
+ * partition whose snapshots are damaged too. So it is deleted only when all replicas of the node
+ * have started and caught up. If the disk has no room for both copies, and the other nodes are
+ * healthy, delete the folder by hand, even while the node runs. If the new database is damaged as
+ * well, the store deletes that database and keeps the first.
+ *
+ * <p><b>Rebuilding by hand.</b> To make a node rebuild all its rows, stop it, delete the folder
+ * {@code state}, and start it. This also gives back the space of deleted and overwritten rows.
+ * Delete the folder, too, when you go back to a build without state on disk. Do not put back an
+ * older copy of the folder, and do not keep it when you empty a node's directory, because the node
+ * would never give back the space of partitions that it no longer hosts.
+ *
+ * <p><b>A full disk.</b> The store leaves half of {@code min-free-disk} to the logs, so that the
+ * node can still vote. If its replicas need more room, it fails. All replicas with rows then
+ * restart with a growing pause, and still vote, until there is room again. A snapshot whose rows do
+ * not fit holds up only its own replica, which deletes what it has restored, and retries. Each such
+ * attempt fills the disk for a moment, so the node may reject writes even if it has room between
+ * the attempts. A replica that receives a snapshot keeps its old rows until it has restored the new
+ * rows.
+ *
+ * <p><b>Memory and files.</b> The cache holds rows, indexes and filters, and also counts the write
+ * buffers. Raise {@code cache-size} if {@code raft_state_store_cache_misses_total} grows quickly
+ * and reads are slow. The store keeps about 512 files open at most.
  */
 public final class StateStore implements Extension, AutoCloseable {
 

@@ -132,6 +132,12 @@ public final class AdminTool {
    * storage of its own a new and empty place, never that of a node. For a {@code DiskMachine}, use
    * the factory of {@code StateStore.temporary}.
    *
+   * <p>If the replicated journal runs beside the main application, add the applications of {@code
+   * RaftPersistence.applicationsForReplay}. The tool replays one partition at a time. Give it the
+   * heap of a node, because it keeps the results for retries in a quarter of its heap. The check
+   * compares what the commands have written only if the state machine reports its writes, as a
+   * {@code DiskMachine} always does.
+   *
    * @param main the application that the nodes are started with
    * @param named the named applications of the cluster
    * @return a tool that can restore and check the log archive of such a cluster

@@ -24,6 +24,11 @@ import org.apache.pekko.actor.Extension;
  * permits. The answer waits until the entity has a permit again.
  *
  * <p>Thread-safe. The queues hold one element for each recovery that waits.
+ *
+ * <p>The node's replicas and the stores of Cluster Sharding's remembered entities need no permit.
+ * An entity that has loaded a snapshot from another plugin does not lend its permit. In each
+ * process, eight entities of a partition read at once, and the deadline of a read counts only from
+ * when it has left its queue.
  */
 final class RecoveryPermits implements Extension {
 

@@ -7,6 +7,12 @@ import org.raftactors.state.DiskState;
  * A stamp orders the changes of a partition. It is the log's time in microseconds, or the
  * partition's clock plus one if that is more. So no later change of the partition's slices has a
  * stamp at or below the clock. An offset combines a stamp with a slice.
+ *
+ * <p>The offset is the stamp times 1,024 plus the slice. A partition's clock only rises, also
+ * across splits and merges. A query emits an event only when the clocks of all its partitions have
+ * reached the event's stamp. If a quiet partition holds an event back, the query raises that
+ * partition's clock with a small write. A wrong wall clock therefore neither loses an event nor
+ * holds it back.
  */
 public final class Stamps {
 

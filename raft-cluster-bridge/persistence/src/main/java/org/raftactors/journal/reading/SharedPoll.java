@@ -13,6 +13,14 @@ import org.raftactors.journal.machine.Slices;
  * The one poll of a process, and the queries that it serves. In each round it asks each partition
  * that a query reads for its clock and its changed slices. It also divides the buffer among the
  * queries. Only one thread at a time may call this object and its cursors.
+ *
+ * <p>A round sends each partition one poll and at most one write. If that write finds changes that
+ * the poll has not seen, a second poll follows at once. So with 16 partitions and the default
+ * interval, a process sends at most 640 polls and 320 writes a second on average.
+ *
+ * <p>Beyond the buffer, each query holds one batch of about 64 KiB in its stream, and one event
+ * that is larger than its share, or two such durable states. A process has at most four reads of
+ * about 1 MiB in flight for each partition.
  */
 public final class SharedPoll {
 

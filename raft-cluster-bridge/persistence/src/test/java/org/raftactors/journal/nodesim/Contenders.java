@@ -31,7 +31,7 @@ final class Contenders {
     this.world = world;
     this.hosts = hosts;
     this.random = world.random("contenders");
-    // lease.md, "Limits": holders can overlap if clocks jump or stand still.
+    // known-limits.md, "The lease": holders can overlap if clocks jump or stand still.
     this.hasTrueClocks =
         schedule.steps().stream()
             .map(Schedule.Step::action)

@@ -85,7 +85,7 @@ public enum DataLoss implements Action {
     Site site = on.site();
     Machine machine = on.target();
     OldCopies.Outdated old = site.part(OldCopies.class).of(machine).orElse(null);
-    // disks.md, "How an older copy is detected": the only node with voters does not ask.
+    // known-limits.md, "An older copy of a disk": the only node with voters does not ask.
     if (old == null || site.fewestVoters() < 2 || !mayLose(site, machine)) {
       return false;
     }

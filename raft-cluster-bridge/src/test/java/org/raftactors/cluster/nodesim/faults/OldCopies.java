@@ -14,8 +14,8 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /**
- * Copies the disks of running nodes, and knows for which copies disks.md promises that they are
- * detected. That is so when all other nodes have heard of a later start or of later writes.
+ * Copies the disks of running nodes, and knows which copies must be detected. That is so when all
+ * other nodes have heard of a later start or of later writes.
  */
 public final class OldCopies {
 

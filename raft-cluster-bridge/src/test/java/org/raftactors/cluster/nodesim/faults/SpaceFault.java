@@ -13,8 +13,8 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /**
- * Other programs take the space on a disk, down to one of the stages in "What a node does as its
- * disk fills" in disks.md. A third of these faults hit several machines at once.
+ * Other programs take the space on a disk, down to one of the stages in the comment of {@code
+ * DiskVerdict}. A third of these faults hit several machines at once.
  */
 public enum SpaceFault implements Action {
   /** Just above the reserve, so that no plan has room, and the node's own writes may cross it. */

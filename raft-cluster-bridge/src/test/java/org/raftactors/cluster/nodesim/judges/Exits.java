@@ -69,8 +69,8 @@ public final class Exits {
   }
 
   /**
-   * disks.md, "No space is left": the disk has filled up in the middle of a start. A node that has
-   * started must survive a full disk, and writes its record again only when it leaves.
+   * {@code DiskVerdict}, last stage: the disk has filled up in the middle of a start. A node that
+   * has started must survive a full disk, and writes its record again only when it leaves.
    */
   private boolean isForARecordWithoutRoom(Machine.Exit exit) {
     return site.marks(exit.machine()).contains(Mark.RAN_OUT_OF_SPACE)
@@ -157,7 +157,7 @@ public final class Exits {
     }
   }
 
-  /** disks.md, "What a node does as its disk fills". */
+  /** The comment of {@code DiskVerdict} says what a node does as its disk fills. */
   private boolean isForLackOfSpace(Machine machine, List<Throwable> causes) {
     if (site.marks(machine).contains(Mark.RAN_OUT_OF_SPACE)) {
       return causes.stream()

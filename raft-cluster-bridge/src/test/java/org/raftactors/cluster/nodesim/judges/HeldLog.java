@@ -141,7 +141,7 @@ final class HeldLog {
     for (long index = snapshotIndex + 1; entries.containsKey(index); index++) {
       LogEntry entry = entries.get(index);
       if (Attachment.of(entry) instanceof Attachment.Absorb) {
-        return; // recovery.md: without a later snapshot, a log ends before its merge.
+        return; // RangeChoice: without a later snapshot, a log ends before its merge.
       } else if (Attachment.of(entry) instanceof Attachment.Split split) {
         range = KeyRange.of(split.kept())::contains;
       }

@@ -26,7 +26,7 @@ import org.raftactors.monitoring.Monitor;
  */
 record Hindrances(Site site, String cluster) {
 
-  /** disks.md, "Why a partition waits": such a voter waits for all other voters. */
+  /** known-limits.md, "A power cut": such a voter waits for all other voters. */
   static boolean doubtsItsLogEnd(Site site, Machine machine) {
     return site.marks(machine).contains(Mark.POWER_CUT)
         && machine.disk().files(NodeConfiguration.DIRECTORY).stream()
@@ -94,8 +94,8 @@ record Hindrances(Site site, String cluster) {
   }
 
   /**
-   * disks.md, "Snapshots that are lost or have no room": a node does not start until it has room to
-   * import a restored backup.
+   * known-limits.md, "Lost snapshots, or no room for them": a node does not start until it has room
+   * to import a restored backup.
    */
   static boolean lacksRoomForItsBackup(Machine machine) {
     return !machine.room().isEnoughForSnapshots()
@@ -117,8 +117,8 @@ record Hindrances(Site site, String cluster) {
   }
 
   /**
-   * disks.md, "Snapshots that are lost or have no room": a node that has lost the snapshot of the
-   * map has only the initial map until there is room.
+   * known-limits.md, "Lost snapshots, or no room for them": a node that has lost the snapshot of
+   * the map has only the initial map until there is room.
    */
   boolean lacksRoomForTheMap(Machine machine) {
     return machine.isUp()
@@ -128,7 +128,7 @@ record Hindrances(Site site, String cluster) {
         && !machine.room().isEnoughForSnapshots();
   }
 
-  /** disks.md, "Snapshots that are lost or have no room": rows can do without a snapshot. */
+  /** known-limits.md, "Lost snapshots, or no room for them": rows can do without a snapshot. */
   boolean keepsItsRows(Machine machine, PartitionId partition) {
     return site.shape().settings().containsKey(StateDisk.SETTING)
         && Monitor.get(machine.process().system()).replica(partition).stream()
@@ -145,7 +145,7 @@ record Hindrances(Site site, String cluster) {
   }
 
   /**
-   * disks.md, "Snapshots that are lost or have no room": a voter that needs a snapshot stores no
+   * known-limits.md, "Lost snapshots, or no room for them": a voter that needs a snapshot stores no
    * entries until it has room for the snapshot, and a voter without its state cannot send it.
    */
   boolean cannotCatchUp(Machine machine, List<Machine> present, PartitionId partition) {
@@ -157,7 +157,7 @@ record Hindrances(Site site, String cluster) {
                 !machine.room().isEnoughForSnapshots() || hasNoSnapshotToSend(other, partition));
   }
 
-  /** disks.md, "After a power cut": a node that starts with an earlier map lacks new replicas. */
+  /** known-limits.md, "A power cut": a node that starts with an earlier map lacks new replicas. */
   boolean doesNotKnowItsReplica(Machine machine, PartitionId partition) {
     return site.serving().contains(machine)
         && Majorities.View.of(machine).partition(partition).stream()

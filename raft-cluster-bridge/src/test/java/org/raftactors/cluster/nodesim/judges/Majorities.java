@@ -432,7 +432,7 @@ final class Majorities {
             });
   }
 
-  /** disks.md, "Why a partition waits": the doubt ends when the replica has caught up. */
+  /** known-limits.md, "A power cut": the doubt ends when the replica has caught up. */
   boolean isInDoubt(Machine machine, PartitionId partition) {
     return doubting.contains(machine) && !hindrances.hasCaughtUpSinceItsStart(machine, partition);
   }

@@ -106,7 +106,7 @@ final class Members {
     }
     List<Machine> group = Plans.groupFor(site, List.of(Majorities.SYSTEM));
     List<?> contacts = (List<?>) joiner.settings().get("raft-actors.node.initial-nodes");
-    // disks.md, "Snapshots that are lost or have no room": the map may come as a snapshot.
+    // known-limits.md, "Lost snapshots, or no room for them": the map may come as a snapshot.
     return Majorities.hasWorkingDisk(site, joiner)
         && joiner.room().isEnoughForSnapshots()
         && group.stream().anyMatch(each -> each != joiner && contacts.contains(each.rosterEntry()))

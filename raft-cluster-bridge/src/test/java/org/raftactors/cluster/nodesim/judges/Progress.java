@@ -225,10 +225,10 @@ public final class Progress {
     } else if (majorities.lacksRoomForTheMap(machine, owner.id())
         && !(site.serving().contains(machine)
             && new Hindrances(site, view.cluster()).canFetchItsPlace(machine, owner.id()))) {
-      excuse = "no room for the map"; // disks.md, "Snapshots that are lost or have no room"
+      excuse = "no room for the map"; // known-limits.md, "Lost snapshots, or no room for them"
     } else if (isUnable
         && demand.voters().stream().anyMatch(each -> majorities.isInDoubt(each, owner.id()))) {
-      excuse = "a voter is in doubt again"; // disks.md, "Why a partition waits"
+      excuse = "a voter is in doubt again"; // known-limits.md, "A power cut"
     } else if (majorities.losesAVoter(
             owner.id(), demand.voters(), demand.madeAt() + UNTIL_NOTICED.toNanos())
         && majorities.needsAVoterOnASlowNetwork(machine, owner)) {
@@ -243,9 +243,9 @@ public final class Progress {
     } else if (cannotLearnTheRange(demand, majorities)) {
       excuse = "no node has the new range"; // the same section
     } else if (majorities.needsAVoterWithAnEarlierMap(machine, owner.id())) {
-      excuse = "a voter lacks the map"; // disks.md, "After a power cut"
+      excuse = "a voter lacks the map"; // known-limits.md, "A power cut"
     } else if (majorities.needsAVoterWithoutRoomForASnapshot(machine, owner.id())) {
-      // disks.md, "Snapshots that are lost or have no room". The others may have compacted their
+      // known-limits.md, "Lost snapshots, or no room for them". The others may have compacted their
       // logs only after the demand.
       excuse = "a voter has no room for a snapshot";
     }

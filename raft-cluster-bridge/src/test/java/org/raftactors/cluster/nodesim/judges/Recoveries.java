@@ -218,7 +218,7 @@ public final class Recoveries {
     }
   }
 
-  /** Knows the cases of recovery.md, "Splits and merges", in which a log cannot be used. */
+  /** Knows the cases in the comment of {@code RangeChoice} in which a log cannot be used. */
   private boolean isExcused(String key, PartitionId owner, HeldLog log) {
     return held.stream().anyMatch(other -> other.hasGivenAway(key, log))
         || isAnyLogBetween(ranges.get(log.partition()), ranges.get(owner));

@@ -60,7 +60,7 @@ final class Returning {
   }
 
   /**
-   * recovery.md, "Nodes that come back": a lost node that hears from a recovered node stops for
+   * ClusterRecovery, "Nodes that come back": a lost node that hears from a recovered node stops for
    * good. It hears only from the nodes whose addresses it knows, and that it has not replaced.
    */
   void demandFences(boolean addressesHaveChanged) {

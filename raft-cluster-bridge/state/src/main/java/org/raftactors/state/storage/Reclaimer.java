@@ -20,6 +20,12 @@ import org.slf4j.LoggerFactory;
  * Gives back the disk space of deleted ranges. A deletion only writes a marker, and RocksDB might
  * not compact the files under it for weeks. So this drops the files that lie within a range, which
  * needs no room, and compacts the files at its ends if enough of them is deleted.
+ *
+ * <p>When a replica leaves a node, the space of its rows begins to come back within seconds. The
+ * space of small partitions comes back once they add up to a fifth of the database. If the node
+ * stops or the database fails just after a replica has left, the next opening deletes the files
+ * that hold only rows of that replica, and the rest waits for a compaction. So do the rows that
+ * commands delete or overwrite.
  */
 final class Reclaimer {
 

@@ -9,6 +9,11 @@ import org.raftactors.StorageFailure;
 /**
  * Keeps the rows out of the reserve, which is the disk space that the store of the logs needs for
  * votes and deletions. Rows in a write buffer count as if they were on the disk already.
+ *
+ * <p>The store neither restores snapshots nor compacts files into the reserve. It keeps up to half
+ * a write buffer of new rows in memory, so its replicas normally apply their last entries and
+ * continue to serve reads. Only to store a deletion, or at a stop, does it write these rows into
+ * the reserve, of which it then uses a quarter at most.
  */
 final class Room {
 

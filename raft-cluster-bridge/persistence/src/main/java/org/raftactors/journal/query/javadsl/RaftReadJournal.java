@@ -36,6 +36,21 @@ import org.raftactors.journal.streams.EventQueries;
  * <p>If an event adapter makes several events of a stored event, only the last of them has the
  * stored event's offset. A query that resumes from the offset of another of them emits all of them
  * again.
+ *
+ * <p>Offsets are exclusive. {@code NoOffset} and a {@code Sequence} of zero or less mean the
+ * beginning. A stream fails with an {@code IllegalArgumentException} for an offset of another type
+ * or a {@code Sequence} below about 10<sup>18</sup>, which come from another journal. It also fails
+ * for an offset that is ahead of one of its partitions, because it could skip later events. Such an
+ * offset may come from a query over other slices, or from before a restore. An envelope's timestamp
+ * is the time of the partition's log.
+ *
+ * <p>A query never emits an event that was deleted before the query began, and may skip an event
+ * that is deleted later. If an event adapter makes no event of a stored event, nothing is emitted
+ * for it. {@code loadEnvelope} fails unless the adapter makes exactly one event. Calls that return
+ * a single value fail after {@code raft-actors.persistence.replicated.deadline}.
+ *
+ * <p>No partition sleeps while a live query reads it. There are no paged queries of persistence
+ * ids.
  */
 public final class RaftReadJournal
     implements CurrentEventsByPersistenceIdQuery,

@@ -37,6 +37,9 @@ import scala.jdk.javaapi.OptionConverters;
  * <p>If an event adapter makes several events of a stored event, only the last of them has the
  * stored event's offset. A query that resumes from the offset of another of them emits all of them
  * again.
+ *
+ * <p>The comment of {@link org.raftactors.journal.query.javadsl.RaftReadJournal} has the further
+ * rules for offsets and deleted events.
  */
 public final class RaftReadJournal
     implements CurrentEventsByPersistenceIdQuery,
@@ -190,6 +193,10 @@ public final class RaftReadJournal
 
   /**
    * Reads the highest number of an entity, which a deletion of events does not lower.
+   *
+   * <p>This class is written in Java, so it gives an {@code Option[Object]}. For an {@code
+   * Option[Long]}, call the method through Pekko's trait: {@code
+   * readJournalFor[CurrentLastSequenceNumberByPersistenceIdQuery]}.
    *
    * @param persistenceId the id of the entity
    * @return the number, or nothing if the entity has never had an event
