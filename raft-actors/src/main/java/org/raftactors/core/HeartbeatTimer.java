@@ -3,6 +3,10 @@ package org.raftactors.core;
 /**
  * The time of a leader's next heartbeat. All leaders of a process choose the same moments, since
  * they share its clock: sent together, many heartbeats wake few threads, and leave in few packets.
+ *
+ * <p>An idle leader sends only four heartbeats in each {@code election-timeout-min}. If more than
+ * 64 replicas on a node are awake, its busy leaders use that rate too. Followers then learn of the
+ * latest commit later, and a leader takes longer to notice a lost message.
  */
 final class HeartbeatTimer {
 

@@ -16,6 +16,11 @@ import org.raftactors.core.sleep.SleepWatch;
  * Falling asleep. An idle leader asks with each heartbeat; a follower agrees, and sleeps, if it has
  * applied the same log; the leader sleeps when all but the absent members have. Nothing is durable.
  * An agreement that stays incomplete is undone by the next ordinary heartbeat.
+ *
+ * <p>A partition stays awake while one of its replicas has failed or lags on a running node. The
+ * system partition and partitions that run as plain actors never sleep. A stream that waits at the
+ * end of the log does not keep its partition awake. A sleeping replica keeps no log entries in
+ * memory.
  */
 final class SleepAgreement {
 

@@ -281,6 +281,12 @@ public final class ReplicaData {
    * never that of a node. One whose {@link StateMachine#durableIndex} is not 0 is refused before it
    * is given anything.
    *
+   * <p>The state needs as much memory as the partition needs on a node. Each command gets the same
+   * index, term, time and random numbers that it got on the replica. The possible indexes begin at
+   * 0 as long as no entries have been deleted, and after that at the oldest snapshot that is kept.
+   * Raise {@code snapshots-kept} to look further back, and note that each backup also takes a
+   * snapshot. The indexes between a merge and the next snapshot cannot be read.
+   *
    * @param index from {@link #earliestIndex} to {@link #commitIndex}
    * @param commands codec of the commands
    * @param factory asked for one state machine

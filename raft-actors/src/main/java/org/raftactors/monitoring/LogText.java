@@ -6,7 +6,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes text and exceptions of others fit for the log. */
+/**
+ * Makes text and exceptions of others fit for the log.
+ *
+ * <p>The message of an exception from the application's codecs, {@code apply}, {@code query},
+ * {@code restore} or view of a snapshot could quote its data, so only the class and the stack trace
+ * are logged. An I/O error during the writing of a snapshot keeps its message, and so do the
+ * library's own exceptions that quote no data.
+ */
 @InternalApi
 public final class LogText {
 

@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Counts, remembers and logs refusals. Strangers cause them, so memory and log lines are bounded.
  * Thread-safe.
+ *
+ * <p>A repeated refusal is logged the first, the 100th and the 10,000th time. Remoting, replication
+ * links and HTTP each log at most ten lines an hour for one reason. The counts are complete.
  */
 final class Refusals {
 

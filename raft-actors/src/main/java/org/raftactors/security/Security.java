@@ -33,6 +33,25 @@ import org.slf4j.LoggerFactory;
  * Applies the settings of {@code raft-actors.security} in an actor system, and reports their state.
  * A thread of its own reads the files again, if there are any: a busy application must not delay a
  * revocation. Nothing is durable. Thread-safe.
+ *
+ * <p>PEM files and files of access tokens may be in UTF-8 or UTF-16, with or without a byte order
+ * mark. Text around the PEM blocks is ignored. OpenSSL's {@code TRUSTED CERTIFICATE} blocks count
+ * as certificates, unless their trust settings reject a usage or do not include TLS servers. DER,
+ * PKCS#7 and a block whose first line is damaged cannot be read. If such content appears while the
+ * node runs, the node keeps its earlier files. At a start, the node uses the rest of the file, and
+ * reports the problem in its log and in its explanations.
+ *
+ * <p>After a renewal, replication links reconnect at once. Remoting keeps its connections until the
+ * old certificate expires or is revoked, and then reconnects in about a second. Requests that are
+ * in flight at that moment may end as {@code Unknown}. An open connection also carries no more
+ * messages once its CA has been removed. If the CA expires before the certificate, the reported
+ * expiry is that of the CA.
+ *
+ * <p>An application can also configure Pekko's {@code tls-tcp} transport itself, without {@code
+ * raft-actors.security.tls}. Node ids and the length of TLS records are then not checked, and
+ * replication links are off unless they are switched on. Pekko 1.7.0 loops forever on a record that
+ * is longer than TLS allows. The engines of {@link #httpsEngines()} check that length, and offer
+ * TLS 1.2 and 1.3.
  */
 public final class Security implements Extension {
 

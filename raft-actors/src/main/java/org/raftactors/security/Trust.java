@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The trusted CAs and their revocation lists. The JDK validates paths. Revocation is checked here,
  * since the JDK would refuse every node once a list is overdue, or a CA has none. Immutable.
+ *
+ * <p>A list applies to the certificates that its signer has issued. If its issuer is one of the
+ * trusted CAs, the list must be signed by that CA. A list of an unknown issuer is accepted with a
+ * warning, because that issuer may be an intermediate CA that appears only in the certificates of
+ * other nodes. OCSP is not used.
  */
 final class Trust {
 

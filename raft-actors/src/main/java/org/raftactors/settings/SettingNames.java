@@ -22,6 +22,11 @@ import org.slf4j.LoggerFactory;
  * <p>An application may have sections of its own there for what Pekko or a store reads: plugins,
  * dispatchers, stores, and whatever another setting names by its path. Their content is not looked
  * at. The plugins and dispatchers of the modules may also have the settings that Pekko reads there.
+ *
+ * <p>An unknown name here only causes a warning. The sections {@code node}, {@code partition},
+ * {@code sleep}, {@code placement}, {@code reshaping}, {@code leader-balancing}, {@code
+ * log-archive}, {@code security}, {@code state} and {@code remote}, and the section of the store,
+ * are checked by their own readers, which refuse an unknown name.
  */
 public final class SettingNames {
 

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Finds values in the section {@code raft-actors} that are valid but probably do not mean what
  * their author intended. They are accepted with a warning, since released programs may rely on
  * them. The default of a setting shows which kind of value it takes.
+ *
+ * <p>Such values are a duration without a unit, which means milliseconds, a fraction where a whole
+ * number is expected, and a directory that begins with a tilde or a quotation mark.
  */
 final class SettingValues {
 

@@ -47,6 +47,43 @@ import org.raftactors.process.ProcessEnvironment;
  * goes on by itself, also if the node that took the request stops; {@link #whenDone} follows it.
  * Each request but {@link #split(PartitionId)} may be repeated without a further effect. The first
  * one that is granted raises the {@linkplain RaftCluster#level level} of the cluster.
+ *
+ * <p>This code splits the partition that owns a busy key, and logs each stage of the plan:
+ *
+ * <pre>{@code
+ * ClusterPartitions partitions = node.cluster().partitions();
+ * partitions
+ *     .split(partitions.ownerOf("article-7").id())
+ *     .thenCompose(answer -> partitions.whenDone(answer, plan -> log.info("{}", plan)));
+ * }</pre>
+ *
+ * <p>A partition takes part in only one plan at a time. A split or merge begins only when all
+ * replicas of its partitions answer, and is given up if it is not decided within {@code
+ * raft-actors.reshaping.give-up-after}. Only the main application's key ranges are split and
+ * merged. The partitions of a named application can only move.
+ *
+ * <p>The cluster remembers the outcomes of its last 128 splits, merges and removals. Each node
+ * remembers the outcomes of the last 256 moves that it has seen. The outcome of an older plan is
+ * {@code Unknown}.
+ *
+ * <p><b>Disk space.</b> A plan is refused unless every node that takes part has room for it. The
+ * size of a partition is its last snapshot plus the log after that snapshot.
+ *
+ * <ul>
+ *   <li>A split needs the partition's size on each of its nodes. It copies no rows.
+ *   <li>A merge needs the size of the partition that ends on each of that partition's nodes. In
+ *       addition, each node of the survivor needs twice that size, the survivor's size, and room
+ *       for the rows of the partition that ends.
+ *   <li>The target of a move needs twice the size of all partitions that are moving to it, and room
+ *       for their rows.
+ * </ul>
+ *
+ * <p>Only the free space above {@code min-free-disk} in the store, and above {@code
+ * snapshot-min-free-disk} in the snapshot directory, counts as room. The smaller of the two
+ * remainders applies. Each node checks its room again just before a split or merge becomes
+ * irreversible, and the plan is given up if the room is not enough. The checks know neither the
+ * space that a state machine needs for storage of its own, nor the free space of a custom {@code
+ * snapshot-store}.
  */
 public final class ClusterPartitions {
 
@@ -226,6 +263,10 @@ public final class ClusterPartitions {
    * first gets the other partition's replication factor, and its new voters. If that takes longer
    * than a request may, the answer is {@code BUSY}: the factor stays, so ask again later.
    *
+   * <p>The merge deletes the learners of the partition that ends, so add them to the survivor first
+   * if you need them. The only way to undo a merge is a new split. A partition above {@code
+   * raft-actors.reshaping.merge-max-bytes} can be split, and its parts merged one by one.
+   *
    * @param one a partition with a range
    * @param other the one before or behind it in {@link #list()}
    * @return the decision
@@ -237,6 +278,12 @@ public final class ClusterPartitions {
   /**
    * Moves a replica. The old one serves until the new one has caught up. Balancing then leaves the
    * partition alone for {@code raft-actors.placement.manual-move-hold}.
+   *
+   * <p>A move needs only a majority of the partition's voters. The cluster gives it up if the
+   * target node leaves or has a full disk. It also gives up if the target has been silent or short
+   * of disk space, or has made no progress, for {@code raft-actors.node.repair-after}. If the
+   * partition loses another voter while a healthy replica is moving, the move is given up so that
+   * the repair can go first.
    *
    * @param partition any partition of the application
    * @param from a node with a replica of it, which need not run
@@ -283,6 +330,11 @@ public final class ClusterPartitions {
   /**
    * Removes a named partition and deletes its data on all nodes.
    *
+   * <p>The partition needs no leader. If a move or a cancelled removal is open, the request watches
+   * that plan for up to 10 s. It is refused with {@code BUSY} if the plan advances, or a replica of
+   * the moving partition works on a snapshot. If the plan stands still, the partition is deleted at
+   * once, without waiting for the readers of its log.
+   *
    * @param name as it was created; or {@code raft-actors.app/NAME} for all partitions of a named
    *     application, which no node may run any more
    * @return the decision
@@ -307,6 +359,8 @@ public final class ClusterPartitions {
    * Has the cluster give up a split, merge, removal or move, if it still can. A move can be given
    * up until its new replica votes. Balancing then leaves the partition alone as after {@link
    * #move}, but a repair or a leaving node begins another move.
+   *
+   * <p>A move that only removes a replica cannot be cancelled.
    *
    * @param plan its id
    * @return the state of the plan then, or a refusal; {@link #whenDone} tells how it ends
@@ -431,6 +485,9 @@ public final class ClusterPartitions {
    * Tells a listener of all partitions, and then of their changes. The first event comes once this
    * node has started and reaches the system partition. A slow listener gets several changes in one
    * event, and delays nothing else.
+   *
+   * <p>An event arrives shortly after its change, and has no defined order relative to commands. If
+   * you need that order, use a stream, which shows a split or merge at its place in the log.
    *
    * @param executor calls the listener on a thread of its own, one call at a time; the events end
    *     if it refuses one

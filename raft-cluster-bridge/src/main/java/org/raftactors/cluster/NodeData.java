@@ -35,6 +35,21 @@ import org.raftactors.inspect.UnreadableDataException;
  *
  * <p>Needs no actor system. All methods block, and are for one thread at a time. Damage that keeps
  * one from answering is an {@link UnreadableDataException}.
+ *
+ * <p>This code runs a query on the state that a partition had at an earlier index. {@code
+ * AdminTool.withGet} adds such a query to a command line.
+ *
+ * <pre>{@code
+ * try (NodeData data = NodeData.open(directory)) {
+ *   ReplicaData replica = data.replica(data.partitionOf(key));
+ *   try (var state = replica.asOf(index, codecs.command(), factory)) {
+ *     return state.query(query);
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>For a {@code DiskMachine}, pass the factory of {@code StateStore.temporary}. A custom {@code
+ * snapshot-store} cannot be read, so its snapshots are reported as missing.
  */
 public final class NodeData implements AutoCloseable {
 
@@ -255,6 +270,11 @@ public final class NodeData implements AutoCloseable {
   /**
    * Reads and checks everything: files, records and their chains, the high-water mark, entries,
    * snapshots, and that snapshots and logs join up.
+   *
+   * <p>The check includes the records of the application's own persistent actors, and the node's
+   * notes of a lost journal or an older copy of its store. One damaged block can hold records of
+   * several partitions, and is then reported once for each of them. A finding that is no damage,
+   * such as a write that a crash left incomplete, is handled by the next start.
    *
    * @return the findings; the data is sound if none of them is damage
    * @throws IOException if files cannot be read for another reason than damage

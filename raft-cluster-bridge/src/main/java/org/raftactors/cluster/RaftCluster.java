@@ -258,6 +258,16 @@ public final class RaftCluster {
    * unless a node runs the first release, which has none. The answer reserves nothing: two callers
    * may each be told that another node can stop.
    *
+   * <p>A voter has caught up if it serves requests, follows the leader, and needs at most a second
+   * to apply everything that was committed when the check began. It does not count if its disk is
+   * too full to store writes, or if its node has begun to stop. At least one of the counted voters
+   * must have {@code min-free-disk} free, so that it can lead. A partition with only one or two
+   * voters cannot do without any of them.
+   *
+   * <p>A deferred replica counts although its data has not been checked yet, unless its leader
+   * knows that it lags, or its store may have lost its last write. Each check asks all replicas in
+   * the cluster, so do not use it as a periodic probe.
+   *
    * @param without nodes that are to stop, so that their replicas do not count; may be empty
    * @return the findings; fails with an {@link IllegalArgumentException} if a node is unknown, and
    *     with an {@link IllegalStateException} while this node does not run its replicas
@@ -406,6 +416,9 @@ public final class RaftCluster {
    * Gives a node a replica of a partition that only learns, for good: it serves stale reads there,
    * receives all that the others do, and counts in no quorum. It does not count as one of the
    * replicas that the replication factor asks for either.
+   *
+   * <p>The learner stays on its node. The cluster promotes it to a voter only if the partition
+   * lacks a voter and no other node can take one. After that, it remains a voter.
    *
    * @param partition any partition
    * @param node one that has no replica of it

@@ -123,6 +123,13 @@ public final class RaftLeaders {
    * sleeps, or that starts when it is needed, is woken. Balancing then leaves the leadership alone
    * for the time that {@link LeaderTransfer.Done#heldFor} gives.
    *
+   * <p>The old leader stops accepting writes, commits the writes that it has, and tells its
+   * successor to start an election. Meanwhile, a {@code RaftClient} holds new requests, but a
+   * {@code Propose} that is sent directly to a replica is rejected with {@code UNAVAILABLE} or
+   * {@code NOT_LEADER}. If the successor fails to take over, writes wait for one election timeout.
+   * A refused request holds up no writes. The system partition cannot be transferred, but a drain
+   * moves its leadership.
+   *
    * @param partition one of {@link RaftNode#partitionIds}
    * @param to a node with a voter of the partition
    * @return the outcome, normally within a second and at the latest within half a minute; the stage

@@ -492,6 +492,12 @@ public final class RaftNode implements Extension {
    * are needed count once they have caught up, or failed. The map must have been replayed. A
    * failure of a named application leaves the node ready.
    *
+   * <p>If the cluster has ever changed its partitions, a starting node is not ready until it has
+   * rebuilt the cluster map from the log of the system partition. If that partition has no leader,
+   * the node becomes ready with the map that it has stored, which may lack the latest changes. A
+   * node with deferred replicas is not ready if one of its partitions lacks a majority because too
+   * many voters are on silent nodes.
+   *
    * @return false also while it is not known; never fails
    */
   public CompletionStage<Boolean> ready() {

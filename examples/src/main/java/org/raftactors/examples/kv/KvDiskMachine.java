@@ -22,6 +22,10 @@ import org.raftactors.state.Rows;
  * value is counted in a second row. When a key is absent after a command, the next key of the
  * partition takes over its counts, so that deleted keys leave nothing on disk.
  *
+ * <p>To change a cluster between the heap and the disk, create a new cluster and copy the keys with
+ * a client. On disk, {@code kv-admin get} needs room for the partition in the directory for
+ * temporary files, and {@code GET /kv-digest} holds up the replica until it has read all its rows.
+ *
  * @param partition the partition whose log the indexes of new commands belong to
  */
 record KvDiskMachine(PartitionId partition) implements DiskMachine<KvCommand, KvQuery, KvResult> {

@@ -19,6 +19,23 @@ import org.slf4j.LoggerFactory;
  * <p>Replicas and store count for themselves, and never call Micrometer. A thread of this class
  * copies their figures once a second, and adds and removes the meters of replicas. Neither it nor a
  * scrape waits for an actor or a disk. It ends with the actor system.
+ *
+ * <p>The route {@code /metrics} of the server for operators has a registry of its own. If you do
+ * not use that route, you can exclude the dependency {@code micrometer-registry-prometheus}, for
+ * which Spring Boot would otherwise configure a registry. In a client without a replica, the tag
+ * {@code node} is its host and port. The meters of a replica disappear when the replica leaves the
+ * node. A histogram includes the values from before its binding, unless there were more than
+ * 500,000.
+ *
+ * <p><b>Cost.</b> Each replica has 14 series, and a leader has two more for each follower. The
+ * following figures are for a single node with 1,000 idle partitions, as processor time on two
+ * cores. Each second, the replicas take about 3 ms to publish their figures, even without this
+ * class, and copying the figures takes 3 to 7 ms. A scrape of 14,217 series (0.8 MB) takes 40 to 50
+ * ms, and the first binding and scrape take 0.7 s. The meters hold 12 MB of heap.
+ *
+ * <p>To reduce the cost, give your registry a {@code MeterFilter} that denies all meters with the
+ * tag {@code partition}. About 200 series remain, but some of the supplied alerts and dashboard
+ * panels then stop working.
  */
 public final class RaftMetrics implements MeterBinder, AutoCloseable {
 

@@ -51,6 +51,9 @@ import org.slf4j.event.Level;
  * Reports the leaders of this node, and has the last word on each transfer from or to it. It reads
  * the samples that replicas publish, so it wakes none to look at it. It has no timer, and nothing
  * of it is durable.
+ *
+ * <p>A node takes no part in a transfer while it is drained, joining, leaving, stopping or short of
+ * disk space, or while it has fewer good connections than another node.
  */
 final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
 

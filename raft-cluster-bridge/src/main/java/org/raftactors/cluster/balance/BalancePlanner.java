@@ -18,6 +18,18 @@ import org.raftactors.cluster.balance.LeaderReport.Movable;
  * Plans transfers from reports: by count, and by load if the counts need none. Pure. A step by
  * count lowers the sum of the squared counts. A step by load does not raise that sum, and lowers
  * the sum of the squared loads. So no state comes twice while the loads stay.
+ *
+ * <p>A leadership moves by count if one node leads at least two partitions more than another node,
+ * and the difference exceeds 2 % of the partitions that one node should lead. The partition is
+ * chosen so that the loads become more equal, too. A leadership moves only between the voters of
+ * its partition, so two nodes that share no partition may stay further apart.
+ *
+ * <p>The load of a node is the number of log entries a second in the partitions that it leads,
+ * averaged over about 20 s. It includes neither reads, nor the size of entries, nor the cost of
+ * applying them, and all nodes count as equally powerful. A busy partition moves if the loads of
+ * two nodes differ by more than 25 %, and by more than 100 entries a second. If that makes the
+ * counts uneven, a quiet partition moves the other way. A single busy partition stays where it is,
+ * because moving it would only move the problem.
  */
 final class BalancePlanner {
 

@@ -13,6 +13,13 @@ import org.raftactors.util.BackOff;
  * Decides whether the disk of this node is much slower than the disks of the other nodes. It only
  * looks at writes that happen anyway. The node keeps this verdict itself, so the verdict outlasts a
  * change of the node that plans. The class is pure, and times are monotonic nanoseconds from 0.
+ *
+ * <p>A sample is the mean duration of the syncs in about 5 s. It is slow if the syncs took at least
+ * {@code slow-disk-sync-time}, and {@code slow-disk-ratio} times as long as on more than half of
+ * the other nodes. So nothing happens if all disks are slow. The disk counts as slow after three
+ * slow samples in a row, which outweighs the preferred zone. It has recovered when its samples have
+ * stayed below half of either limit for one {@code cool-down}, and each relapse doubles that time.
+ * An idle node keeps its verdict until it has writes again, and a restart clears the verdict.
  */
 final class DiskWatch {
 

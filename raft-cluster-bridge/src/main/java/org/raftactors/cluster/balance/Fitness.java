@@ -18,6 +18,11 @@ import org.raftactors.monitoring.ReplicaSample;
 /**
  * Tells which nodes and replicas can take part in a transfer without holding up its partition.
  * Pure. Loads are entries per second.
+ *
+ * <p>A transfer is skipped while the partition changes its replicas, or if the successor is not a
+ * voter, is silent or restores a snapshot. It is also skipped if the log, disk or state machine of
+ * the successor lags by more than a quarter of a second, or if the leader has such a backlog
+ * itself. Only a leader on a slow disk hands over although its own writes wait.
  */
 final class Fitness {
 

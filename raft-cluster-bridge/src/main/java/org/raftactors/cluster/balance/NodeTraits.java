@@ -19,6 +19,11 @@ import org.raftactors.cluster.system.NodeStanding;
  * The zones and disks that the nodes have reported, and the preference that follows from them. The
  * settings of the planning node count no more than those of any other node, so a change of the
  * planning node moves no leader. The class is pure, and owned by the {@link BalanceController}.
+ *
+ * <p>The preferred zone is the zone that most nodes name. A tie goes to the first name in
+ * alphabetical order, and an empty setting does not count. A silent node keeps its vote until the
+ * system partition gets another leader. The preference moves no replicas, so a partition without a
+ * fit voter in that zone keeps a leader elsewhere.
  */
 final class NodeTraits {
 

@@ -16,6 +16,13 @@ import org.raftactors.util.BackOff;
  * Decides when the planner runs, and what it must leave out. Pure; owned by the {@link
  * BalanceController}. A node that begins to plan knows nothing, and so waits for stability first.
  * Times are monotonic nanoseconds from 0.
+ *
+ * <p>Balancing is slow on purpose, so that it does not add to the trouble in an unstable cluster.
+ * Nothing moves until the set of nodes that are fit to lead has been unchanged for {@code
+ * stability}. Loads must differ for four times that long. Rounds by load are at least one {@code
+ * cool-down} apart, and this pause doubles up to 64 times that length while such rounds keep being
+ * needed. A node that failed to take over in time gets no further leadership for one {@code
+ * cool-down}.
  */
 final class Pacing {
 

@@ -28,6 +28,12 @@ import java.util.Arrays;
  *       opens again when there is room. A node that starts on a full disk waits for room, but may
  *       exit with code 75 first if the disk fills up in the middle of its start.
  * </ul>
+ *
+ * <p>A node with a very slow disk gets new replicas only if no other node can take them. A node
+ * that is short of space, with less than {@code min-free-disk} free, gets no new replicas, and its
+ * leaderships move to nodes with room. Below half of that reserve, the disk is full, and the node's
+ * voters also move after {@code repair-after}. A node whose disk hangs or fails loses its
+ * leaderships, and is treated like a silent node.
  */
 public enum DiskVerdict {
   /** No trouble is known. */

@@ -12,6 +12,11 @@ import org.raftactors.cluster.NodeId;
 /**
  * The processes of the other nodes, and Pekko's verdicts on them. Pekko judges processes, so a
  * verdict ends when a node's next process is heard. Owned by the node's actor; nothing is durable.
+ *
+ * <p>Even without a split brain resolver, Pekko downs a process when another process asks to join
+ * from the same address. The downed node counts as lost until its next process is heard or has
+ * joined. If two sides have downed each other, the nodes of a side without a majority exit after
+ * {@code split-grace}.
  */
 public final class Incarnations {
 

@@ -26,6 +26,12 @@ import org.raftactors.core.log.LogPosition;
  * Decides which replicas wait with their start, and starts each of these once, a few per interval:
  * so copies that lag catch up, timers fire, and damage is found. Part of the node's actor; nothing
  * is durable.
+ *
+ * <p>The replicas of partition 1, of the system partition and of moving partitions never wait, and
+ * neither does a replica that has lost its journal. The partitions that have data start first, and
+ * the starts slow down while elections take long. All partitions start ten times as fast once
+ * leader work is registered, or if the store may have lost its last write. Partitions with data do
+ * so once the cluster has used sessions or timers.
  */
 final class BackgroundStarts {
 

@@ -46,6 +46,12 @@ import org.slf4j.LoggerFactory;
  * Hands over leadership of the partitions on this node, so that its stop costs no election. A
  * courtesy within bounds: what cannot be handed over in time is left to an election. Leaders that
  * are awake go first, and only some at once, since thousands of elections would all time out.
+ *
+ * <p>A node that stops or is drained hands over even if balancing is off. A drain prefers
+ * successors that are in the preferred zone and have no slow disk. It continues until the node
+ * leads nothing, but the node keeps a partition while no other voter's disk takes writes, or no
+ * other voter has good connections to a majority. A stopping node gives up after {@code
+ * hand-over-timeout}.
  */
 public final class HandOver {
 

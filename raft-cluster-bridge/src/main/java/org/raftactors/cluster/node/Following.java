@@ -27,6 +27,14 @@ import org.slf4j.Logger;
  * <p>Only a node's own hello changes its address. What other nodes report about it is a hint, which
  * makes this node send a hello there. So nodes that have all moved find each other if each of them
  * knows the present address of one node that the others know, too.
+ *
+ * <p>A new address is ignored as long as the node is still heard at its old address, because one of
+ * the two processes must then be running on a copy of the disk.
+ *
+ * <p>If a node's own address and all addresses in its {@code initial-nodes} have changed, the whole
+ * cluster may be a copy. The node therefore does not contact the listed nodes at their previous
+ * addresses, where the originals may run. This guard ends at the node's next restart, and does not
+ * cover nodes that are not listed.
  */
 final class Following {
 

@@ -11,6 +11,21 @@ import java.util.stream.Stream;
  * The limits for all incoming connections of remoting. At a limit, the connection that is least
  * likely to be a working node's is closed. Refusing the newest connection instead would let silent
  * connections lock the other nodes out. Thread-safe; nothing is durable.
+ *
+ * <p>A connection is new until it has finished its TLS handshake and sent its first message. With
+ * too many new connections, the oldest of them is closed. With too many other connections, the one
+ * that has been idle the longest is closed. If partly received frames take too much memory, the
+ * connection that holds the most of it is closed. The reason is logged, and the messages on that
+ * connection are lost.
+ *
+ * <p>The limits apply to all incoming connections of a node's actor system, from the first call of
+ * {@code RaftNode.get}, but not to a client without a replica. So the heap must also suit the large
+ * messages of the application's own actors. Each connection with TLS takes about 100 KB of heap.
+ *
+ * <p>Replication links have limits of their own. A link beyond their number is refused, and its
+ * messages then use remoting. A frame above 256 KiB waits until there is memory for it, and its
+ * link is closed if the frame is still incomplete after {@code
+ * raft-actors.replication-link.timeout}.
  */
 final class RemotingConnections {
 

@@ -24,6 +24,10 @@ import org.raftactors.monitoring.SnapshotEffort;
  * Follows the progress of open moves, and remembers the nodes on which a new voter made none. That
  * also covers the causes which no node reports, such as a cut between two nodes. Losing this memory
  * only delays the end of a move. Times are monotonic nanoseconds. For any thread.
+ *
+ * <p>A new replica that makes no progress for {@code repair-after} is given up, and a repair then
+ * tries another node. Each part of its snapshot that is written, checked, sent or restored counts
+ * as progress, unless that work keeps beginning again.
  */
 public final class MoveWatch {
 

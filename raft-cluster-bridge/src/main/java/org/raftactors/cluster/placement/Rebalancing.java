@@ -25,6 +25,11 @@ import org.raftactors.cluster.system.MappedReplica;
 /**
  * Plans the moves that nothing forces: over zones first, then towards even numbers of voters. Each
  * spreads a partition further, or keeps its spread and evens out two nodes; so they come to an end.
+ *
+ * <p>A voter moves if one zone has two more voters of the partition than another zone, or if one
+ * node has two more voters than another node. Voters are counted, and their size is ignored. A
+ * partition is left alone while it has a {@link Holds hold}, a damaged voter or fewer than three
+ * voters, and while the target node or the node of a voter is starting or silent.
  */
 final class Rebalancing {
 

@@ -25,6 +25,12 @@ import org.raftactors.cluster.system.MappedReplica;
 /**
  * Plans the moves that give each partition as many voters as its replication factor says, on nodes
  * that stay. None gets fewer than that because a node is silent.
+ *
+ * <p>The most urgent move replaces a replica that has been damaged, whose node has been silent, or
+ * whose disk has hung or failed, for {@code repair-after}. Next come a missing voter, a voter on a
+ * node that is leaving, and a surplus voter. Last comes a voter whose disk has been full for {@code
+ * repair-after}. A learner that the application has added is promoted only if the partition lacks a
+ * voter and no other node can take one.
  */
 final class Repairs {
 

@@ -25,6 +25,16 @@ import org.raftactors.monitoring.StateSize;
 /**
  * Decides on splits and merges by load and size, one at a time. It has no clock and no I/O, and
  * belongs to one actor. Its memory is a {@link LoadHistory}, whose loss only delays it.
+ *
+ * <p>A busy partition is split so that each part gets half of the load, and a large partition in
+ * the middle of its range. A split by size goes by the snapshot or the rows, and not by the log. A
+ * split that would not help is skipped, and reported as {@code hot-key}. That is the case if no
+ * boundary gives each part a fifth of the requests, or if a large partition is more than ten times
+ * as dense as each of its neighbours.
+ *
+ * <p>Nothing begins while any split, merge or removal is open, so one stuck plan holds up all
+ * automatic changes. When the system partition gets a new leader, the times {@code sustain} and
+ * {@code cool-down} start again.
  */
 public final class ReshapeAdvisor {
 

@@ -19,7 +19,12 @@ import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 
-/** Plans the replicas of the system partition: one on each node, of which up to five vote. */
+/**
+ * Plans the replicas of the system partition: one on each node, of which up to five vote.
+ *
+ * <p>In a new cluster, the voters are on the nodes with the first five ids. They are spread over
+ * zones like the voters of other partitions.
+ */
 record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
 
   private static final int MOST_SYSTEM_VOTERS = 5;

@@ -22,6 +22,16 @@ import org.raftactors.core.membership.ReplicaId;
  *   <li>If a present voter has good connections to a majority, a proposed voter has, too.
  * </ul>
  *
+ * <p>A new voter keeps up only when its state machine has applied the log, because a replica can
+ * store the log although its state machine hangs or is about to throw. The same holds for a voter
+ * that is to become the only voter.
+ *
+ * <p>If the removal of a voter fails this check, the cluster removes the weakest voter instead. It
+ * does so at once if that voter has a bad disk or connection, and after {@code repair-after} if
+ * that voter is silent or lags. A leaving node keeps its voter for as long as the partition would
+ * otherwise depend on a bad disk. It leaves when that disk is well again, a healthy node can take
+ * the voter, or the replication factor is lowered so that the partition needs neither voter.
+ *
  * @param present the voters that the partition has now
  */
 record VoterCheck(

@@ -19,7 +19,22 @@ import org.raftactors.security.NodeDirectory;
 import org.raftactors.security.NodeTls;
 import org.raftactors.security.Security;
 
-/** Tells TLS which node belongs at an address and to a replica, by the map. For any thread. */
+/**
+ * Tells TLS which node belongs at an address and to a replica, by the map. For any thread.
+ *
+ * <p>A node that opens a connection of remoting expects the node that the settings or the map list
+ * at that address. If they list no node there, any node id is accepted. While the listed node is
+ * silent, every node of the cluster is accepted, because it may have moved to that address. A
+ * client without a replica follows the same rules.
+ *
+ * <p>On a replication link, both ends check each message. The certificate must name the node that
+ * holds the other replica, unless the local map does not know that replica.
+ *
+ * <p>The certificate of an incoming connection of remoting may name any node. Pekko reveals neither
+ * the connection that a message came from nor the address of a connection, so a claimed sender
+ * cannot be compared with a certificate. For the same reason, the log shows no address when such a
+ * connection is refused.
+ */
 public final class CertifiedNodes implements NodeDirectory {
 
   private record Index(@Nullable ClusterMap map, Map<Long, MappedPartition> groups) {}

@@ -28,6 +28,12 @@ import org.raftactors.cluster.system.SystemCommand;
  * feature {@linkplain #askFor asks for}. The level is durable in the system partition and in each
  * node's notes; nothing here is. Each step follows from the present map, so any node can go on
  * after a crash. For any thread.
+ *
+ * <p>A request id or timer that raises the level to 4 waits for that. If the system partition does
+ * not answer within three seconds, the request is served in the older format. In that format, an id
+ * or timer belongs to the 64-bit hash of its key instead of the key, so two keys with the same hash
+ * share it until it expires, fires or is replaced. From level 4 on, a pending timer can also be
+ * cancelled while its partition is at the limit for request ids.
  */
 public final class LevelGate implements HostedGate {
   private static final int LEVEL = ClusterMap.HOSTED_LEVEL;

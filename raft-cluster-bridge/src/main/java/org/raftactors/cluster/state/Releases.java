@@ -18,6 +18,31 @@ import org.raftactors.cluster.system.SystemCommand;
  * The releases of the nodes, by their last hellos. The map alone cannot tell: a node of the first
  * release never writes to it, and nobody does while most nodes run that release. Nothing of it is
  * durable. Written by the node's actor, read by any thread.
+ *
+ * <p>Besides refusing what an old node cannot do, a cluster of mixed releases works less well in
+ * these ways:
+ *
+ * <ul>
+ *   <li>A node of 0.3.0 neither is nor uses a relay, and it neither gives nor gets leaderships
+ *       because of the network.
+ *   <li>Requests from and to a node of 0.2.0 cannot name the cluster, so upgraded nodes send none
+ *       to such a node that they have not heard for 3 s. An explanation cannot tell if that node
+ *       belongs to another cluster. The causes of its rejections can be as vague as {@code
+ *       unavailable} or {@code too-large}.
+ *   <li>A node of 0.2.0 has no memory budget for request ids, tickets, timers and sessions, and
+ *       ignores the budgets of its followers. It does not report the free space of a separate
+ *       snapshot directory. After a power cut, a partition that it leads may wait for a missing
+ *       voter.
+ *   <li>A node of 0.2.0 does not measure its disk. While it leads the system partition, no leader
+ *       moves because of a zone or a disk, and upgraded nodes with a preferred zone or a slow disk
+ *       take no part in balancing. If there are two Pekko clusters, such nodes all exit together
+ *       when partition 1 has its leader in the other Pekko cluster.
+ *   <li>A node of 0.1.0 reports only the roles and indexes of its replicas, keeps its partitions
+ *       awake, and does not count towards a leader's lease. It ignores a log token, so the client
+ *       rejects an older answer with the cause {@code token-unsupported}. Leader balancing leaves
+ *       such nodes out, and stops while they are the majority, because the system partition then
+ *       has no leader.
+ * </ul>
  */
 public final class Releases {
 

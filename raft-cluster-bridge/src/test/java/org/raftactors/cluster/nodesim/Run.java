@@ -235,8 +235,8 @@ final class Run {
   }
 
   /**
-   * nodes.md, "Removing a node": nobody contacts a node that has left, so it waits if it knows the
-   * address of no other node. With these addresses it must end.
+   * known-limits.md: nobody contacts a node that has left, so it waits if it knows the address of
+   * no other node. With these addresses it must end.
    */
   private boolean learnsThatItHasLeft(Machine machine) {
     List<Machine> serving = site.serving();

@@ -21,6 +21,16 @@ import org.apache.pekko.http.javadsl.server.Route;
  * browser can reach the loopback interface in two ways. It can post a form to another origin. And
  * its owner can point the page's own host name at this machine (DNS rebinding), after which the
  * page can read the answers, too. Refused requests get 403. Thread-safe.
+ *
+ * <p>The origin check recognizes a foreign page by the headers {@code Sec-Fetch-Site} and {@code
+ * Origin}, and lets it send only GET and HEAD, whose answers the browser hides from the page.
+ * {@code AdminRoutes} always applies this check to requests without an access token.
+ *
+ * <p>The host check accepts an IP address, a name without a dot, the node's own host name, a name
+ * in {@link #SETTING}, and any name without a port. The server for operators applies it if it
+ * listens on loopback without tokens, except to its health checks. This check does not protect a
+ * server on port 80 or 443, or a server that listens on other addresses than loopback. Use access
+ * tokens for those servers.
  */
 public final class BrowserGuard {
 

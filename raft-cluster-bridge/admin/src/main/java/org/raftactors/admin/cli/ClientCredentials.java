@@ -14,6 +14,9 @@ import org.raftactors.security.TextFile;
 /**
  * The trusted certificate authorities and the bearer token of a command-line client, as its
  * environment variables name them.
+ *
+ * <p>The files of the authorities and of the token are read again while a command runs. Quotation
+ * marks around the token are ignored.
  */
 public final class ClientCredentials {
 

@@ -29,6 +29,9 @@ import picocli.CommandLine.Parameters;
  * Says what is wrong with a cluster or a partition. It asks all given nodes at once, since any of
  * them may hang or be cut off, and shows the view of the one that reaches the most others. It also
  * reports addresses that belong to different clusters, which no single node may know of.
+ *
+ * <p>If that node cannot reach another node but the command can, the command adds the view of the
+ * other node, which is then known to be cut off rather than down.
  */
 final class ExplainCommand {
 

@@ -51,6 +51,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Answers are JSON, but for the backup. Errors have the fields {@code error} and {@code message}
  * or {@code reason}; status 503 says that nothing was done, 504 that nobody knows.
+ *
+ * <p>This code serves the routes and the status page on the loopback interface:
+ *
+ * <pre>{@code
+ * Http.get(system)
+ *     .newServerAt("127.0.0.1", port)
+ *     .bind(new BrowserGuard(system).guard(AdminRoutes.of(system).orElse(AdminRoutes.page())));
+ * }</pre>
+ *
+ * <p>For HTTPS with the node's certificate, use {@code Security.httpsEngines}. If you serve the
+ * routes below a path, add that path to each address that you give to the command line.
  */
 public final class AdminRoutes {
 
@@ -86,6 +97,11 @@ public final class AdminRoutes {
    * The status page. It is a route of its own, since an application may have another use for its
    * paths. Its files hold no data: the browser fetches that from the routes of {@link #of}, which
    * must be served beside it, and asks for a bearer token if these answer 401.
+   *
+   * <p>While the page is visible, it refreshes itself 2 s after each answer. If a request fails or
+   * the data is 10 s old, the page turns grey and says "Stale". It keeps a token until its tab is
+   * closed, and loads nothing from other hosts. With {@code #p3} in its address, it shows partition
+   * 3 alone.
    *
    * @return {@code /} and its files below {@code /ui/}; rejects all other requests
    */

@@ -44,6 +44,10 @@ import org.slf4j.LoggerFactory;
  * The server that {@code raft-actors.admin.server.port} starts. It shares only the actor system
  * with the servers of the application, and does not follow their settings in {@code pekko.http}.
  * {@link OperatorServer} finds this class by its name.
+ *
+ * <p>It starts at the beginning of {@code RaftNode.start}, so it answers while the node waits for
+ * other nodes or for its disk. The node does not start if the port is in use, or if the certificate
+ * is unusable.
  */
 final class AdminServer implements OperatorServer {
 

@@ -62,8 +62,8 @@ public enum DataLoss implements Action {
     }
     on.say("wipe the disk of " + machine);
     machine.wipe();
-    // operating.md, "A cluster that began with one node": if no other node reaches such a founder
-    // in time, it creates a second cluster.
+    // known-limits.md, "A cluster that began with one node": if no other node reaches such a
+    // founder in time, it creates a second cluster.
     startAndReplace(on, machine, () -> !foundsAlone(site, machine) || isGreeted(site, machine));
     return true;
   }

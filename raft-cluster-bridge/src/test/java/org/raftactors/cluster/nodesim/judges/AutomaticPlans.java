@@ -97,7 +97,7 @@ public final class AutomaticPlans {
         .toList();
   }
 
-  /** placement.md: neighbours stay apart if their factors or their numbers of replicas differ. */
+  /** Neighbours stay apart if their factors or their numbers of replicas differ. */
   private List<ClusterPartition> mergeable() {
     List<ClusterPartition> ranges = ranges();
     for (int i = 1; i < ranges.size() && ranges.size() > FEWEST; i++) {

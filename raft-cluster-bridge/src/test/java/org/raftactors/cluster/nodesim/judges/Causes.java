@@ -30,7 +30,7 @@ final class Causes {
     /** Remoting is cut between the node and the asked node, which cannot always tell who is cut. */
     CUT("network-cut one-way-cut node-unreachable"),
     NODE_WAITS_FOR_ITS_START("node-starting"),
-    /** nodes.md, "New addresses": a node announces its address only after opening its store. */
+    /** known-limits.md: a node announces its address only after opening its store. */
     MOVED_NODE_WAITS_FOR_ITS_DISK("node-starting node-unreachable other-cluster"),
     DISK_BELOW_ITS_RESERVE("disk-full"),
     WRITE_HAS_FAILED("disk-failing"),

@@ -55,8 +55,8 @@ public final class Convergence {
   }
 
   /**
-   * nodes.md, "If the cluster refuses a change": a delayed request can admit a joiner after another
-   * node has refused it. The operator then starts the joiner again, and it must serve.
+   * known-limits.md: a delayed request can admit a joiner after another node has refused it. The
+   * operator then starts the joiner again, and it must serve.
    */
   private void startJoinersThatWereAdmittedLate() {
     for (Machine machine : site.machines()) {

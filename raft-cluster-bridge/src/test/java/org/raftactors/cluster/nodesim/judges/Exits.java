@@ -143,7 +143,7 @@ public final class Exits {
     if (site.marks(machine).contains(Mark.CLOCK_JUMPED)
         && machine.process().state().standstill().count() > 0
         && causes.stream().anyMatch(each -> each.getClass().getName().endsWith("StorageStalled"))) {
-      return; // operating.md, "Later starts": a write waits for the answers of the other nodes.
+      return; // known-limits.md: a write waits for the answers of the other nodes.
     }
     if (Applications.explain(site, causes)) {
       return; // state-machine.md, "When your code throws" and "Comparing what replicas write"

@@ -195,7 +195,7 @@ public final class Explanations {
     }
   }
 
-  /** deploying.md, "What the check means": the check cannot know of a move that begins later. */
+  /** known-limits.md: the check cannot know of a move that begins later. */
   private boolean hasMovedTo(
       Set<NodeId> nodes, List<Machine> staying, String key, Majorities.View before) {
     Majorities.View now = Majorities.View.newest(site).orElse(before);
@@ -224,9 +224,8 @@ public final class Explanations {
   }
 
   /**
-   * operating.md, "Stopping a node": the check sees only what the nodes have noticed. It misses
-   * cuts, disks with no failed write, disks that are about to fill, and defects that no call has
-   * met.
+   * known-limits.md: the check sees only what the nodes have noticed. It misses cuts, disks with no
+   * failed write, disks that are about to fill, and defects that no call has met.
    */
   private boolean hidesNoFault(Machine machine, List<Machine> staying, List<Machine> failed) {
     return (!site.marks(machine).contains(Mark.BAD_DISK) || failed.contains(machine))

@@ -165,7 +165,7 @@ record Hindrances(Site site, String cluster) {
             .noneMatch(replica -> replica.node().value().equals(machine.nodeId()));
   }
 
-  /** operating.md, "Later starts": such a node starts only with a new replica of that partition. */
+  /** known-limits.md: such a node starts only with a new replica of that partition. */
   boolean hasLostTheSystemPartition(Machine machine) {
     return (site.marks(machine).contains(Mark.JOINER) || isRebuilt(machine))
         && machine.isUp()
@@ -185,9 +185,9 @@ record Hindrances(Site site, String cluster) {
   }
 
   /**
-   * Tells whether a plan may wait for a machine. elastic.md, "Disk space": the room is not
-   * reserved. elastic.md, "Limits", and reshaping.md, "Failures during a plan": a move or a split
-   * can wait for a replica that has lost its state.
+   * Tells whether a plan may wait for a machine. known-limits.md: the room is not reserved, and a
+   * move can wait for a replica that has lost its state. reshaping.md, "Failures during a plan": so
+   * can a split.
    */
   boolean holdsUp(Machine machine, PartitionPlan plan) {
     boolean needsSnapshots =

@@ -459,8 +459,8 @@ final class Majorities {
   }
 
   /**
-   * operating.md, "Later starts": after a start or a resumption, a node waits for a majority of the
-   * nodes that have joined, or of the nodes that hold voters of other partitions than p0.
+   * known-limits.md: after a start or a resumption, a node waits for a majority of the nodes that
+   * have joined, or of the nodes that hold voters of other partitions than p0.
    */
   boolean canStart(Machine machine) {
     return groups.stream()

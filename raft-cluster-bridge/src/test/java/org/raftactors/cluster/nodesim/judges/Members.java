@@ -58,7 +58,7 @@ final class Members {
     } else if (!isKeptOut(joiner)) {
       Standstill.fail(site, "plans end", joiner + " does not get into its cluster");
     }
-    // nodes.md, "Adding a node": the operator must learn which node the joiner waits for.
+    // known-limits.md: the operator must learn which node the joiner waits for.
     Predicate<Finding> concerns =
         finding ->
             finding.code().equals("move-waits")
@@ -135,7 +135,7 @@ final class Members {
     return excuse != null;
   }
 
-  /** nodes.md, "If the cluster refuses a change": no running node has heard the founder. */
+  /** known-limits.md: no running node has heard the founder. */
   private static boolean isUnknown(MappedNode founder, Machine joiner, List<Machine> serving) {
     return founder.level() == 0
         && !founder.id().value().equals(joiner.settings().get(REPLACES))
@@ -143,7 +143,7 @@ final class Members {
             .noneMatch(each -> each.process().state().releases().wasHeard(founder.id()));
   }
 
-  /** nodes.md, "Adding a node": a joiner does not wait for a new voter that makes no progress. */
+  /** known-limits.md: a joiner does not wait for a new voter that makes no progress. */
   private boolean holdsUpTheMove(Machine machine, Machine at, List<Machine> group) {
     MappedReplica wanted =
         at.process().state().map().system().replicaOn(new NodeId(machine.nodeId()));

@@ -36,9 +36,9 @@ public final class Newcomers {
   }
 
   /**
-   * Judges a plan that has had its majorities for a whole calm, and has not ended. elastic.md, "If
-   * a plan is given up": the cluster gives up a move that makes no progress for {@code
-   * repair-after}. The default of that setting is longer than a calm.
+   * Judges a plan that has had its majorities for a whole calm, and has not ended. The cluster
+   * gives up a move that makes no progress for {@code repair-after}. The default of that setting is
+   * longer than a calm.
    */
   static void demandThatNoneIsDown(Site site, Machine at, PartitionPlan plan) {
     List<Machine> down =

@@ -114,7 +114,7 @@ final class PlanClaims {
         .anyMatch(each -> troubles.isWell(each) && Troubles.mapOf(each).version() == map.version());
   }
 
-  /** placement.md, "Balancing": these are the lasting reasons not to move a healthy partition. */
+  /** These are the lasting reasons not to move a healthy partition. */
   private boolean isLeftAlone(Finding finding, int factor) {
     return finding.severity() == Finding.Severity.INFO
         && (factor < 3 || !map.isBalancing() || map.settings().containsKey(ClusterMap.HELD));

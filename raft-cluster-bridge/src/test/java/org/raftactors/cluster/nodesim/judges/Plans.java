@@ -113,10 +113,7 @@ public final class Plans {
     return site.serving().stream().filter(new Troubles(site)::isWell).findFirst();
   }
 
-  /**
-   * elastic.md: a named partition can be removed even if it has no leader, or its plan stands
-   * still.
-   */
+  /** A named partition can be removed even if it has no leader, or its plan stands still. */
   private void demandTheRemoval(PartitionPlan plan) {
     Supplier<Optional<Machine>> listing =
         () ->
@@ -158,7 +155,7 @@ public final class Plans {
                     .findFirst());
   }
 
-  /** nodes.md, "If the cluster refuses a change": a node whose map lags refuses changes. */
+  /** A node whose map lags refuses changes. */
   static Stream<Machine> ableToAnswer(Site site, List<Machine> group) {
     List<Machine> serving = group.stream().filter(site.serving()::contains).toList();
     ToLongFunction<Machine> version = each -> each.process().state().map().version();

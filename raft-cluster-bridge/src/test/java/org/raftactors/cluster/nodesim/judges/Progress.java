@@ -219,7 +219,7 @@ public final class Progress {
         || (isUnable && demand.voters().stream().anyMatch(each -> isHeldBack(each, majorities)))) {
       excuse = "no majority of the nodes"; // operating.md, "Later starts"
     } else if (majorities.awaitsTheMap(machine)) {
-      excuse = "the node awaits the map"; // the same section
+      excuse = "the node awaits the map"; // known-limits.md, "Starts"
     } else if (majorities.awaitsAFounder(machine)) {
       excuse = "the first start lacks a founder"; // operating.md, "The first start"
     } else if (majorities.lacksRoomForTheMap(machine, owner.id())
@@ -232,16 +232,15 @@ public final class Progress {
     } else if (majorities.losesAVoter(
             owner.id(), demand.voters(), demand.madeAt() + UNTIL_NOTICED.toNanos())
         && majorities.needsAVoterOnASlowNetwork(machine, owner)) {
-      excuse = "a remaining voter has a slow network"; // placement.md, "Nodes with bad disks"
+      excuse = "a remaining voter has a slow network"; // known-limits.md, "Moves"
     } else if (majorities.losesAVoterThatSeemedFull(machine, owner, demand.voters())) {
       excuse = "a voter without room was taken away"; // the same section
     } else if (isReshaped && isUnable) {
       excuse = "a split or merge lacks a majority"; // reshaping.md, "Failures during a plan"
     } else if (majorities.dependsOnABadApplication(machine, owner, demand.voters())) {
-      excuse =
-          "a bad application has shown after a move"; // placement.md, "Nodes with bad applications"
+      excuse = "a bad application has shown after a move"; // known-limits.md, "Moves"
     } else if (cannotLearnTheRange(demand, majorities)) {
-      excuse = "no node has the new range"; // the same section
+      excuse = "no node has the new range"; // reshaping.md, "Failures during a plan"
     } else if (majorities.needsAVoterWithAnEarlierMap(machine, owner.id())) {
       excuse = "a voter lacks the map"; // known-limits.md, "A power cut"
     } else if (majorities.needsAVoterWithoutRoomForASnapshot(machine, owner.id())) {

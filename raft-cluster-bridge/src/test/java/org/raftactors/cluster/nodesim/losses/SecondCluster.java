@@ -65,7 +65,7 @@ final class SecondCluster {
     }
   }
 
-  /** nodes.md: reusing both an address and a node id can stop a node from starting. */
+  /** known-limits.md: reusing both an address and a node id can stop a node from starting. */
   private static void judge(Site site, Machine.Exit exit, boolean takesTheId) {
     if (takesTheId && exit.code() == 78) {
       site.world().count("second cluster refused for its node id");
