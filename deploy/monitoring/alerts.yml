@@ -4,6 +4,7 @@ groups:
   - name: raft-actors
     rules:
       # A series ends when its scrape fails, so no other critical rule can fire for such a cluster.
+      # If you remove a cluster on purpose, silence this alert for a week.
       - alert: RaftClusterDown
         expr: count by (job) (last_over_time(raft_leaders[7d])) unless count by (job) (raft_leaders)
         for: 2m
