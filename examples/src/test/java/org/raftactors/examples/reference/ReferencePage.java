@@ -37,7 +37,18 @@ public final class ReferencePage {
    * @param text the whole page, as the sources give it today
    */
   public static void check(String name, Class<?> test, String text) throws IOException {
-    Path page = project().resolve(MANUAL).resolve(name);
+    check(Path.of(MANUAL, name), test, text);
+  }
+
+  /**
+   * Does the same for a page anywhere in the project.
+   *
+   * @param file the path from the project's root, such as {@code examples/COMMANDS.md}
+   * @param test the test that generates the page
+   * @param text the whole page, as the sources give it today
+   */
+  public static void check(Path file, Class<?> test, String text) throws IOException {
+    Path page = project().resolve(file);
     String command =
         "mvn test -Dtest=%s -Dsurefire.failIfNoSpecifiedTests=false -D%s=true"
             .formatted(test.getSimpleName(), UPDATE);
@@ -48,7 +59,7 @@ public final class ReferencePage {
       Files.writeString(page, expected);
     }
     assertThat(page)
-        .as("%s/%s must match its sources. To rewrite it, run: %s", MANUAL, name, command)
+        .as("%s must match its sources. To rewrite it, run: %s", file, command)
         .usingCharset(StandardCharsets.UTF_8)
         .hasContent(expected);
   }

@@ -3,12 +3,20 @@ package org.raftactors.examples.tools;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -20,8 +28,12 @@ import org.raftactors.examples.kv.KvNode;
 import org.raftactors.examples.process.Programs;
 import org.raftactors.examples.reference.ReferencePage;
 import org.raftactors.examples.simulation.Simulate;
+import org.raftactors.journal.admin.JournalTool;
 
-/** Generates the reference of all commands from what they print for {@code --help}. */
+/**
+ * Generates the reference of all commands from what they print for {@code --help}. The commands for
+ * operators go into the manual, and the other scripts into a page beside the examples.
+ */
 class CommandsPageTest {
 
   private static final Path BIN = ReferencePage.project().resolve("examples/bin");
@@ -29,20 +41,63 @@ class CommandsPageTest {
   private static final Pattern CODE =
       Pattern.compile("(?<![\\w-])--[a-z][a-z-]*|\\b[A-Z]+(_[A-Z]+)+|\\bhttps?://\\S*[^\\s.,]");
 
-  private static final String INTRODUCTION =
+  /** An option that so many commands explain in the same words is explained only once. */
+  private static final int SHARED_BY = 3;
+
+  private static final String OPERATORS =
       """
       # Commands
 
-      This page lists every script in `examples/bin` with its options and exit statuses. The scripts print the same text
-      when you add `--help`. If you are new here, first [run a cluster](start.md) with `kv-cluster`. Then read and write keys
-      with `kv`, and look at the cluster with `kv-admin`.
+      This page lists the commands for operators with their options. Each command prints the same text when you add `--help`.
+      The example service has them in the script `examples/bin/kv-admin`, so this manual calls the program `kv-admin`. For your
+      own service, run the program from the jars of that service, which must include `raft-cluster-admin`:
+
+      ```sh
+      java -cp 'lib/*' org.raftactors.admin.cli.AdminTool nodes --nodes http://127.0.0.1:8558
+      ```
+
+      That program calls itself `raft-admin` in its help and messages, and takes its nodes from `RAFT_NODES` instead of
+      `KV_NODES`. The commands `get`, `log-archive restore` and `log-archive check` run your state machine. To use them, start
+      `AdminTool` from a program of your own, with `withGet` or `withApplications`. For the replicated journal, run
+      [`journal-admin`](#journal-admin) instead.
+
+      The other scripts of the examples have [their own page](../examples/COMMANDS.md).
+      """;
+
+  private static final String SHARED_OPTIONS =
+      """
+
+      ### Shared options
+
+      Several commands have the following options. The usage of each command shows which of them it takes. If a command
+      gives such an option another meaning, the command's own table says so.
+      """;
+
+  private static final String JOURNAL =
+      """
+
+      ## journal-admin
+
+      The program `org.raftactors.journal.JournalAdmin` calls itself `journal-admin`. It has all commands of `kv-admin`
+      except `get`, and takes its nodes from `RAFT_NODES`. It also has the following commands for the
+      [replicated journal](journal.md). Run it with the class path, the configuration and the environment of your
+      application. [Imports and exports](journal-import.md) have no command, because your application runs them.
+      """;
+
+  private static final String EXAMPLES =
+      """
+      # Scripts of the examples
+
+      This page lists the scripts in `examples/bin` with their options and exit statuses. The scripts print the same text
+      when you add `--help`. If you are new here, first [run a cluster](../src-docs/start.md) with `kv-cluster`. Then read and
+      write keys with `kv`, and look at the cluster with `kv-admin`, which the manual describes.
 
       | Script | Use it to |
       |---|---|
       | [`kv-cluster`](#kv-cluster) | start three nodes of the example key-value service on one machine |
       | [`kv-node`](#kv-node) | run one node of that service |
       | [`kv`](#kv) | read and write keys |
-      | [`kv-admin`](#kv-admin) | look at, change, back up and recover a cluster |
+      | [`kv-admin`](../src-docs/commands.md#kv-admin) | look at, change, back up and recover a cluster |
       | [`shop`](#shop) | start three processes of a shop that uses Pekko Persistence |
       | [`demo`](#demo) | watch three nodes in one process replace their leader |
       | [`benchmark`](#benchmark) | measure speed on your machine |
@@ -54,96 +109,157 @@ class CommandsPageTest {
       `kv-cluster`, `shop` and `demo` build the project if necessary. The other scripts need a finished build, and end with status 1
       if the build or Java 17 is missing. The environment variable `JAVA_HOME` chooses the Java installation, `JAVA_OPTS` passes
       options to the JVM, and `KV_LOG_LEVEL` sets the level of the log. With `KV_BUILD=never`, no script builds anything.
-
-      `kv-admin` is the library's command line for operators, set up for the example service. For your own service, run
-      `java -cp 'lib/*' org.raftactors.admin.cli.AdminTool`, with the jars of your service in `lib`. That program calls itself
-      `raft-admin` in its help and messages, but there is no script of that name. It has all commands of `kv-admin` except
-      `get`, and takes its nodes from `RAFT_NODES` instead of `KV_NODES`.
       """;
 
-  private final StringBuilder page = new StringBuilder(INTRODUCTION);
+  private static final String CHAOS_NODES =
+      """
+
+      ## chaos-node
+
+      This script is `kv-node` with further HTTP routes, which only `chaos` uses. It has the same options and exit statuses.
+
+      ## chaos-journal-node
+
+      This script runs one member of the application of `chaos --workload journal`. Only `chaos` starts it.
+      """;
+
+  /** A row of a list in a help text, such as an option with its meaning. */
+  private record Row(String term, String text) {}
+
+  private final StringBuilder page = new StringBuilder();
+
+  /** The options that the page has explained once for all commands. */
+  private final Set<Row> shared = new HashSet<>();
 
   @Test
-  void page_showsTheHelpOfEveryScript() throws Throwable {
+  void manualPage_showsTheHelpOfEveryCommandForOperators() throws Throwable {
+    String overview = printed(() -> KvHelp.admin(""));
+    Map<String, String> commands = adminCommands("", overview);
+    page.append(OPERATORS);
+    section("## kv-admin", overview);
+    sharedOptions(commands.values());
+    commands.forEach((command, help) -> section("### kv-admin " + command, help));
+    page.append(JOURNAL);
+    for (Row command : list("Commands", journalAdmin("--help"))) {
+      if (!commands.containsKey(command.term())) {
+        section("### journal-admin " + command.term(), journalAdmin(command.term(), "--help"));
+      }
+    }
+    ReferencePage.check("commands.md", getClass(), page.toString());
+  }
+
+  @Test
+  void examplesPage_showsTheHelpOfEveryOtherScript() throws Throwable {
+    page.append(EXAMPLES);
     section("## kv-cluster", script("kv-cluster"));
     section("## kv-node", printed(() -> KvNode.main(HELP)));
     section("## kv", printed(KvHelp::kv));
-    admin("");
     section("## shop", script("shop"));
     section("### shop bench", script("shop", "bench"));
     section("## demo", script("demo"));
     section("## benchmark", printed(() -> Benchmark.main(HELP)));
     section("## beside-etcd", script("beside-etcd"));
     section("## chaos", printed(() -> Chaos.main(HELP)));
-    section(
-        "## chaos-node",
-        "This script is `kv-node` with further HTTP routes, which only `chaos` uses. It has the"
-            + " same options and exit statuses.");
-    section(
-        "## chaos-journal-node",
-        "This script runs one member of the application of `chaos --workload journal`. Only `chaos`"
-            + " starts it.");
+    page.append(CHAOS_NODES);
     section("## simulate", printed(() -> Simulate.main(HELP)));
     try (Stream<Path> files = Files.list(BIN)) {
-      assertThat(files.filter(Files::isExecutable))
+      assertThat(files.filter(file -> Files.isExecutable(file) && !file.endsWith("kv-admin")))
           .allSatisfy(file -> assertThat(page).contains("\n## " + file.getFileName() + "\n"));
     }
-    ReferencePage.check("commands.md", getClass(), page.toString());
+    ReferencePage.check(Path.of("examples/COMMANDS.md"), getClass(), page.toString());
   }
 
-  private void admin(String command) throws Throwable {
-    String help = printed(() -> KvHelp.admin(command));
-    section((command.isEmpty() ? "## " : "### ") + ("kv-admin " + command).strip(), help);
-    for (String block : help.split("\n\n", -1)) {
-      if (block.startsWith("Commands:")) {
-        for (String[] row : rows(block)) {
-          admin((command + " " + row[0]).strip());
-        }
-      }
+  /** Returns the help of each command that a help text lists, followed by that of its steps. */
+  private static Map<String, String> adminCommands(String parent, String help) throws Throwable {
+    Map<String, String> commands = new LinkedHashMap<>();
+    for (Row row : list("Commands", help)) {
+      String command = (parent + " " + row.term()).strip();
+      String own = printed(() -> KvHelp.admin(command));
+      commands.put(command, own);
+      commands.putAll(adminCommands(command, own));
     }
+    return commands;
+  }
+
+  private static String journalAdmin(String... arguments) throws Throwable {
+    return printed(
+        () ->
+            new JournalTool(ConfigFactory::empty, System.out, System.err).run(List.of(arguments)));
+  }
+
+  /** Explains the options that many commands share, so that later tables leave them out. */
+  private void sharedOptions(Collection<String> helps) {
+    List<Row> all = helps.stream().flatMap(help -> list("Options", help).stream()).toList();
+    List<Row> options =
+        all.stream()
+            .filter(option -> Collections.frequency(all, option) >= SHARED_BY)
+            .distinct()
+            .sorted(Comparator.comparing(Row::term))
+            .toList();
+    assertThat(options.stream().map(Row::term)).doesNotHaveDuplicates();
+    page.append(SHARED_OPTIONS);
+    table("### Shared options", "Options", options);
+    shared.addAll(options);
   }
 
   /** Turns the usage into code, indented lists into tables, and keeps the paragraphs. */
   private void section(String heading, String help) {
     page.append('\n').append(heading).append('\n');
-    for (String block : help.strip().split("\n\n+", -1)) {
-      page.append('\n');
+    for (String block : blocks(help)) {
       if (block.startsWith("Usage:")) {
-        page.append("```text\n")
+        page.append("\n```text\n")
             .append(
                 block
                     .replaceAll("(?m)^(Usage: | {7})", "")
                     .replaceAll("(.{80,}?) (?=\\[-)", "$1\n    "))
             .append("\n```\n");
       } else if (block.contains(":\n  ")) {
-        String title = block.substring(0, block.indexOf(":\n"));
-        page.append("| %s | Meaning |\n|---|---|\n".formatted(title));
-        for (String[] row : rows(block)) {
-          assertThat(row[1]).as("the help of %s in %s", row[0], heading).endsWith(".");
-          String link =
-              "[`%s`](#%s-%1$s)"
-                  .formatted(row[0], heading.replaceFirst("#+ ", "").replace(' ', '-'));
-          String term = title.equals("Commands") ? link : "`" + row[0] + "`";
-          page.append(
-              "| %s | %s |\n"
-                  .formatted(term.replace("|", "\\|"), prose(row[1]).replace("|", "\\|")));
+        List<Row> own = rows(block).stream().filter(row -> !shared.contains(row)).toList();
+        if (!own.isEmpty()) {
+          table(heading, block.substring(0, block.indexOf(":\n")), own);
         }
       } else {
-        page.append(prose(block)).append('\n');
+        page.append('\n').append(prose(block)).append('\n');
       }
     }
   }
 
-  /** Returns the term and the text of each row of a list. Deeper lines continue a row. */
-  private static List<String[]> rows(String block) {
-    List<String[]> rows = new ArrayList<>();
+  private void table(String heading, String title, List<Row> rows) {
+    page.append("\n| %s | Meaning |\n|---|---|\n".formatted(title));
+    for (Row row : rows) {
+      assertThat(row.text()).as("the help of %s in %s", row.term(), heading).endsWith(".");
+      String link =
+          "[`%s`](#%s-%1$s)"
+              .formatted(row.term(), heading.replaceFirst("#+ ", "").replace(' ', '-'));
+      String term = title.equals("Commands") ? link : "`" + row.term() + "`";
+      page.append(
+          "| %s | %s |\n"
+              .formatted(term.replace("|", "\\|"), prose(row.text()).replace("|", "\\|")));
+    }
+  }
+
+  private static List<String> blocks(String help) {
+    return List.of(help.strip().split("\n\n+", -1));
+  }
+
+  /** Returns the rows of the list with this title, or no rows if the help has no such list. */
+  private static List<Row> list(String title, String help) {
+    return blocks(help).stream()
+        .filter(block -> block.startsWith(title + ":\n"))
+        .flatMap(block -> rows(block).stream())
+        .toList();
+  }
+
+  /** Returns the rows of a list. Deeper lines continue a row. */
+  private static List<Row> rows(String block) {
+    List<Row> rows = new ArrayList<>();
     for (String line : block.lines().skip(1).toList()) {
       if (line.startsWith(" ".repeat(7))) {
-        String[] last = rows.get(rows.size() - 1);
-        last[1] = (last[1] + " " + line.strip()).strip();
+        Row last = rows.remove(rows.size() - 1);
+        rows.add(new Row(last.term(), (last.text() + " " + line.strip()).strip()));
       } else {
         String[] parts = line.strip().split(" {2,}", 2);
-        rows.add(new String[] {parts[0], parts.length == 2 ? parts[1] : ""});
+        rows.add(new Row(parts[0], parts.length == 2 ? parts[1] : ""));
       }
     }
     return rows;
