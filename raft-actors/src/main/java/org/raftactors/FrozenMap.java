@@ -237,6 +237,9 @@ public final class FrozenMap<K, V> {
    * #restore} reads. Closing the view closes the frozen entries. Join the views of several maps
    * with {@link SnapshotView#andThen}.
    *
+   * <p>The format has one byte with the version 1, the number of entries, and then each key and
+   * each value after its length. The numbers have four bytes, in big-endian order.
+   *
    * @param keys encodes the keys, on the thread that writes the view
    * @param values encodes the values, on the same thread
    * @return a view for {@link StateMachine#snapshot}

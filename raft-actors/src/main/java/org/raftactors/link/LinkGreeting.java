@@ -4,7 +4,11 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import org.raftactors.codec.LinkAddress;
 
-/** The first bytes on a link: what it is, and the token of the actor system that it leads to. */
+/**
+ * The first bytes on a link: what it is, and the token of the actor system that it leads to.
+ *
+ * <p>They are the letters {@code RAFL}, the version (byte), and the token (two big-endian longs).
+ */
 final class LinkGreeting {
 
   static final int BYTES = Integer.BYTES + 1 + 2 * Long.BYTES;

@@ -14,6 +14,8 @@ import org.apache.pekko.annotation.InternalApi;
  * empty. So a disk without room for a snapshot can still store the verdict. The name sorts after
  * all snapshots, so no release prunes it.
  *
+ * <p>Release 0.3.0 takes the file for a damaged snapshot.
+ *
  * @param byWrites true if the same entries have caused other writes, false if the entries differ
  * @param equalAt the highest index at which the state is known to be right, or 0
  * @param differsAt the lowest index at which the state is known to be wrong

@@ -10,6 +10,9 @@ import org.raftactors.PartitionId;
 /**
  * The name of a base, without the cluster's id before it.
  *
+ * <p>The name is {@code base.PARTITION.TERM.NUMBER.INDEX.ID}, where the term and the number are
+ * those of the stamp. The object is an unchanged snapshot file.
+ *
  * @param stamp that of the first segment after the base was asked for
  * @param index of the last entry that the snapshot includes
  * @param id random, so that no name is written twice

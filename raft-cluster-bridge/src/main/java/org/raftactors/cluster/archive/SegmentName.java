@@ -11,6 +11,11 @@ import java.util.regex.Pattern;
  * The name of a segment, without the cluster's id before it. It tells enough that a listing shows
  * the chain and all restore points.
  *
+ * <p>The name is {@code segment.TERM.NUMBER.MILLIS.ID.PREVIOUS.MARKS}. The term is the archiver's
+ * term in the system partition, and the number counts the segments. The first mark is {@code f} for
+ * a full table, or {@code c} for a table with only the changed lines. The second mark is {@code p}
+ * for a restore point, or else {@code n}.
+ *
  * @param millis the archiver's wall clock at the instant of the round
  * @param id random, so that no name is written twice
  * @param previous the id of the predecessor, which has the previous number

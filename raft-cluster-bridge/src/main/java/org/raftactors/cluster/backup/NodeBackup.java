@@ -37,6 +37,10 @@ import org.raftactors.snapshot.SnapshotStore;
  * The cluster as it is backed up from one node: by snapshots that its own replicas take, and by
  * copies of those that other nodes take where it has none. Splits and merges go on meanwhile: see
  * {@link Coverage}. Nothing of it is durable, and each step follows the one before.
+ *
+ * <p>A backup during which the cluster reaches format level 5 is given up, because its header would
+ * let release 0.3.0 in. Below that level, the level is therefore confirmed with the system
+ * partition after the last snapshot. So data of level 5 needs no protection of its own in backups.
  */
 public final class NodeBackup implements BackupSelection {
 

@@ -16,7 +16,13 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.util.Hashes;
 
-/** Reports and plans as JSON, which operators carry from one machine to another. */
+/**
+ * Reports and plans as JSON, which operators carry from one machine to another.
+ *
+ * <p>A file is one object with the fields {@code kind}, {@code version} and {@code checksum},
+ * followed by the fields of its record. The checksum is the first half of the SHA-256 hash of the
+ * record's JSON, in hexadecimal digits.
+ */
 final class RecoveryFiles {
 
   private static final JsonMapper JSON =

@@ -23,6 +23,11 @@ import org.raftactors.core.post.Packet;
  * A snapshot is the version, and three {@code FrozenMap} snapshots with pairs as keys. Their values
  * are the last number sent, the list of waiting letters, and the last letter received followed by
  * the bytes of its result.
+ *
+ * <p>The version is one byte with the value 1. A packet stands inside the application's own
+ * commands, and the snapshot inside the application's state, so neither needs a format level. The
+ * exception is the packet of kind 7, which enters a log only at level 5. The bounds of an outbox
+ * decide how commands are applied, so they must never change.
  */
 final class OutboxFormat {
   static final int VERSION = 1;

@@ -18,6 +18,10 @@ import scala.jdk.javaapi.OptionConverters;
 /**
  * Turns events, snapshots and durable states into the bytes that the journal stores, and back, with
  * the serializers of the actor system. What a serializer throws passes unchanged.
+ *
+ * <p>These bytes are the version, Pekko's writer id, the manifest of the event adapter, the value,
+ * a flag, and the metadata if the flag is set. The value and the metadata each consist of the id of
+ * their serializer, its manifest and its bytes. {@link Out} writes the fields.
  */
 public final class Bodies {
 

@@ -5,7 +5,19 @@ import org.raftactors.Codec;
 import org.raftactors.journal.machine.In;
 import org.raftactors.journal.machine.Out;
 
-/** An answer of the leases' state machine. */
+/**
+ * An answer of the leases' state machine.
+ *
+ * <p>Its bytes are the version 1, the kind and its fields, as in a {@link LeaseCommand}.
+ *
+ * <pre>
+ * 0 granted   grant number
+ * 1 held      owner name
+ * 2 renewed   count and numbers of the grants that had ended
+ * 3 full      nothing
+ * 4 not held  nothing
+ * </pre>
+ */
 public sealed interface LeaseAnswer {
 
   /** The format of answers. */

@@ -10,6 +10,15 @@ import org.raftactors.journal.machine.Out;
 /**
  * A command of the leases' state machine. Each may be applied late or several times. A holder has a
  * random id, and numbers its attempts to acquire the lease.
+ *
+ * <p>Its bytes are the version 1, the kind and its fields, as {@link Out} writes them. A holder's
+ * id has 16 bytes, a grant number is a fixed number, and a duration is in milliseconds.
+ *
+ * <pre>
+ * 0 acquire  name of the lease, owner name, holder's id, number of the attempt, duration
+ * 1 renew    count of grants, grant numbers
+ * 2 release  name of the lease, holder's id, number of the attempt
+ * </pre>
  */
 public sealed interface LeaseCommand {
 

@@ -26,6 +26,14 @@ import org.raftactors.journal.machine.Out;
  * Keeps the leases that are held. A lease that is released or has expired leaves nothing behind,
  * because all leases take their grant numbers from one counter. A query names a lease, and is
  * answered with its owner as of the last command.
+ *
+ * <p>A query is the version 1 and the name of the lease. A snapshot is the version 1, the last
+ * grant number and the count of grants. For each grant, the fields of its {@link Acquire}, its
+ * number and its expiry in milliseconds follow. Grant numbers and expiries have eight bytes, in
+ * big-endian order.
+ *
+ * <p>The bound of 64 MiB for all leases, and the way in which it is counted, decide how commands
+ * are applied. So they must never change.
  */
 public final class LeaseMachine implements StateMachine<LeaseCommand, String, LeaseAnswer> {
 

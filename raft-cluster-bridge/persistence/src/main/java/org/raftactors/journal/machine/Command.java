@@ -10,6 +10,9 @@ import org.raftactors.core.step.StepBound;
  * A command of the journal. Every command is safe to retry, and a late copy changes nothing that
  * was written after the first copy. A write id is a random number that tells a retry from the
  * command of another writer.
+ *
+ * <p>Its bytes are the version, the number of its kind, and the components of its record in their
+ * order, as {@link Out} writes them.
  */
 public sealed interface Command {
 

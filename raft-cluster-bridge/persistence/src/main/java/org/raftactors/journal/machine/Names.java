@@ -9,6 +9,24 @@ import org.raftactors.state.RowRange;
 /**
  * The names of a slice's rows. A name is a letter for its kind, a text with its length, and numbers
  * that sort by their bytes. {@link Index} has the letters of the indexes.
+ *
+ * <p>The letter, the text and the numbers of each kind, and the value of its row, are:
+ *
+ * <pre>
+ * h      persistence id                    the highest sequence number, and the number up to which
+ *                                          events are deleted
+ * e      persistence id, sequence number   an event, as {@link Stored}
+ * d      persistence id                    the newest revision of a durable state or its deletion,
+ *                                          as {@link Stored}
+ * s      persistence id, sequence number   a {@link Snapshot}, without its parts
+ * p      persistence id, write id, part    a part of a snapshot
+ * u      persistence id, write id          the mark of a save that is not finished
+ * x      persistence id                    {@link Hidden}, from format level 5 on
+ * z      persistence id                    {@link Erasure}, from format level 5 on
+ * t y n  tag, entity type or "", stamp     an entry of an index of events or of their ids
+ * T Y N  tag, entity type or "", stamp     the same for durable states
+ * c      nothing                           the stamp of the slice's newest change
+ * </pre>
  */
 final class Names {
 

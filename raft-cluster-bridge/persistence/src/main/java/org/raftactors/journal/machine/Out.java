@@ -9,7 +9,14 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.apache.pekko.util.ByteString;
 
-/** Writes the fields of the journal's stored formats. {@link In} reads them. */
+/**
+ * Writes the fields of the journal's stored formats. {@link In} reads them.
+ *
+ * <p>A number has seven bits in each byte, the lowest bits first. A text is its length and its
+ * bytes in UTF-8, and a list is its size and its elements. A fixed number has eight bytes in
+ * big-endian order, and an id is two fixed numbers. Commands, queries, answers and other values
+ * that have a codec of {@link In#codec} begin with the version 1.
+ */
 public final class Out {
 
   private byte[] bytes = new byte[64];

@@ -6,6 +6,9 @@ import org.raftactors.KeySpace;
 /**
  * Pekko assigns each persistence id to one of 1,024 slices. Each slice is one key of the cluster,
  * so all rows of an entity stay in one partition. The keys are part of the stored format.
+ *
+ * <p>The key of slice <i>s</i> is the first of the texts {@code s/0}, {@code s/1} and so on whose
+ * position in a key space of 16 partitions lies in the <i>s</i>-th 1,024th of all positions.
  */
 public final class Slices {
 

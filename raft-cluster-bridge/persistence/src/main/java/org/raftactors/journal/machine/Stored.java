@@ -6,6 +6,9 @@ import org.raftactors.Codec;
 /**
  * A stored event or durable state. In an index of ids, only the id and the stamp have a meaning.
  *
+ * <p>Its bytes are the version and the components in their order, as {@link Out} writes them. A
+ * change is its time, its list of tags and its bytes.
+ *
  * @param id the persistence id
  * @param number the sequence number or the revision
  * @param stamp its place among the changes of its slice

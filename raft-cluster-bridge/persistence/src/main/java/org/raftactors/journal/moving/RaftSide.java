@@ -28,6 +28,9 @@ import scala.Option;
 /**
  * The replicated journal. An import marks its write ids, and changes only entities whose newest
  * writes have that mark. So a run after the switch cannot overwrite what the application wrote.
+ *
+ * <p>A write id is usually a random UUID. The mark replaces its first eight bytes with the six
+ * letters {@code import} and two zero bytes.
  */
 final class RaftSide implements Side {
 

@@ -27,8 +27,8 @@ import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.Span;
 
 /**
- * The complete table of a segment. It is read by the layout of formats.md, without the code of the
- * archiver.
+ * The complete table of a segment. It is read by the layout in the comment of {@code Segment},
+ * without the code of the archiver.
  *
  * @param name of the object
  * @param predecessor null for the first segment of a chain

@@ -14,7 +14,8 @@ import org.raftactors.cluster.nodesim.state.DiskLedger;
 
 /**
  * The accounts and the stored messages in the snapshots of all partitions. They are read by the
- * layout of formats.md, without the product's code for rows or messages.
+ * layouts in the comments of {@code SnapshotWriter} and {@code LetterRows}, without the product's
+ * code for rows or messages.
  */
 public final class Books {
 

@@ -18,6 +18,11 @@ import org.raftactors.state.storage.Reader;
  * name:  length of the other key (4 bytes), other key, number of a waiting letter or else 0 (8)
  * value: number, time, previous hash, hash (8 bytes each), the command of a waiting letter
  * </pre>
+ *
+ * <p>Sending cannot wait for a format level, because it is the state machine's decision. The first
+ * letter keeps release 0.3.0 from joining and raises the level to 5, and no letter is delivered
+ * before that. The bounds on letters and their hashes decide how commands are applied, so they must
+ * never change.
  */
 record LetterRows(Call call) {
 

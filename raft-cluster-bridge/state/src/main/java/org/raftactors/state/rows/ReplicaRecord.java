@@ -10,6 +10,16 @@ import org.jspecify.annotations.Nullable;
  * Tells which rows belong to a replica, and up to which entry they are applied. It is written in
  * the same batch as the rows.
  *
+ * <p>Its bytes are big-endian:
+ *
+ * <pre>
+ * version (1 byte), key space (4), index (8), clock (8), length of the digest (4), digest,
+ * number of extents (4), and for each extent its space (8) and its last position (8)
+ * </pre>
+ *
+ * <p>A record of an unknown version is not refused but deleted with its rows, and the replica then
+ * restores a snapshot. So a new version of the record needs no format level.
+ *
  * @param keySpace the number of partitions of the key space that gave the rows their positions
  * @param index the last applied entry
  * @param clock the partition's clock

@@ -21,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Each CRC is the CRC-32C of all bytes before it. Rows are ordered as in the database.
+ *
+ * <p>The snapshot holds no spaces or positions, so it can be restored on any node and into any key
+ * space. It has version 2 if the state has sent or received a message, and otherwise version 1. A
+ * seed is the first snapshot of a partition that a split has made. With the seed's random id, the
+ * new replica takes over the rows that its parent has left on the same node, instead of copying
+ * them.
  */
 final class SnapshotWriter {
 

@@ -12,7 +12,12 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** Reads and writes the meta column family: who the store is, and its persistence ids. */
+/**
+ * Reads and writes the meta column family: who the store is, and its persistence ids.
+ *
+ * <p>The format version is stored as an int, and the store id as two longs, all big-endian. {@link
+ * StoreKeys} has the keys of these entries. Each persistence id has an {@link IdEntry}.
+ */
 final class MetaTable {
 
   /** Version of everything in the database together; records and entries have their own, too. */
