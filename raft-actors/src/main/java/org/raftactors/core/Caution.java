@@ -17,6 +17,17 @@ import org.raftactors.core.message.PreVoteRequest;
  * since it led. The restriction ends when an entry of a later term is committed here, because that
  * entry follows everything that was committed before.
  *
+ * <p>Restricting votes is sufficient, because the lost write can only have appended entries or
+ * compacted the log. A write that changes the term, the vote or the members, or that replaces
+ * entries, is acknowledged only after the store's high-water mark covers it.
+ *
+ * <p>Each voter reveals the end of its log in its pre-vote requests, and a former leader also
+ * states there that it has not restarted since it led. Only requests from a term after the term of
+ * the lost write count. Until a voter has reached such a term, it could still accept entries from
+ * the old leader. A replica therefore sends pre-vote requests only when its term is durable. Some
+ * replicas never stand for election, such as a learner that has not heard of its promotion. Such a
+ * replica sends a pre-vote request to each cautious replica that asks for its vote.
+ *
  * <p>Nothing here is durable. The next start is just as cautious, until the journal is trusted.
  *
  * <p>The test resource {@code models/caution.pml} is a model of these rules, and must change with

@@ -6,6 +6,18 @@ package org.raftactors.core;
  *
  * <p>A replica that cannot serve clients lets others lead: it waits some election time-outs longer
  * before it campaigns. If it leads all the same, it refuses requests and hands leadership over.
+ *
+ * <p>The state machine cannot serve while it has not started, hangs, or lacks its state. As a
+ * follower, the replica then answers {@code NOT_LEADER} with the name of the leader. It lets three
+ * election timeouts pass before it stands for election. The same delay applies to a replica that is
+ * still applying its log after a start, and to a replica on a drained node. A leader that makes no
+ * progress, although a majority answers it, steps down and lets the other voters stand first
+ * ({@link Standstill}).
+ *
+ * <p>One kind of replica waits much longer still. If a replica received its whole log as a snapshot
+ * and has lost that snapshot, it does not know the timestamp of its last entry. As a leader, it
+ * could make the log time go back. It can safely leave the election to others, because every
+ * majority includes a voter that wrote that entry itself.
  */
 final class OwnMachine {
 

@@ -1,4 +1,4 @@
-/** The recipes of src-docs/recipes.md. They use only the public API, and are meant to be copied. */
+/** The recipes of examples/RECIPES.md. They use only the public API, and are meant to be copied. */
 @NullMarked
 package org.raftactors.examples.recipes;
 

@@ -60,6 +60,10 @@ import org.slf4j.event.Level;
  * node has one; it works where the system partition is led from, and each time confirms first that
  * its map is the present one. It keeps nothing durable: after a crash, or on another node, the map
  * and the partitions' logs say what is next.
+ *
+ * <p>Each change names the version of the map that it was made for, and has no effect on another
+ * version. The controller plans several changes at once, but proposes each only after the change
+ * before it has been applied.
  */
 public final class MoveController extends AbstractBehavior<MoveController.Event> {
 

@@ -24,6 +24,15 @@ import org.raftactors.snapshot.SnapshotHeader;
  * The way of one merge's source to the survivor's replica on this node; part of the {@link
  * PlanAgent}. It looks for a copy, makes one if there is none, and offers it until the survivor has
  * restored it. Durable is the file alone: after a crash it begins with the look again.
+ *
+ * <p>A node keeps its copy in {@code staged-STORE} inside the snapshot directory, until its replica
+ * of the survivor has a snapshot that includes the merge. A replica that reaches the absorb entry
+ * without a copy keeps voting. It waits for the copy, or for a snapshot from its leader.
+ *
+ * <p>The survivor's log does not contain the source's state, which has two consequences. First, a
+ * later move waits until one of the voters that stay has applied the absorb entry. Second, a
+ * snapshot from before the merge cannot replace a damaged later snapshot. The state must then come
+ * from another replica or from a backup.
  */
 final class Staging {
 

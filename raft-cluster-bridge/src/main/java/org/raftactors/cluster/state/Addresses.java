@@ -34,6 +34,13 @@ import org.raftactors.remoting.RequestRelay;
  * <p>An address does not prove who is there, so references lead along the receiver's {@link
  * ClusterPath}, which no other process has. Releases 0.1.0 and 0.2.0 lack that path. A node of
  * these releases is sent requests by the plain path, but only while its hellos keep arriving.
+ *
+ * <p>Code that gets its references from this class needs no check of its own. Other messages name
+ * their cluster themselves. Hellos and the messages of a join name their cluster, node and store,
+ * and messages between replicas carry a fingerprint of their cluster. A node must answer requests
+ * for the facts of {@code explain} even before it knows its cluster, so they use the plain path and
+ * name the cluster in a field. So do the messages between a client without a replica and a node's
+ * {@link MapCourier}. That client's requests to replicas use the cluster path.
  */
 public final class Addresses {
 

@@ -25,6 +25,10 @@ import org.raftactors.core.membership.ReplicaId;
  * Silence of the other nodes, as this one hears them: advice, which decides about no quorum. Time
  * is counted by this node's own intervals, so a process that stood still does not take the others
  * for silent. Nothing of it is durable: after a start, all count as just heard. For any thread.
+ *
+ * <p>The membership of the Pekko cluster is only advice, too. If Pekko finds a node unreachable or
+ * leaving, that node counts as silent after four hello intervals instead of six. It also becomes
+ * the last choice for new replicas, and for clients that look for a leader.
  */
 public final class Presence {
 

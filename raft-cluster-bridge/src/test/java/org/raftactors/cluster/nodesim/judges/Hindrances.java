@@ -73,8 +73,8 @@ record Hindrances(Site site, String cluster) {
   }
 
   /**
-   * reshaping.md, "Failures during a plan": keys wait for a split or merge, and so for its other
-   * majorities, only from its first entry until they have their new owner.
+   * known-limits.md, "A split or merge waits for a majority": keys wait for a plan, and so for its
+   * other majorities, only from its first entry until they have their new owner.
    */
   boolean waitsForItsPlan(ClusterPartition partition, PartitionPlan plan) {
     DiskLogs.Partition logs = logs(partition.id());
@@ -186,7 +186,7 @@ record Hindrances(Site site, String cluster) {
 
   /**
    * Tells whether a plan may wait for a machine. known-limits.md: the room is not reserved, and a
-   * move can wait for a replica that has lost its state. reshaping.md, "Failures during a plan": so
+   * move can wait for a replica that has lost its state. So
    * can a split.
    */
   boolean holdsUp(Machine machine, PartitionPlan plan) {

@@ -236,7 +236,7 @@ public final class Progress {
     } else if (majorities.losesAVoterThatSeemedFull(machine, owner, demand.voters())) {
       excuse = "a voter without room was taken away"; // the same section
     } else if (isReshaped && isUnable) {
-      excuse = "a split or merge lacks a majority"; // reshaping.md, "Failures during a plan"
+      excuse = "a split or merge lacks a majority"; // known-limits.md
     } else if (majorities.dependsOnABadApplication(machine, owner, demand.voters())) {
       excuse = "a bad application has shown after a move"; // known-limits.md, "Moves"
     } else if (cannotLearnTheRange(demand, majorities)) {
