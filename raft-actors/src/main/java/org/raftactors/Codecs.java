@@ -21,7 +21,8 @@ public record Codecs<C, Q, R>(Codec<C> command, Codec<Q> query, Codec<R> result)
    * Names the key of each command and each query. Callers then need not give a key, and a client
    * refuses a request that is given another key. The functions run on the caller's thread, and must
    * give the same key for a value in every process and in every version of the application. Nothing
-   * that is stored or sent changes.
+   * that is stored or sent changes. So the functions can be added to a running service, and the
+   * codecs of every client need them.
    *
    * @param keyOfCommand gives the key whose state a command touches
    * @param keyOfQuery gives the key whose state a query reads

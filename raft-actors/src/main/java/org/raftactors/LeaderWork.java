@@ -13,12 +13,22 @@ import org.raftactors.actor.LeaderWorkers;
  *
  * <p>In one actor system, the next actor of a partition starts only after the last has terminated.
  * Across nodes two may overlap, since a leader can be deposed without knowing it: pass {@link
- * Leadership#fencingToken()} with every effect.
+ * Leadership#fencingToken()} with every effect. A leader that is cut off steps down only after an
+ * election timeout, and a paused process only when it runs again. Requests from a stopped actor may
+ * also still be on their way. A sleeping leader has to wake up before it steps down, which prolongs
+ * the overlap by several seconds. After a pause of the process, allow one more second for every 100
+ * sleeping partitions.
  *
- * <p>An actor that fails is stopped and made anew, with the back-off of a crashed replica. One that
- * stops by itself is done for its term. On a node, each split or merge of its partition makes it
- * anew. The actor of a partition that is merged away is kept until the streams of that partition
- * have ended, for {@code raft-actors.reshaping.wait-for-readers} at most.
+ * <p>An actor that fails is stopped and made anew, with the same fencing token and with the
+ * back-off of a crashed replica, which grows from 200 ms to 10 s by default. Its failures never
+ * affect the replica. One that stops by itself is done for its term. On a node, each split or merge
+ * of its partition makes it anew.
+ *
+ * <p>A merged or removed partition's actor keeps running while a stream of that partition runs on
+ * its node, and for three more seconds, so keep the stream's buffers small. Without such a stream,
+ * the actor is stopped at once. If the stream has not ended within {@code
+ * raft-actors.reshaping.wait-for-readers}, the node stops the actor anyway and logs a warning. Once
+ * the partition is gone, its actor is never created again, even after a failure.
  */
 @FunctionalInterface
 public interface LeaderWork {

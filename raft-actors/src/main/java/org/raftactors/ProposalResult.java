@@ -92,8 +92,10 @@ public sealed interface ProposalResult<R> {
   }
 
   /**
-   * The command may have been applied, may still be, or may never be. A caller that tries again may
-   * apply it twice; a caller that reads back learns what happened.
+   * The command may have been applied, may still be, or may never be. A retry without a request id
+   * may apply it twice. A read that does not show the command proves nothing, because the command
+   * may still be applied later. After {@link UnknownReason#RESULT_LOST}, the command is known to be
+   * applied.
    *
    * @param reason reason for the uncertainty
    * @param <R> results of the state machine

@@ -11,6 +11,10 @@ import org.raftactors.core.membership.Fence;
  * <p>Commands that one sender proposes to one partition are applied in the order sent, until the
  * first {@link ProposalResult.Rejected} or {@link ProposalResult.Unknown}.
  *
+ * <p>Messages to a replica wait in its mailbox, where the bounds of a client do not apply, so the
+ * sender must limit their number. A message that you send to another actor system yourself, whether
+ * a proposal or a {@link Read}, must fit into one frame of Pekko's remoting.
+ *
  * @param command the encoded command
  * @param resultEncoded true if the proposer wants the result as the bytes of the result codec
  *     instead of as an object

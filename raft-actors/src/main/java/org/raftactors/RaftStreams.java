@@ -13,13 +13,32 @@ import org.raftactors.stream.LogSource.Emits;
 /**
  * Streams of the commands that a partition has applied, in log order, each once. They leave out
  * entries without effect, such as the duplicate of a retried request. A ticket's command appears
- * where it was committed, and a timer's where it fired. Thread-safe.
+ * where it was committed, and a timer's where it fired. The entries of elections, members and
+ * sessions are left out, so the indexes have gaps. The elements are the same on every replica.
+ * Thread-safe.
  *
  * <p>A stream never completes. It reads from one replica, moves to another if that one fails or is
  * cut off, and waits while none serves. It keeps one page in memory, and its replica keeps the rest
  * of the log for it, up to {@code raft-actors.partition.log-kept-for-readers-bytes}. It fails with
  * a {@link LogStreamException}, or with what the codec throws. Only a stream of {@link
  * #eventsAfter} goes on at a split or a merge.
+ *
+ * <p><b>Replicas.</b> A stream prefers the replica on its own node. It switches at once if its
+ * replica crashes or is removed, and within about 10 s if its replica is silent or cut off from the
+ * leader. A page is a third of {@code max-append-bytes}, or one larger entry. The replica stops
+ * keeping the log when the stream ends, 30 s after the stream's process has died, or when the
+ * replica restarts. For a consumer that is not running, only {@code log-kept-entries} and {@code
+ * log-kept-bytes} decide how much log remains.
+ *
+ * <p><b>Failures.</b> A stream first emits all elements before its failure. A node's stream also
+ * fails with an {@link IllegalArgumentException} if the node does not know the partition, which can
+ * pass if the partition is new, and with an {@link IllegalStateException} if the node has stopped.
+ * If the codec cannot read a command, upgrade the service and resume.
+ *
+ * <p><b>Several partitions.</b> A stream covers one partition, and there is no order between
+ * partitions. To follow all partitions, use a {@code RaftProjection}, or run one stream for each
+ * partition and keep a token for each. A node that has just started may still list its initial
+ * partitions, so wait for {@code ClusterPartitions.latest} first.
  *
  * @param <C> commands
  */
@@ -60,6 +79,16 @@ public final class RaftStreams<C> {
   /**
    * Streams everything behind a position, and goes on at splits and merges, which are elements,
    * too. The consumer must act on each of them: the stream stays with its partition.
+   *
+   * <p>To get every command of a key once and in order, handle each {@link RangeChange.Kind} as its
+   * constant describes.
+   *
+   * <p>The last step of a merge deletes the log of the partition that ends. That step waits until
+   * every running stream of that partition has fetched the seal, for {@code
+   * raft-actors.reshaping.wait-for-readers} at most. It does not wait for a stream that has failed
+   * or is restarting, so a lagging consumer can miss the last commands. The consumer notices that
+   * at the absorption, because the source is gone and {@link RangeChange#follows} is false. It must
+   * then rebuild the source's keys from the state.
    *
    * @param token as for {@link #after}, or {@link RangeChange#childStart}
    * @return a source that can be run many times

@@ -22,11 +22,28 @@ public record RangeChange(
 
   /** Kind of a change. */
   public enum Kind {
-    /** Some keys go on in the log of a child, after {@link RangeChange#childStart}. */
+    /**
+     * Some keys go on in the log of a child, after {@link RangeChange#childStart}.
+     *
+     * <p>Store that token for the child, in the same transaction as the parent's token. Start a
+     * stream of the child from there, once you have processed the parent's commands up to the
+     * split. Until that stream runs, nothing keeps the child's log, so it may be compacted or
+     * merged away if the consumer lags.
+     */
     SPLIT,
-    /** The partition is to be merged or removed. No command follows unless that is given up. */
+    /**
+     * The partition is to be merged or removed. No command follows unless that is given up.
+     *
+     * <p>Store the token, and keep streaming. Unless the plan is given up, the stream then fails
+     * with a {@link PartitionGoneException}.
+     */
     SEALED,
-    /** The keys of a sealed partition go on in this log. Their earlier commands are in its log. */
+    /**
+     * The keys of a sealed partition go on in this log. Their earlier commands are in its log.
+     *
+     * <p>Call {@link RangeChange#follows} with the token that you have stored for that partition,
+     * and wait until it returns true. Then forget that partition, and continue.
+     */
     ABSORBED
   }
 

@@ -4,7 +4,14 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
-/** Required freshness of a read. */
+/**
+ * Required freshness of a read.
+ *
+ * <p>Any replica can serve any level. After a split or merge, a client expects the partition to
+ * have its new key range. A replica that has not applied the change yet does not answer that
+ * client's reads at any level, and neither does a replica whose partition is sealed for a merge or
+ * removal. The client retries in both cases.
+ */
 public sealed interface ReadLevel {
 
   /**
@@ -18,6 +25,11 @@ public sealed interface ReadLevel {
    * raft-actors.partition.lease-clock-drift}. A leader that holds a lease answers without any
    * message. Without one, as at a follower or while {@code lease-reads} is off, it is a
    * linearizable read.
+   *
+   * <p>With the defaults, a lease lasts 900 ms from the heartbeat that a majority has answered. A
+   * pause, a cut, a suspended machine, a restart with the same settings, a transfer of leadership
+   * and a change of the voters are all safe. A virtual machine that is frozen with both of its
+   * clocks is not safe. The meter {@code raft.lease.reads} counts the reads that found a lease.
    */
   ReadLevel LEASE = new Linearizable(true);
 
@@ -29,6 +41,13 @@ public sealed interface ReadLevel {
    * counts from when the follower handled the leader's message; by how much a slow network or a
    * pause of its process made that message older, it cannot know. Nor can it know that this leader
    * has been replaced, until the leader steps down.
+   *
+   * <p>If a leader's monotonic clock stands still while its machine is suspended, the wall clock
+   * supplies the missing time, unless it is set back meanwhile. If the state is too old only
+   * because the partition is idle or asleep, the replica asks the leader at once. With sleep
+   * switched off, an age of less than two heartbeat intervals may be impossible to meet. If the
+   * local replica is too old, a client waits for {@code election-timeout-min}, and then asks the
+   * leader and the other replicas.
    *
    * @param maxLag maximum age of the state, at least zero
    * @return the level
@@ -43,6 +62,17 @@ public sealed interface ReadLevel {
    * other replica serves a linearizable read, and so does one of another partition than the
    * token's. A token that proves not to be of the partition's history is rejected as {@link
    * RejectReason#TOO_LARGE}.
+   *
+   * <p>For reads that never go back in time, keep the token with the highest index for each
+   * partition, from reads as well as writes. If partitions split or merge, keep the latest token
+   * for each key instead, because nodes may briefly disagree about a key's partition.
+   *
+   * <p>A token is rejected with the cause {@code foreign-token} if it lies beyond what the
+   * partition has committed, or if the entry at its index has another term. A token does not name
+   * its cluster, so a replica can accept the token of a write that a restore or a recovery has
+   * lost. This happens if the new entry at the token's index has the same term. It can also happen
+   * if log compaction has deleted that entry, because the replica then checks only that the token's
+   * term is not higher than the term of the last deleted entry.
    *
    * @param token of an earlier answer
    * @return the level

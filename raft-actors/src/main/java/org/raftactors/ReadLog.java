@@ -14,6 +14,9 @@ import org.apache.pekko.actor.typed.ActorRef;
  * replica, ask again before much is written. A replica that was so far behind that the leader sent
  * it a snapshot has no log before that, held or not.
  *
+ * <p>To keep the hold, ask again within {@code holdFor}, from the {@link LogPage#nextIndex} of the
+ * last page, even if that page was empty.
+ *
  * @param reader name of who reads; one hold and one open request for each, up to {@code
  *     raft-actors.partition.log-readers} names
  * @param fromIndex the first index that is wanted, from 1

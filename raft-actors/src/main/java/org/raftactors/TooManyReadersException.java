@@ -1,6 +1,9 @@
 package org.raftactors;
 
-/** Every replica that has the entries for a stream already serves as many streams as it may. */
+/**
+ * Every replica that has the entries for a stream already serves as many streams as it may. Share a
+ * stream with a {@code BroadcastHub}, or raise {@code raft-actors.partition.log-readers}.
+ */
 public final class TooManyReadersException extends LogStreamException {
   private static final long serialVersionUID = 1L;
 

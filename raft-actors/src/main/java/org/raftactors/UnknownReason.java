@@ -6,17 +6,20 @@ public enum UnknownReason {
   LEADERSHIP_LOST,
   /** Another entry stands where the proposal's entry was; it may still come back by another way. */
   SUPERSEDED,
-  /** The replica stopped while the proposal was under way. */
+  /**
+   * The caller's node or actor system stopped, the leader stopped while a plain proposal was in
+   * flight, or the partition was removed.
+   */
   STOPPED,
   /**
-   * No answer came in time: within the caller's deadline, or before the client gave up a silent
-   * connection for another way to the leader.
+   * No answer came in time: within the caller's deadline, before the session expired, or before the
+   * client gave up a silent connection for another way to the leader.
    */
   TIMED_OUT,
   /**
-   * It was applied, but what came out of it is lost: the result codec could not encode it, it does
-   * not fit a message, or the replica that waited for it received a snapshot that another replica
-   * took later.
+   * It was applied, but what came out of it is lost: the result codec could not encode it, as with
+   * a result of {@code null}, it is too large or found no room on its way, it is no longer kept for
+   * a retry, or the replica that waited for it received a snapshot that another replica took later.
    */
   RESULT_LOST
 }

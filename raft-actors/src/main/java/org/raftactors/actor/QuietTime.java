@@ -26,6 +26,9 @@ import org.raftactors.snapshot.HostedProgress;
  * <p>That entry counts only time that this leader has measured on its monotonic clock. A leap of
  * the wall clock or a stop of the cluster therefore still ages the table by one step at most.
  * Belongs to the shell; nothing is durable.
+ *
+ * <p>Below format level 4, or while a node's budget for these records is used up, the leader may
+ * append an empty entry every 10 s instead.
  */
 final class QuietTime {
   private static final long NEVER = Expiry.NEVER;

@@ -14,6 +14,11 @@ import org.raftactors.core.message.TimeoutNow;
  * VotePromise}s of a quorum of the present voters still last. Each counts from when its heartbeat
  * left, less the clock drift. Lives for one leadership, is not durable, and has no timer: each read
  * compares it with the clock.
+ *
+ * <p>If the leader and a follower have different election timeouts, the shorter timeout counts. A
+ * new leader has a lease once its first entry is committed and a heartbeat has been answered. While
+ * the voters change, the lease needs a majority of both the old and the new voters. A leader gives
+ * up its lease before it steps down or transfers leadership, so its successor need not wait.
  */
 final class Lease {
 

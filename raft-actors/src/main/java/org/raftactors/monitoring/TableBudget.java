@@ -18,6 +18,20 @@ import org.raftactors.settings.SettingsReader;
  * tickets, timers and sessions. Leaders refuse new ones before the log when it is used up. The
  * budget decides nothing about an entry that is in the log, so nodes may have different budgets.
  * Thread-safe; nothing is durable.
+ *
+ * <p>A session counts as new in each partition that it has not written to recently. Retries of
+ * known requests, commands in open sessions, decisions on tickets and cancellations of pending
+ * timers are never refused for the budget.
+ *
+ * <p>Partitions with many records are refused earlier, so that room remains for the other
+ * partitions. A replica's <b>equal share</b> is the budget divided by the number of replicas that
+ * run on its node. Once 90 % of the budget is used, a partition accepts new records only if its
+ * replica holds less than an equal share.
+ *
+ * <p>A node can exceed its budget, because requests in flight are still applied, and because a node
+ * accepts every replica that is moved to it and restores everything that it has stored. A split
+ * also copies the record of every session to both parts, for {@code session-time-to-live}. With
+ * 10,000 sessions, that adds 2.4 MB for each split.
  */
 @InternalApi
 public final class TableBudget implements Extension {

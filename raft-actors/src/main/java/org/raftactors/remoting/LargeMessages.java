@@ -40,6 +40,16 @@ import scala.util.Try;
  *
  * <p>Parts for a replica go to the replica itself, so that later messages do not overtake them.
  * Parts of an answer go to an actor of the asker's system, since an ask takes only one message.
+ *
+ * <p>All large results that a node is sending may together take an eighth of its heap, and at most
+ * 128 MiB. Beyond that, writes end with {@code RESULT_LOST}. The results of reads may take only a
+ * quarter of this memory, and the client retries a read that finds no room. Answers to reads that
+ * fit one frame have another quarter for each client process, and twice as much in all.
+ *
+ * <p>Results of writes that fit one frame may take an eighth of the heap while they wait for the
+ * network to one client process, and a quarter for all processes. Beyond that, a plain write ends
+ * with {@code RESULT_LOST}. A request with an id or in a session is sent again, and gets its result
+ * if the partition has kept it.
  */
 public final class LargeMessages implements Extension {
 

@@ -12,6 +12,25 @@ import org.raftactors.cluster.system.ApplicationPart;
  * They move, sleep, and have sessions, streams and backups like other partitions. They are never
  * split or merged, so their number is fixed from then on.
  *
+ * <p>The partitions are named {@code raft-actors.app/NAME/INDEX/COUNT}, and appear under these
+ * names in the list of all partitions. Each can have its own replication factor. A client or a
+ * stream of one application refuses the partition ids of another application. Neither the start of
+ * a node nor its readiness waits for their creation. The check before a rolling restart covers them
+ * like all other partitions.
+ *
+ * <p>A node that was started without an existing application does not run its replicas of that
+ * application, but keeps their data. The node is ready, serves the other applications, and can have
+ * clients of the missing application. It gets no new replicas of that application, and a move to it
+ * is given up. After {@code raft-actors.node.repair-after}, its replicas move to other nodes that
+ * run the application, if there are any. A node cannot finish leaving until such a node has taken
+ * over its replicas.
+ *
+ * <p>All applications share the threads of the state machines, and the limits on concurrent starts,
+ * snapshots and moves. A backup or a standby holds all applications, and a recovery keeps every
+ * application that a survivor knows. The command {@code get} reads only the main application. To
+ * inspect a named application, open its replica with {@link NodeData}, and pass the application's
+ * codec and factory.
+ *
  * <p>The cluster knows the application by its name alone. Immutable and thread-safe.
  *
  * @param <C> commands

@@ -5,7 +5,8 @@ import org.raftactors.Token;
 /**
  * A projection cannot continue, because the log no longer has the entries after its offset. The
  * cause is a {@link org.raftactors.LogCompactedException}, a {@link
- * org.raftactors.PartitionGoneException} or a {@link org.raftactors.ForeignTokenException}.
+ * org.raftactors.PartitionGoneException} or a {@link org.raftactors.ForeignTokenException}. The
+ * stored offset stays as it is.
  */
 public final class ProjectionGapException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -33,10 +33,21 @@ import org.raftactors.cluster.client.ClientEngine;
  * command was applied then. Each rejection names its precise cause, see {@link
  * org.raftactors.Rejection}.
  *
- * <p><b>Exactly once.</b> Requests of a {@link #session}, with a {@link RequestId}, and for tickets
- * and timers are sent again after an unknown outcome too, and take effect once. Their stages, and
- * those of {@link #typed} commands, fail with {@link UpgradeRequiredException} while a node runs a
- * release without them.
+ * <p><b>Deadlines.</b> If a replica is broken, is starting or cannot decode a query, the client
+ * tries another replica without waiting for it. It also avoids nodes that report a bad disk. After
+ * an outage, it may reject proposals that have waited for more than half of their time, so that the
+ * later proposals have enough time to reach the leader. With a deadline of less than three times
+ * the duration of a write, a client under steady load may not catch up after an outage.
+ *
+ * <p><b>Exactly once.</b> Requests of a {@linkplain #renewingSession session}, with a {@link
+ * RequestId}, and for tickets and timers are sent again after an unknown outcome too, and take
+ * effect once. Their stages, and those of {@link #typed} commands, fail with {@link
+ * UpgradeRequiredException} while a node runs a release without them. Request ids, tickets and
+ * timers move with their keys in a split or merge, and keep their remaining time. They also survive
+ * the restore of a backup, which sessions do not. A partition has a limited room for them, and
+ * rejects new ones as overloaded beyond that. The command's type name and a header of up to 67
+ * bytes count towards {@code raft-actors.partition.max-entry-bytes}. Open tickets and pending
+ * timers still take effect after that setting is lowered.
  *
  * <p><b>Commands</b> are read back before they are sent, on the calling thread: what no replica
  * could apply, is an {@link IllegalArgumentException}. So is a request under another key than
@@ -46,9 +57,17 @@ import org.raftactors.cluster.client.ClientEngine;
  * in which {@code propose} was called, until a replica rejects one, as it does when leadership
  * moves or the leader is overloaded, or the outcome of one is unknown. What is under way is then
  * waited for, and what was rejected is sent again in the old order, but behind what was sent after
- * it and was not rejected. Who needs an order in every case waits for one outcome before the next
- * proposal. Nothing is promised about the order of reads and proposals that are under way at the
- * same time.
+ * it and was not rejected. For an order in every case, use a {@linkplain #renewingSession session},
+ * or wait for each outcome. Nothing is promised about the order of reads and proposals that are
+ * under way at the same time.
+ *
+ * <p><b>Splits and merges.</b> The client follows each key to its new partition. Requests wait
+ * during the change, and are rejected only if it outlasts their deadline. A key's former partition
+ * rejects a request that was routed by an outdated map, and the client then fetches the current map
+ * and retries. Commands for one key keep their order across the change. The exception is a plain
+ * proposal that the former partition leaves unanswered for {@code
+ * raft-actors.node.client.suspect-after}, which later commands may overtake. Commands for two
+ * different keys have no order across a split.
  *
  * <p><b>Batches.</b> There is no need to gather commands: one that is proposed while none is under
  * way to its partition is sent at once; those that are proposed meanwhile leave in few messages, of
@@ -60,7 +79,8 @@ import org.raftactors.cluster.client.ClientEngine;
  * wait for too much of its deadline while its leader is overloaded. Commands and queries beyond
  * {@code raft-actors.partition.max-entry-bytes} are rejected as too large, which the log says with
  * their size. A result from another node has at most 16 MiB: that of a command is lost otherwise
- * ({@code RESULT_LOST}), and a query is rejected as too large.
+ * ({@code RESULT_LOST}), and a query is rejected as too large. Only {@code max-in-flight} bounds
+ * the results that have reached this process and not yet their callers.
  *
  * <p>Callbacks on the stages run on the actor system's default dispatcher and must not block.
  *
@@ -174,6 +194,11 @@ public final class RaftClient<C, Q, R> {
    * and never use the id for another request. {@code Rejected} speaks for this call only. Requests
    * with ids have no order.
    *
+   * <p>After a split or merge, a retry still gets the first result. However, its token names a
+   * later entry than the first token did, because the original entry may be in another partition's
+   * log. A retry whose result is no longer kept gets {@code Unknown} with the reason {@code
+   * RESULT_LOST}.
+   *
    * @param key decides about the partition
    * @param command the command, encoded on the calling thread
    * @param id names the request among those for this key
@@ -201,7 +226,10 @@ public final class RaftClient<C, Q, R> {
 
   /**
    * Proposes commands that are applied as one, once for their id. They are one entry: all are
-   * applied, in their order and with nothing between, or none is.
+   * applied, in their order and with nothing between, or none is. A batch has no rollback, so a
+   * command whose result reports a failure does not stop the later commands. A state machine with
+   * storage of its own has to declare that it {@linkplain
+   * org.raftactors.StateMachine#supportsAtomicBatches supports batches}.
    *
    * @param key decides about the partition
    * @param commands at least one; together they count as one command for {@code max-entry-bytes}
@@ -215,7 +243,11 @@ public final class RaftClient<C, Q, R> {
   }
 
   /**
-   * Proposes commands for several keys that are applied as one, once for their id.
+   * Proposes commands for several keys that are applied as one, once for their id. If the codecs
+   * name the keys, each command must have one of the listed keys. A split may separate the keys
+   * after the batch has been applied. A retry of that batch does not fail, because the client asks
+   * the first key's partition whether it knows the id. While that partition cannot answer, the
+   * outcome is {@code Rejected} or {@code Unknown}, and an earlier call may have applied the batch.
    *
    * @param keys all that the commands touch; the first decides about the partition
    * @param commands at least one; together they count as one command for {@code max-entry-bytes}
@@ -246,7 +278,9 @@ public final class RaftClient<C, Q, R> {
 
   /**
    * Makes a view of this client that writes a type name beside each command, also in its sessions,
-   * tickets and timers. Its commands have no order with those of a client without type names.
+   * tickets and timers. Its commands have no order with those of a client without type names. The
+   * state machine reads the name from {@link org.raftactors.ApplyContext#typeName}, and streams
+   * deliver it, too.
    *
    * @param typeOf gives the name, of at most 255 bytes of UTF-8; called on the proposing thread
    * @return the view, which shares this client's bounds
@@ -259,6 +293,10 @@ public final class RaftClient<C, Q, R> {
   /**
    * Makes a view of this client whose requests all go to a partition that was created by name,
    * whatever their keys. Once that is removed they are rejected, also if its name is used again.
+   *
+   * <p>Commit or roll back a ticket through a view for the same partition. After the start of a
+   * node, wait for {@link ClusterPartitions#latest} before you look up the partition's id. A
+   * process without replicas calls {@link RaftRemote#partitions(Duration)} instead.
    *
    * @param partition its id
    * @return the view, which shares this client's bounds
@@ -310,7 +348,9 @@ public final class RaftClient<C, Q, R> {
   }
 
   /**
-   * Applies the command of a ticket that is still open. Safe to repeat.
+   * Applies the command of a ticket that is still open. After {@code Unknown}, retry with the same
+   * ticket until the outcome is {@code Committed} or its result is lost. A {@code Rejected} outcome
+   * says nothing about earlier calls.
    *
    * @param ticket from {@code prepare}, on any node
    * @param within until when there must be an outcome: more than zero; a day at most counts
@@ -360,7 +400,8 @@ public final class RaftClient<C, Q, R> {
 
   /**
    * Sets a timer that applies a command once. It replaces a pending timer of the same key and name.
-   * Calls in flight at the same time have no order.
+   * Calls in flight at the same time have no order. Each call is a new request, so a retry after
+   * {@code Unknown} sets the timer again even if it has fired.
    *
    * @param key decides about the partition
    * @param name names the timer among those of this key
@@ -386,7 +427,8 @@ public final class RaftClient<C, Q, R> {
   }
 
   /**
-   * Cancels a timer.
+   * Cancels a timer. At format level 4 or above, that works even if the partition has no room for
+   * another request id.
    *
    * @param key decides about the partition
    * @param name names the timer among those of this key
@@ -437,6 +479,18 @@ public final class RaftClient<C, Q, R> {
   /**
    * Reads from a partition that the caller has chosen. The read is rejected with the cause {@code
    * range-changed} if a split or merge changes the partition's keys during the call.
+   *
+   * <p>To compute something over all keys, get the partitions once from {@link
+   * ClusterPartitions#list()} or {@link RaftRemote#partitions(Duration)}. Leave out the partitions
+   * of named applications, whose names begin with {@code raft-actors.app/}. Read each partition,
+   * and compare the generation in the answer's token with the partition's generation in your list.
+   * Start again if the two differ, if a read is rejected with {@code range-changed} or {@code
+   * partition-removed}, or if this method throws. Otherwise a split or merge could make you miss
+   * keys or count them twice.
+   *
+   * <p>A node lists a split or merge only when its replica of the system partition has caught up.
+   * Until then, this method's reads of a changed partition are rejected, although requests by key
+   * are served.
    *
    * @param partition one of the node's partitions
    * @param query the query, encoded on the calling thread

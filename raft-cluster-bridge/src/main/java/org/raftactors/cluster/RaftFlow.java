@@ -45,6 +45,9 @@ import org.raftactors.process.Stages;
  * are emitted first, and no later command for that key is sent. Later commands for other keys may
  * have been applied, so a stream that resumes from its last outcome needs {@link #commandsWithIds}.
  *
+ * <p>If the source fails or a later stage cancels, the flow stops at once. The commands that it
+ * holds then get no outcome, although they may be applied.
+ *
  * @param <C> commands
  * @param <R> results
  */
@@ -129,7 +132,14 @@ public final class RaftFlow<C, R> {
    * half of {@code raft-actors.node.client.exactly-once.id-time-to-live} after its command is
    * emitted or the stream ends. Renewals need format level 5, to which the flow raises the cluster
    * once all nodes read it. Below that level, and in a {@link RaftGroup}, the time to live counts
-   * from the moment at which the command was first applied.
+   * from the moment at which the command was first applied. The flow logs a warning when it has
+   * held an id for about half of its time to live without a renewal. Each restart that reaches a
+   * command renews its id.
+   *
+   * <p>The room for ids limits the lasting rate. With the defaults, a partition takes about 430
+   * commands a second, and so does a whole node for each 256 MiB of its heap. The ids that flows
+   * hold do not expire, so keep the sum of {@link #withMaxInFlight} over all flows with ids well
+   * below that room, which is about 250,000 ids.
    *
    * @param idOf gives the same id whenever an element is read from its source again
    * @param <X> contexts, such as the offsets of a message queue

@@ -82,7 +82,9 @@ public final class RaftLeaders {
 
   /**
    * Waits until a partition has a leader, on any node, that serves and that a majority follows.
-   * Leadership may move right afterwards.
+   * Leadership may move right afterwards. Requests find the leader by themselves, so only start-up
+   * checks, tests and rolling restarts need this wait. It polls the partition's replicas several
+   * times a second.
    *
    * @param partition one of {@link RaftNode#partitionIds}
    * @param within longest wait, more than zero

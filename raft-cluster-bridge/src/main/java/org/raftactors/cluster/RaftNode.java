@@ -266,6 +266,13 @@ public final class RaftNode implements Extension {
   /**
    * A client on this node. Make one and keep it: order is kept within a client.
    *
+   * <p>A proposal throws an {@link IllegalArgumentException} if the application that the node was
+   * started with cannot read the command. That check covers the first command of each class, and
+   * cannot tell two applications apart whose codecs read each other's commands. Requests also
+   * throw, and streams fail, if the node recognizes the application or the class of its commands as
+   * those of a named application. Both checks begin when the node is started, and the second check
+   * does not cover projections.
+   *
    * @param application the one that the node was started with
    * @param <C> commands
    * @param <Q> queries

@@ -28,12 +28,31 @@ import org.raftactors.process.ProcessEnvironment;
  * <p><b>Guarantees.</b> No command is skipped, and the commands of each key are handled in order.
  * Each command is handled exactly once if the handler writes through the store's transaction, and
  * at least once otherwise. Several runners of one projection may overlap, because each commit names
- * the offset that it expects.
+ * the offset that it expects. The runner that loses logs a warning, pauses, and loads the offset
+ * again. With a store that has no transactions, it may repeat a batch after the winner has handled
+ * later commands.
  *
  * <p><b>Failures.</b> If the handler, the store or the codec throws, the runner loads the offset
  * again and retries, after a pause that grows from 100 ms to 10 s. If the log no longer has the
  * entries after the offset, the runner ends with a {@link ProjectionGapException}, unless the
- * projection can be {@linkplain #withRebuild rebuilt}.
+ * projection can be {@linkplain #withRebuild rebuilt}. If a partition has no available replica, the
+ * runner waits for that partition and continues with the others. It logs its retries as warnings,
+ * without the messages of your exceptions, because those may quote commands. It has no timeout for
+ * your code.
+ *
+ * <p><b>Holds.</b> A runner makes every replica keep its log from the stored offset on, even while
+ * the handler fails. This includes the logs of partitions whose split the projection has not
+ * reached yet. Until a runner has loaded its offset, it holds all logs of its application. The
+ * holds last for at least 25 s after a runner has stopped or crashed, so that the next runner can
+ * take them over. A new replica begins with a snapshot, so the holds do not survive the loss or
+ * move of all replicas. A merge or removal waits for a projection for {@code
+ * raft-actors.reshaping.wait-for-readers}, and for less time if the surviving partition needs a
+ * repair.
+ *
+ * <p><b>Resources.</b> Every commit writes the whole offset. Log entries without commands, such as
+ * those of elections, also cause a commit, but no call of the handler. For each partition, the
+ * runner keeps one page of the log and one entry in memory. Beyond that, it buffers at most two
+ * batches or about 16 MiB of commands. It uses up to two of each replica's {@code log-readers}.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -47,6 +66,10 @@ public final class RaftProjection<C, Q, R, T> {
   /**
    * Applies commands to the projected data. A runner makes one call at a time, on Pekko's
    * dispatcher for blocking work.
+   *
+   * <p>To skip a command on which the handler always fails, catch the exception in the handler.
+   * Before you catch an {@code SQLException}, set a savepoint and roll back to it. PostgreSQL
+   * aborts the whole transaction after a failed statement, and the batch then fails.
    *
    * @param <T> the transaction of the offset store
    * @param <C> commands
@@ -179,6 +202,15 @@ public final class RaftProjection<C, Q, R, T> {
   /**
    * Lets the projection begin from the state instead of the log. It does so if it has no offset
    * yet, and whenever the log no longer has the entries after its offset.
+   *
+   * <p>Each call of the rebuild has its own transaction, so readers can see a partly rebuilt
+   * projection. A rebuild continues after a restart of the runner. It begins again if a partition
+   * that it has not read yet is split or merged.
+   *
+   * <p>An answer from another node has at most 16 MiB. For a larger state, use a trivial query, and
+   * let {@link Rebuild#load} copy the state with reads of its own. Those reads may already reflect
+   * commands that the handler gets later, so the handler must be idempotent. To accept a gap and
+   * continue from the present, use a trivial query and leave both methods of the rebuild empty.
    *
    * @param query is sent to each partition, and returns all that the projection needs from there
    * @param rebuild replaces the projected data with the answers

@@ -35,13 +35,32 @@ import org.slf4j.LoggerFactory;
  * raft-remote.conf} or {@code raft-remote-tls.conf}.
  *
  * <p>The actor system needs remoting and the same name as those of the nodes. It may be a member of
- * a Pekko cluster, but need not be. The nodes must be able to connect to its address.
+ * a Pekko cluster, but need not be. The nodes must be able to connect to its address. Its port may
+ * be 0, which takes any free port, and it does not use the port of the replication links. Give it
+ * the same {@code raft-actors.partition.max-entry-bytes} as the nodes; it warns if the values
+ * differ. A process is either a node or a client without a replica.
+ *
+ * <p>A node's host may be a DNS name, which must be the name in that node's {@code
+ * canonical.hostname}. The client keeps trying a name that does not resolve yet, and reconnects
+ * when the address of a name changes. Set {@code positive-ttl} and {@code negative-ttl} in {@code
+ * pekko.io.dns.inet-address} to {@code never}, because Pekko's own cache would delay the change.
  *
  * <p>The extension asks the configured nodes for the cluster's map, and then follows moves, splits,
  * merges and changes of the nodes. Requests go directly to the replicas. Those that are made before
  * a node has answered wait until their deadlines, and are then rejected with the cause {@code
  * cluster-not-reached}. The clients stop in the last phase of Pekko's coordinated shutdown, so
  * entities and servers can still write while they stop.
+ *
+ * <p>The process needs one running node at an address that it knows, from its settings at the start
+ * and from its last map afterwards. After five probes without a usable answer, the logger of this
+ * class warns, and says for each address what it has found. If an address does not answer, check
+ * that host and port are spelled as in the node's settings, that the names of the actor systems are
+ * equal, that both sides or neither use TLS, and that the node can connect to this process.
+ *
+ * <p>Every read takes a network round trip, even a stale read. The nodes keep no record of this
+ * process, so {@code explain} and the status page do not list it, and its sessions and streams
+ * expire like those of a crashed node. Its server for operators has only health checks and metrics,
+ * and {@code RaftMetrics} works only on a node.
  *
  * <p>A process uses only one cluster, which is the first that answers or the configured one. If a
  * restore or a recovery has replaced that cluster, all clients stop for good: see {@link
@@ -156,9 +175,15 @@ public final class RaftRemote implements Extension {
    * Makes a client for the application that owns the cluster's key ranges. Make one and keep it,
    * because order is kept within a client. It uses the settings of {@code raft-actors.node.client}.
    *
-   * <p>If the nodes can tell that the codecs are those of a named application, requests throw an
-   * {@link IllegalArgumentException}. Requests that were made before a node answered are rejected
-   * at their deadlines, with the cause {@code wrong-application}.
+   * <p>The nodes can tell that the codecs are those of a named application if both applications use
+   * a {@code CborCodec} for their commands, with classes of your own of which neither extends the
+   * other. Requests then throw an {@link IllegalArgumentException}, streams fail with it, and a
+   * projection handles nothing. Requests that were made before a node answered are rejected at
+   * their deadlines, with the cause {@code wrong-application}.
+   *
+   * <p>With other codecs, the command goes to the main state machine. It is rejected with {@code
+   * command-unreadable} if the main codec cannot decode it, but is applied there if both
+   * applications use the same format.
    *
    * @param codecs those of the application that the nodes were started with
    * @param <C> commands
@@ -278,6 +303,12 @@ public final class RaftRemote implements Extension {
    * clients do not go on with it: they reject all requests with the cause {@code other-cluster}.
    * With {@code raft-actors.remote.shut-down-at-other-cluster}, the actor system is also shut down,
    * for the reason {@link OtherCluster}.
+   *
+   * <p>The process stops its clients when a node answers whose cluster has replaced this cluster in
+   * a recovery. It also does so when another cluster answers at a configured address, and no node
+   * of this cluster has answered for five probes. After a restart, it uses the new cluster, unless
+   * {@code raft-actors.remote.cluster-id} still names the old cluster. Unlike a node, it does not
+   * accept the earlier ids of a recovered cluster.
    *
    * @return completes with a sentence that names both clusters; never fails
    */

@@ -11,7 +11,8 @@ import org.raftactors.ReadResult;
 
 /**
  * A write or a read as a message for {@link RaftClient#ref}. The methods without a key need codecs
- * from {@link Codecs#withKeys}.
+ * from {@link Codecs#withKeys}. The default deadline is {@code raft-actors.node.client.deadline},
+ * or that of {@code raft-actors.node.client.exactly-once} for a write with an id or in order.
  *
  * <pre>{@code
  * ActorRef<RaftRequest<Deposit, Balance, Long>> ledger = client.ref();
@@ -31,11 +32,19 @@ import org.raftactors.ReadResult;
  *
  * <p><b>Bounds.</b> The reference has no mailbox. A request is encoded on the sender's thread, and
  * is rejected as overloaded if the client has reached {@code
- * raft-actors.node.client.max-in-flight}. Sending never blocks.
+ * raft-actors.node.client.max-in-flight}. Sending never blocks. Writes with ids or in order are
+ * rejected for overload like all others, which can happen with only a few hundred requests in
+ * flight if the partition is slow. The order and the bounds belong to the client, so all its
+ * references share them.
  *
  * <p><b>Other actor systems.</b> The reference and these messages are local, so each actor system
  * uses a client of its own. A {@code replyTo} may be in another actor system. The result then needs
- * a Pekko serializer, and the answer can be lost like any remote message.
+ * a Pekko serializer, and the answer can be lost like any remote message. Without a serializer the
+ * command is applied, the client's process logs an error, and no answer arrives.
+ *
+ * <p>Do not register the reference with the receptionist of a Pekko cluster. Its listings and group
+ * routers would then include the references of other members, and requests to those get no answer.
+ * The reference never terminates, so watching it tells you nothing.
  *
  * @param <C> commands
  * @param <Q> queries

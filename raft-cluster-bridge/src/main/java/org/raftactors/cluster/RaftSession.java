@@ -13,9 +13,14 @@ import org.raftactors.cluster.client.HostedSender;
  *
  * <p><b>Outcomes.</b> A command is sent again until it is answered, across changes of the leader,
  * splits, merges and restarts of other nodes. It is {@code Unknown} only if its deadline passes,
- * this node stops, the session expires while it is in doubt, or its result is lost. Even then it is
- * applied once at most, and never behind a later command for its key. One that is {@code Rejected}
- * does not stop later ones.
+ * this node stops, the session expires while it is in doubt, its partition is removed, or its
+ * result is lost. Even then it is applied once at most, and never behind a later command for its
+ * key. One that is {@code Rejected} does not stop later ones. The stages may complete in another
+ * order than the commands were applied.
+ *
+ * <p><b>Cost.</b> The first command to each partition takes one extra round of replication, and so
+ * does the first command after a split or merge. At most 4,096 commands are in flight to one
+ * partition, and further commands wait in the client.
  *
  * <p><b>Expiry.</b> A partition may forget a session that has not reached it for {@code
  * raft-actors.node.client.exactly-once.session-time-to-live}. A {@linkplain
@@ -24,6 +29,10 @@ import org.raftactors.cluster.client.HostedSender;
  * been applied ends as {@code Unknown}. For a session from {@link RaftClient#session}, expiry is
  * final: its stages fail with {@link SessionExpiredException} from then on. No session outlives its
  * process; a request that must survive the process needs a {@link RequestId}.
+ *
+ * <p>A renewal takes up to two extra rounds of replication, and does not affect other partitions. A
+ * final expiry affects all partitions. An idle session sends nothing, so it notices its expiry only
+ * with its next command.
  *
  * @param <C> commands
  * @param <R> results
@@ -120,8 +129,8 @@ public final class RaftSession<C, R> implements AutoCloseable {
   }
 
   /**
-   * Ends the session, without blocking. Requests in flight still get their outcomes; later calls
-   * throw {@link IllegalStateException}.
+   * Ends the session, without blocking. Requests in flight still get their outcomes, and then the
+   * partitions free the session's records. Later calls throw {@link IllegalStateException}.
    */
   @Override
   public void close() {

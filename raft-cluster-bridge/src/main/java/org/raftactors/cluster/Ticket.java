@@ -12,6 +12,10 @@ import org.raftactors.core.hosted.HybridClock;
  * one is later than all that its process had prepared before. It is also later than all for which
  * that process had got an outcome from the cluster.
  *
+ * <p>Tickets are not a two-phase commit. An open ticket locks and reserves nothing, the state
+ * machine sees the command only at the commit, and one ticket can expire after another was
+ * committed.
+ *
  * @param position place of the command's key in the key space, by which its partition is found
  * @param stamp reading of the proposer's hybrid logical clock
  * @param nonce a random number, which tells apart equal stamps of two processes

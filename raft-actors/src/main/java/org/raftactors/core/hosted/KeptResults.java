@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Beyond the budget, large results are dropped before small ones, and among results of similar
  * size the oldest is dropped first. A class of sizes is spared while it holds only a small part of
- * the bytes. Otherwise a table that is full of small results would never keep a large result.
+ * the bytes. Otherwise a table that is full of small results would never keep a large result. A
+ * session loses its results in order, so dropping a large result also drops that session's earlier
+ * results.
  */
 final class KeptResults {
   /** Memory that a result costs besides its bytes. */

@@ -21,6 +21,9 @@ import org.raftactors.core.hosted.HostedImage.Rows;
  *
  * <p>Each part of a split keeps all applied numbers of each lane; only results go by position.
  * Otherwise a lane that has expired in one part would, after a merge, deny what it had applied.
+ *
+ * <p>A merge keeps all request ids, tickets and timers, even beyond the bounds of a table. New ones
+ * are then rejected until there is room.
  */
 final class Reshaping {
 

@@ -22,7 +22,9 @@ import org.raftactors.core.DrainRate;
  * partition can fill those bounds, since they wait for their whole deadline. So there is a
  * <b>reserve</b> of another quarter, which admits a request only while its partition holds less
  * than what is still free. Partitions that hold much cannot enter the reserve, and however many
- * partitions stop, each leaves as much free as it takes.
+ * partitions stop, each leaves as much free as it takes. With the defaults and one stopped
+ * partition, another partition can still have 1,250 requests in flight, and the client never has
+ * more than 12,500.
  */
 final class Admission {
 

@@ -11,6 +11,11 @@ import org.raftactors.core.DrainRate;
  * <p>A proposal that would wait too long behind the window is refused at once. Otherwise the leader
  * would get only proposals whose deadlines are near, and do all its work in vain. Once it refuses,
  * it keeps the queue short: a long one would only add latency.
+ *
+ * <p>The longest wait is half of the proposal's time, and an eighth once refusals have begun. An
+ * exactly-once request needs most of its time for failovers, so its {@link HostedPipeline} counts
+ * only a sixth of a time above 5 s, but at least 5 s. With the default deadline of 30 s, such a
+ * request may queue for 2.5 s, or for 625 ms once refusals have begun.
  */
 final class PartitionLoad {
 

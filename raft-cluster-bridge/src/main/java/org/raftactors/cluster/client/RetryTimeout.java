@@ -7,6 +7,10 @@ package org.raftactors.cluster.client;
  * a large result, or share its link with many others. Its wait follows the answers too, but a loss
  * does not double it. A failover is not delayed, since the pipeline follows a new leader at once.
  * Times are monotonic nanoseconds.
+ *
+ * <p>The wait begins at {@code suspect-after}. For a message of 32 KiB or more, it doubles with
+ * each retry. After an answer, it is twice the time that the answer took. It always lies between
+ * {@code suspect-after} and 16 times that setting.
  */
 final class RetryTimeout {
 

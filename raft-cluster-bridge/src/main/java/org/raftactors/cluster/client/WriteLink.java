@@ -17,6 +17,11 @@ import org.raftactors.core.step.StepBound;
  * that all earlier bytes have left the link. The <b>window</b> follows what the link delivers
  * within a timeout. Thread-safe, and no call of its surroundings may call back at once. Times are
  * monotonic nanoseconds.
+ *
+ * <p>The timeout is {@code suspect-after}. The window is between 64 KiB and 32 MiB, and one more
+ * command may exceed it. Further writes wait in the client, and are rejected as overloaded when too
+ * little of their time is left for the measured speed of the link. A pause of the node does not
+ * count as a slow link.
  */
 final class WriteLink {
 

@@ -13,6 +13,12 @@ import org.slf4j.event.Level;
  * Gives leaderships to better connected nodes while this node's network has a lasting trouble. A
  * failed transfer holds up writes for an election timeout, so the pause between attempts then
  * grows. It belongs to the node's actor, and nothing is durable.
+ *
+ * <p>About 10 s after a cut, the leaderships move to a voter that reaches more nodes, unless that
+ * voter is drained. This also applies to the system partition, and while leader balancing is off. A
+ * leader without good connections to a majority hands over even to a drained voter. For a poor
+ * connection, that takes about 15 s with the default {@code hello-interval}. The leaders are spread
+ * again after the trouble.
  */
 final class NetworkUpkeep {
 

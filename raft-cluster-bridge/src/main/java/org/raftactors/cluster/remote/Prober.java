@@ -37,6 +37,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The actor of a client without a replica. It probes each node at an interval, which tells who
  * answers and who has a newer map, and then fetches that map. The nodes keep nothing about it.
+ *
+ * <p>A replica that refuses a request because of a split or merge makes the actor probe at once.
+ * The actor also asks a node to raise the format level when a request needs that, and reports a
+ * sample of the clients' keys, so that their requests count for automatic splits and merges.
  */
 final class Prober extends AbstractBehavior<Object> {
 

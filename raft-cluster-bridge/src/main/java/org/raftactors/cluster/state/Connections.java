@@ -19,6 +19,11 @@ import org.raftactors.cluster.NodeId;
  * connections, and lists the good connections in its hellos. A node of release 0.3.0 or earlier
  * lists nothing, so its connections are judged only from their other ends.
  *
+ * <p>A connection is <b>poor</b> if 4 of its last 16 samples have lost a hello, or have taken more
+ * than 500 ms for the round trip. It is good again after 6 good samples in a row. The cluster
+ * treats a poor connection like a cut. A client sends its requests for such a node through a
+ * <b>relay</b>, which is a node with good connections to both ends.
+ *
  * <p>This is advice for routing and placement, and decides about no quorum. Nothing is durable. The
  * node's actor writes, and any thread may ask the questions, whose answers change with each tick.
  */

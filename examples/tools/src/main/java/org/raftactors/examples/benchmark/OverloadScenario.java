@@ -12,6 +12,11 @@ import java.util.stream.LongStream;
 /**
  * Finds the peak with a closed loop, and then offers multiples of it, one after the other without a
  * break. Each step is a line of kind "overload", with the figures of each of its seconds.
+ *
+ * <p>A step offers its rate regardless of the answers. Its line has {@code share_of_peak}, {@code
+ * elections} and {@code live_heap_mb}. The load is generated in the leader's JVM, so it competes
+ * with the nodes for processors. The option {@code --mode session} uses a session, and {@code
+ * --apply-micros 2000 --cells 256:128} measures a slow state machine.
  */
 final class OverloadScenario {
 
