@@ -67,9 +67,9 @@ class RejectCausesTest {
 
   @Test
   void manual_listsEveryCause() throws IOException {
-    String page = Files.readString(Path.of("../src-docs/requests.md"));
+    String page = Files.readString(Path.of("../src-docs/causes.md"));
     Stream<String> rows =
-        page.substring(page.indexOf("| Code | Reason |"), page.indexOf("## Reads"))
+        page.substring(page.indexOf("| Code | Reason |"))
             .lines()
             .filter(line -> line.startsWith("| `"))
             .map(line -> String.join("|", List.of(line.split("\\|")).subList(1, 4)).strip());

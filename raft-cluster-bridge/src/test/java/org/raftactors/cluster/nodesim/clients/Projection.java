@@ -168,7 +168,9 @@ final class Projection {
     }
   }
 
-  /** Accepts the failures of streams.md, and any failure while the own actor system ends. */
+  /**
+   * Accepts the failures of {@code RaftStreams}, and any failure while the own actor system ends.
+   */
   private void ended(Attempt mine, @Nullable Throwable failure) {
     if (!mine.isCurrent()) {
       return;

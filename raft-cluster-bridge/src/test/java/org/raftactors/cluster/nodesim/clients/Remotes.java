@@ -177,7 +177,7 @@ public final class Remotes {
 
   /**
    * Demands that each client that still runs can use every key. The cluster must have healed. As
-   * clients.md says, a client needs a running node at one of the addresses that it knows.
+   * {@code RaftRemote} says, a client needs a running node at one of the addresses that it knows.
    */
   void finish(BiFunction<Caller, String, CompletableFuture<Boolean>> writeAndRead) {
     List<String> running = nodes.get().stream().map(Remotes::entryOf).toList();

@@ -98,7 +98,7 @@ public final class CallOrder {
       } else if (later.isAnswered) {
         world.count("order: plain call overtaken");
       } else if (isAppliedAtHome || world.now() - calledAt < SUSPECT_AFTER) {
-        overtaker = later; // requests.md, "Splits and merges", allows the other case.
+        overtaker = later; // RaftClient, "Splits and merges", allows the other case.
       }
     }
 

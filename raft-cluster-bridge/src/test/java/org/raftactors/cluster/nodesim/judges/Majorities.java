@@ -166,8 +166,8 @@ final class Majorities {
   }
 
   /**
-   * requests.md, "When the network is cut": a leader that reaches a majority stays, unless a voter
-   * that may lead is better connected. Tells whether a machine may stay cut from such a leader.
+   * As {@code NetworkUpkeep} says, a leader that reaches a majority stays, unless a voter that may
+   * lead is better connected. Tells whether a machine may stay cut from such a leader.
    */
   private boolean mayBeCutFromTheLeader(Machine machine, PartitionId partition) {
     List<Machine> voters = voters(partition);

@@ -141,7 +141,7 @@ public final class Promptness {
     return hasNoSlowNetwork(caller) && site.network().isSound(caller, leader.name());
   }
 
-  /** clients.md: a client needs a running node at an address that it knows. */
+  /** As {@code RaftRemote} says, a client needs a running node at an address that it knows. */
   private boolean isAnyAddressKnown(String host) {
     return site.serving().stream().anyMatch(each -> !each.hasMoved())
         && site.machines().stream().allMatch(each -> site.network().isSound(host, each.name()));

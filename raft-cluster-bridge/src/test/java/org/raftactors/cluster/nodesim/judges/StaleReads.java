@@ -147,7 +147,10 @@ public final class StaleReads {
     return new Read(chronicle, at, level);
   }
 
-  /** reads.md: nothing shows a suspension during which the wall clock is set back. */
+  /**
+   * As {@code ReadLevel.stale} says, nothing shows a suspension during which the wall clock is set
+   * back.
+   */
   private boolean mayHaveMissedItsPause(Machine machine) {
     return site.marks(machine).containsAll(List.of(Mark.STALLED, Mark.CLOCK_JUMPED));
   }
