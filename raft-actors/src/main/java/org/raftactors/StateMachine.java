@@ -96,122 +96,20 @@ public interface StateMachine<C, Q, R> {
   void restore(SnapshotReader in) throws IOException;
 
   /**
-   * Called after the last command of a batch, before its proposers are answered: the place to flush
-   * once for many commands. The results of plain commands are encoded after this call, so it may
-   * complete them. A result in an atomic batch, or with a session, a request id or a ticket, is
-   * encoded before this call.
+   * Lets go what this instance holds: a database, files, memory outside the heap. Called once for
+   * each instance that the {@link StateMachineFactory} or {@link #split} made, after everything
+   * else: the last call has returned, and the last view is closed. The factory is asked for the
+   * next instance of the replica only after this has returned, also if the replica has crashed, or
+   * its node is stopped and started again within one process. Not called if the process is killed.
    *
-   * <p>A batch ends early when its results take a few mebibytes. A result that waits for this call
-   * counts with the memory that its command has allocated, or like the results of the previous
-   * batch. What this call adds to the results is not known before the batch ends, so keep that
-   * small.
+   * <p>Runs on the thread of whatever was last: that of the state machine, or one that may block.
+   * Until it returns, the actor system may wait with its termination.
    *
-   * @param index the log index of the batch's last entry
+   * @throws Exception is logged, and changes nothing
    */
-  default void endBatch(long index) {}
+  default void close() throws Exception {}
 
-  /**
-   * Tells whether the storage of this state machine is only a cache of the newest snapshot and the
-   * log after it. Such storage may lose its newest batches in a crash, if it loses their index with
-   * them. The factory must implement {@link StateMachineFactory#discard(ReplicaContext)}.
-   *
-   * <p>The replica discards a rebuildable state and restores a snapshot if the state is ahead of
-   * the log, has applied other entries than the log holds, or has applied a split that no snapshot
-   * includes. A split does not wait until the new partition's snapshot is written, and the periodic
-   * snapshot obeys {@code snapshot-growth}.
-   *
-   * @return false by default; the same for all instances. True counts only with {@link
-   *     #hasOwnStorage()}
-   */
-  default boolean isRebuildable() {
-    return false;
-  }
-
-  /**
-   * Estimates the disk space that storage of its own takes, which placement counts in addition to
-   * the snapshots and the log. Asked at a start and from time to time after a batch, so it should
-   * take well below a millisecond.
-   *
-   * @return bytes, 0 by default
-   */
-  default long storedBytes() {
-    return 0;
-  }
-
-  /**
-   * Learns which keys the partition owns, as {@link ApplyContext#owns} tells them to commands.
-   * Called before this instance gets its first command or query, which is after {@link #restore},
-   * and again after each split and merge, before the batch ends. An instance that is only written
-   * as a snapshot or merged into another is not told.
-   *
-   * @param range the whole key space for a partition that owns every key
-   */
-  default void onKeyRange(KeyRange range) {}
-
-  /**
-   * Ends a batch, and hands over the digest of all that is applied. The replica calls this method,
-   * which by default calls {@link #endBatch(long)}. A state machine with storage of its own stores
-   * the digest in the same atomic write as the index, and returns it from {@link #durableDigest()}.
-   * Otherwise its replica compares no digests after a restart, and cannot check the term of the
-   * last applied entry. A wrapper passes both methods on.
-   *
-   * @param index the log index of the batch's last entry
-   * @param digest opaque bytes, which the state machine may keep. They are a few dozen bytes, and
-   *     up to 1 KiB after commands were refused with a {@link KeyNotOwnedException}. They are empty
-   *     for a state machine without storage of its own
-   */
-  default void endBatch(long index, byte[] digest) {
-    endBatch(index);
-  }
-
-  /**
-   * For a state machine with durable storage of its own: the digest that {@link #endBatch(long,
-   * byte[])} was given together with {@link #durableIndex()}. Asked when the replica starts.
-   *
-   * @return the same bytes. They are empty if no batch has ended since the state was created or
-   *     restored, because the replica then finds the digest in the snapshot
-   */
-  default byte[] durableDigest() {
-    return new byte[0];
-  }
-
-  /**
-   * For a state machine with durable storage of its own: how far it has got. Entries up to there
-   * are not applied again after a restart. It must never claim more than the log holds.
-   *
-   * @return a log index, 0 for a state machine that starts empty
-   */
-  default long durableIndex() {
-    return 0;
-  }
-
-  /**
-   * Tells whether a leader may take atomic batches, whose commands share one index. A restart goes
-   * on behind {@link #durableIndex()}, so a crash would lose the rest of a batch whose index was
-   * durable before its last command. Return true if the index becomes durable only in {@link
-   * #endBatch} or with the {@linkplain ApplyContext#placeInEntry() last command} of an entry, and
-   * no command is skipped because its index was seen before. Asked when the replica starts.
-   *
-   * @return false to have batches rejected as {@link RejectReason#TOO_LARGE}; by default true
-   *     unless {@link #durableIndex()} is overridden
-   */
-  default boolean supportsAtomicBatches() {
-    return !hasOwnStorage();
-  }
-
-  /**
-   * Tells whether the state outlives this instance. A wrapper passes on the answer of what it
-   * wraps.
-   *
-   * @return by default true if {@link #durableIndex()} is overridden
-   */
-  default boolean hasOwnStorage() {
-    try {
-      return getClass().getMethod("durableIndex").getDeclaringClass() != StateMachine.class;
-    } catch (NoSuchMethodException e) {
-      return true; // renamed by an obfuscator
-    }
-  }
+  // Splitting and merging.
 
   /**
    * Tells whether the partition may be split and merged. That needs snapshots, {@link #split} and
@@ -271,17 +169,125 @@ public interface StateMachine<C, Q, R> {
     merge(other);
   }
 
+  // Batches, and storage of its own.
+
   /**
-   * Lets go what this instance holds: a database, files, memory outside the heap. Called once for
-   * each instance that the {@link StateMachineFactory} or {@link #split} made, after everything
-   * else: the last call has returned, and the last view is closed. The factory is asked for the
-   * next instance of the replica only after this has returned, also if the replica has crashed, or
-   * its node is stopped and started again within one process. Not called if the process is killed.
+   * Called after the last command of a batch, before its proposers are answered: the place to flush
+   * once for many commands. The results of plain commands are encoded after this call, so it may
+   * complete them. A result in an atomic batch, or with a session, a request id or a ticket, is
+   * encoded before this call.
    *
-   * <p>Runs on the thread of whatever was last: that of the state machine, or one that may block.
-   * Until it returns, the actor system may wait with its termination.
+   * <p>A batch ends early when its results take a few mebibytes. A result that waits for this call
+   * counts with the memory that its command has allocated, or like the results of the previous
+   * batch. What this call adds to the results is not known before the batch ends, so keep that
+   * small.
    *
-   * @throws Exception is logged, and changes nothing
+   * @param index the log index of the batch's last entry
    */
-  default void close() throws Exception {}
+  default void endBatch(long index) {}
+
+  /**
+   * For a state machine with durable storage of its own: how far it has got. Entries up to there
+   * are not applied again after a restart. It must never claim more than the log holds.
+   *
+   * @return a log index, 0 for a state machine that starts empty
+   */
+  default long durableIndex() {
+    return 0;
+  }
+
+  /**
+   * Tells whether a leader may take atomic batches, whose commands share one index. A restart goes
+   * on behind {@link #durableIndex()}, so a crash would lose the rest of a batch whose index was
+   * durable before its last command. Return true if the index becomes durable only in {@link
+   * #endBatch} or with the {@linkplain ApplyContext#placeInEntry() last command} of an entry, and
+   * no command is skipped because its index was seen before. Asked when the replica starts.
+   *
+   * @return false to have batches rejected as {@link RejectReason#TOO_LARGE}; by default true
+   *     unless {@link #durableIndex()} is overridden
+   */
+  default boolean supportsAtomicBatches() {
+    return !hasOwnStorage();
+  }
+
+  /**
+   * Tells whether the state outlives this instance. A wrapper passes on the answer of what it
+   * wraps.
+   *
+   * @return by default true if {@link #durableIndex()} is overridden
+   */
+  default boolean hasOwnStorage() {
+    try {
+      return getClass().getMethod("durableIndex").getDeclaringClass() != StateMachine.class;
+    } catch (NoSuchMethodException e) {
+      return true; // renamed by an obfuscator
+    }
+  }
+
+  // Hooks for storage adapters. An application needs none of them.
+
+  /**
+   * Ends a batch, and hands over the digest of all that is applied. The replica calls this method,
+   * which by default calls {@link #endBatch(long)}. A state machine with storage of its own stores
+   * the digest in the same atomic write as the index, and returns it from {@link #durableDigest()}.
+   * Otherwise its replica compares no digests after a restart, and cannot check the term of the
+   * last applied entry. A wrapper passes both methods on.
+   *
+   * @param index the log index of the batch's last entry
+   * @param digest opaque bytes, which the state machine may keep. They are a few dozen bytes, and
+   *     up to 1 KiB after commands were refused with a {@link KeyNotOwnedException}. They are empty
+   *     for a state machine without storage of its own
+   */
+  default void endBatch(long index, byte[] digest) {
+    endBatch(index);
+  }
+
+  /**
+   * For a state machine with durable storage of its own: the digest that {@link #endBatch(long,
+   * byte[])} was given together with {@link #durableIndex()}. Asked when the replica starts.
+   *
+   * @return the same bytes. They are empty if no batch has ended since the state was created or
+   *     restored, because the replica then finds the digest in the snapshot
+   */
+  default byte[] durableDigest() {
+    return new byte[0];
+  }
+
+  /**
+   * Tells whether the storage of this state machine is only a cache of the newest snapshot and the
+   * log after it. Such storage may lose its newest batches in a crash, if it loses their index with
+   * them. The factory must implement {@link StateMachineFactory#discard(ReplicaContext)}.
+   *
+   * <p>The replica discards a rebuildable state and restores a snapshot if the state is ahead of
+   * the log, has applied other entries than the log holds, or has applied a split that no snapshot
+   * includes. A split does not wait until the new partition's snapshot is written, and the periodic
+   * snapshot obeys {@code snapshot-growth}.
+   *
+   * @return false by default; the same for all instances. True counts only with {@link
+   *     #hasOwnStorage()}
+   */
+  default boolean isRebuildable() {
+    return false;
+  }
+
+  /**
+   * Estimates the disk space that storage of its own takes, which placement counts in addition to
+   * the snapshots and the log. Asked at a start and from time to time after a batch, so it should
+   * take well below a millisecond.
+   *
+   * @return bytes, 0 by default
+   */
+  default long storedBytes() {
+    return 0;
+  }
+
+  /**
+   * Learns which keys the partition owns, as {@link ApplyContext#owns} tells them to commands.
+   * Called before this instance gets its first command or query, which is after {@link #restore},
+   * and again after each split and merge, before the batch ends. An instance that is only written
+   * as a snapshot or merged into another is not told.
+   *
+   * @param range the whole key space for a partition that owns every key
+   */
+  default void onKeyRange(KeyRange range) {}
 }

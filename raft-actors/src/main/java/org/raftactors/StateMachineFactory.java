@@ -29,17 +29,7 @@ public interface StateMachineFactory<C, Q, R> {
    */
   StateMachine<C, Q, R> create(PartitionId partition);
 
-  /**
-   * Makes a state machine, for a factory that needs to know the replica. If this throws a {@link
-   * StorageFailure} at a start, it is called again after a back-off, and the replica votes
-   * meanwhile. Inspection passes a context that {@link ReplicaContext#of} has made.
-   *
-   * @param replica the replica that the state machine belongs to
-   * @return by default what {@link #create(PartitionId)} returns, whose rules apply
-   */
-  default StateMachine<C, Q, R> create(ReplicaContext replica) {
-    return create(replica.spec().partition());
-  }
+  // Storage of its own.
 
   /**
    * Deletes what a state machine has kept in storage of its own, if there is any. A node calls it
@@ -56,6 +46,33 @@ public interface StateMachineFactory<C, Q, R> {
   default void discard(PartitionId partition) {}
 
   /**
+   * Makes an empty state machine that restores the snapshot of a partition, is passed to {@link
+   * StateMachine#merge} of another one, and is closed. It must not touch the storage of either:
+   * both may be running on this node.
+   *
+   * @param source partition that is merged into another
+   * @return by default empty: then {@link #create(PartitionId)} makes it, and partitions whose
+   *     state machines have storage of their own are not merged
+   */
+  default Optional<StateMachine<C, Q, R>> createTemporary(PartitionId source) {
+    return Optional.empty();
+  }
+
+  // Hooks for storage adapters. An application needs none of them.
+
+  /**
+   * Makes a state machine, for a factory that needs to know the replica. If this throws a {@link
+   * StorageFailure} at a start, it is called again after a back-off, and the replica votes
+   * meanwhile. Inspection passes a context that {@link ReplicaContext#of} has made.
+   *
+   * @param replica the replica that the state machine belongs to
+   * @return by default what {@link #create(PartitionId)} returns, whose rules apply
+   */
+  default StateMachine<C, Q, R> create(ReplicaContext replica) {
+    return create(replica.spec().partition());
+  }
+
+  /**
    * Deletes storage as {@link #discard(PartitionId)} does, which the default calls. It must delete
    * the storage of this replica, and what earlier replicas of the partition have left on this node,
    * because there is no call for a replica whose successor is on the node.
@@ -67,19 +84,6 @@ public interface StateMachineFactory<C, Q, R> {
    */
   default void discard(ReplicaContext replica) {
     discard(replica.spec().partition());
-  }
-
-  /**
-   * Makes an empty state machine that restores the snapshot of a partition, is passed to {@link
-   * StateMachine#merge} of another one, and is closed. It must not touch the storage of either:
-   * both may be running on this node.
-   *
-   * @param source partition that is merged into another
-   * @return by default empty: then {@link #create(PartitionId)} makes it, and partitions whose
-   *     state machines have storage of their own are not merged
-   */
-  default Optional<StateMachine<C, Q, R>> createTemporary(PartitionId source) {
-    return Optional.empty();
   }
 
   /**
