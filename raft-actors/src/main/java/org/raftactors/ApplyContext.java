@@ -11,6 +11,8 @@ public interface ApplyContext {
    * The log index. It may fall for a key when a split or merge moves that key to another log, see
    * {@link #generation}.
    *
+   * <p>To order the versions of a key, compare {@link #generation} first and the index second.
+   *
    * @return from 1, growing, with gaps where the log holds entries of its own; the commands of an
    *     atomic batch share one
    */
@@ -53,12 +55,18 @@ public interface ApplyContext {
    * After a wrong time got into the log all the same, it goes on a tenth slower until the clocks
    * have caught up.
    *
+   * <p>A partition with one voter has only one clock. If that clock jumps forward and stays there
+   * for 10 s, this time catches up with it in steps. The commands of an atomic batch share their
+   * timestamp.
+   *
    * @return in whole milliseconds
    */
   Instant timestamp();
 
   /**
    * Randomness that is the same on every replica, seeded by the command's place in the log.
+   *
+   * <p>Each command of an atomic batch has its own generator.
    *
    * @return a generator for this call
    */
@@ -120,6 +128,18 @@ public interface ApplyContext {
    * <p>A state machine that uses this method calls it once for every command, also for a command
    * that writes nothing. The hash must depend only on what the command has written. It must not
    * depend on the node, or on how the commands fall into batches.
+   *
+   * <p>The library calls this method for a {@code DiskMachine}. Writes are compared only between
+   * replicas whose digests began at the same entry, so report them from a partition's first command
+   * on. Snapshots and backups carry the digest. The child of a split inherits it, and a merge
+   * combines the digests of both partitions. Storage of its own must keep it, see {@link
+   * StateMachine#endBatch(long, byte[])}.
+   *
+   * <p>The replicas compare the digest every ten seconds, after {@code compare-state-every}
+   * entries, at a split or merge, when the partition goes to sleep, and before a restarted replica
+   * serves. Replicas that differ log an error, and count it in {@code
+   * raft_state_differences_total}. A replica stops only if a majority of the voters agrees on
+   * another digest. It stays stopped, also after a restart, until the cluster replaces it.
    *
    * @param hash a 64-bit hash of the command's changes
    */

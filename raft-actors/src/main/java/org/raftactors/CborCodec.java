@@ -37,6 +37,28 @@ import org.jspecify.annotations.Nullable;
  * whose dates keep their offset. {@link #of} writes an {@code OffsetDateTime} or {@code
  * ZonedDateTime} as the instant that it is, and reads it in UTC.
  *
+ * <h2>Switching to the codecs for Scala and Kotlin</h2>
+ *
+ * <p>{@link #of} and {@link #evolving(Class)} read and write Scala classes with
+ * {@code @BeanProperty}, and Kotlin classes that were compiled with {@code javaParameters}. They do
+ * not know default values, and log a warning for each class that declares one. They refuse a case
+ * class without any bean property.
+ *
+ * <p>{@code forScala} and {@code forKotlin} read the bytes that these codecs have written for a
+ * simple class, but the meaning differs in the cases below. If none of them applies to the log and
+ * the snapshots, the codec can be switched in a rolling upgrade. Otherwise keep the old codec.
+ *
+ * <ul>
+ *   <li>A field that was added later was read as 0, false or null. It is now read as its default
+ *       value, or is an error.
+ *   <li>A null that {@code evolving} has left out is now read as the default value. Without a
+ *       default value, it is an error unless the field is nullable in Kotlin.
+ *   <li>A field that is named after its getter, such as {@code ok} for {@code isOk}, is now an
+ *       error, unless {@code @JsonProperty} gives that name.
+ *   <li>A date that was written with an offset or zone now keeps it, whereas {@code of} read it in
+ *       UTC.
+ * </ul>
+ *
  * @param <T> the values
  */
 public final class CborCodec<T> implements Codec<T> {
@@ -126,6 +148,16 @@ public final class CborCodec<T> implements Codec<T> {
    * unequal. It also refuses a field such as {@code Option[Long]}, whose element type the compiler
    * erases, unless {@code @JsonDeserialize(contentAs = ...)} names that type.
    *
+   * <p>For the keys of a map, as in {@code Map[Long, String]}, use {@code keyAs} instead of {@code
+   * contentAs}. For a nested type or a tuple, such as {@code Map[String, List[Long]]}, write {@code
+   * java.lang.Long}, or put the number into a case class. Fields of the type {@code Any} are
+   * refused.
+   *
+   * <p>Reading back refuses a command before it is sent, and a snapshot before it replaces the log.
+   * It costs one decoding more, and memory for a second copy of the value, so encode a large state
+   * in pieces. If {@code equals} compares a part of a value by identity, as it does with an array,
+   * the codec checks only that the value can be read. Dates keep their offset and zone.
+   *
    * @param type the class, or the trait that several classes extend
    * @param <T> the values
    * @return the codec, to be made once and kept
@@ -159,6 +191,9 @@ public final class CborCodec<T> implements Codec<T> {
    *
    * <p>{@link #encode} reads each value back, and refuses a value that cannot be read or comes back
    * unequal.
+   *
+   * <p>Fields of the type {@code Any} are refused. Dates, and the cost and limits of reading back,
+   * are as with {@link #forScala(Class)}.
    *
    * @param type the class, or the sealed class or interface that several classes extend
    * @param <T> the values
@@ -200,6 +235,10 @@ public final class CborCodec<T> implements Codec<T> {
    * <p>{@link #evolving(Class)} does not write null fields, so its strict form refuses them, too.
    * Use it for a log that has such commands only together with a migration. The codecs for Scala
    * and Kotlin are always strict.
+   *
+   * <p>If it is switched on later without a migration, a replica waits at the first old command
+   * that lacks a field. Both this check and the warning cover only constructor parameters. A field
+   * that Jackson assigns directly or through a setter silently keeps its initial value.
    *
    * @return a codec that writes the same bytes
    */

@@ -16,6 +16,11 @@ import org.raftactors.core.membership.ReplicaId;
  *
  * <p>Not for the partitions of a {@code RaftNode}, which goes by the map of its cluster.
  *
+ * <p>Give a new replica an id that is higher than every id that the partition has had. The request
+ * to make it a voter is answered with {@link MembersResult.NotCaughtUp} while it still lacks much
+ * of the log, or while too few voters answer. Never send this message to a {@code RaftGroup}, whose
+ * members are fixed.
+ *
  * @param expectedIndex the present members that the request is based on: {@link
  *     PartitionStatus#membersIndex()} of the leader
  * @param voters replicas that count in quorums, at least one

@@ -5,6 +5,24 @@ package org.raftactors;
  * machine's: a codec is used by many threads at once and keeps no state. Its format lives in the
  * log for as long as the log does.
  *
+ * <p>The library encodes the results of exactly-once requests on every replica, because any replica
+ * may have to answer a retry. The consequence of an exception depends on the call:
+ *
+ * <ul>
+ *   <li>In a client, the call throws if the request was not sent. The stage fails if the result
+ *       cannot be decoded.
+ *   <li>If the leader cannot decode a new command, the command is rejected with {@code
+ *       command-unreadable}.
+ *   <li>If a replica cannot decode an entry of its log, it waits at that entry, answers only stale
+ *       reads, and lets other replicas lead. A stream fails at that entry.
+ *   <li>If the result of a command cannot be encoded, the command is applied, and its proposer gets
+ *       {@link UnknownReason#RESULT_LOST}. The replica's log says so if the result was null.
+ *   <li>If a codec fails for a read, that read is rejected.
+ * </ul>
+ *
+ * <p>A client decodes each command once before sending it. If the decoded command merely differs
+ * from the original, it is sent, and the client logs one warning for that class.
+ *
  * @param <T> the values
  */
 public interface Codec<T> {

@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * them. Lookups and changes take logarithmic time. The map belongs to one thread at a time, and
  * only its {@link Frozen} entries may be used by other threads.
  *
+ * <p>While the map is frozen, it needs memory for the old and the new value of each changed key.
+ * For a split, {@link #moveTo} moves the keys of a range to the child's map. For a merge, use
+ * {@code source.forEach(map::put)}.
+ *
  * @param <K> keys
  * @param <V> values
  */

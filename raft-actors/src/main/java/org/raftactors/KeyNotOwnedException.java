@@ -18,6 +18,32 @@ import java.util.Objects;
  *
  * <p>The message does not contain the key, because keys are the application's data. Rejections and
  * logs name the key by its position, see {@link KeySpace}.
+ *
+ * <p>For the same reason, a new version of a state machine must not refuse a command that the
+ * running version applies. Let a new command select the check.
+ *
+ * <p>The rejection has the cause {@code key-not-owned}. Each replica logs a warning, and counts the
+ * command in {@code raft_commands_refused_total}. The further outcome depends on how the command
+ * came:
+ *
+ * <ul>
+ *   <li>Among other commands that the client sent together, only this command is rejected.
+ *   <li>In an atomic batch, the whole batch is rejected.
+ *   <li>A session goes on with its next command.
+ *   <li>With a request id, a retry gets the same rejection for as long as the id is kept.
+ *   <li>With a ticket, each commit gets the rejection, and a rollback gets {@code RolledBack}.
+ *   <li>A timer is dropped. Only the log, the metric and {@code explain} show it.
+ * </ul>
+ *
+ * <p>Log streams and projections leave the refused entry out, and the inspection of a past state
+ * refuses it again. Tools that list the raw log entries still show it.
+ *
+ * <p>With storage of its own, a state machine must keep the digest of {@link
+ * StateMachine#endBatch(long, byte[])}, because the digest lists the 60 newest refused entries.
+ * Without it, a restarted replica would count the refused commands after its newest snapshot as
+ * applied. If more commands were refused since that snapshot, the replica restores the snapshot
+ * when it starts. If there is no snapshot yet, a rebuildable state is discarded and built again,
+ * while any other state counts the older refusals as applied.
  */
 public final class KeyNotOwnedException extends RuntimeException {
 

@@ -10,6 +10,24 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * Gives a replica the operations on its log that a Pekko journal does not offer. A lambda
  * implements only {@link #isDamage}; the other methods have defaults, of which {@link #destroy} and
  * {@link #delete} go through the journal plugin.
+ *
+ * <p>The events and the log's metadata carry their own checksums, so altered data stops a replica
+ * with any journal. In other respects, a journal such as Pekko's JDBC plugin protects less than a
+ * node does:
+ *
+ * <ul>
+ *   <li>Missing events are noticed at a start only if they leave a gap. If the newest events or all
+ *       events are missing, the replica silently forgets votes and acknowledged commands. So create
+ *       the tables only for new replicas, and treat missing tables as damage.
+ *   <li>An older copy of the database is not noticed, so never start a replica from a copy.
+ *   <li>A power cut loses nothing if each commit is synced. A database that syncs later can lose
+ *       votes.
+ *   <li>On a full disk, replicas crash and restart until there is room. Implement {@link #hasRoom}
+ *       and {@link #hasRoomToFinish} to reject work earlier.
+ *   <li>A busy or hanging disk counts as a temporary failure. After ten failures in a row, across
+ *       all replicas, Pekko's circuit breaker fails all writes for 30 s.
+ *   <li>Damage in data that is never read is not detected.
+ * </ul>
  */
 @FunctionalInterface
 public interface LogStore {

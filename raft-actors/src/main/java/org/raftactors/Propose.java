@@ -52,6 +52,9 @@ public record Propose(Payload command, boolean resultEncoded, ActorRef<?> replyT
   /**
    * Encodes the command on the caller's thread, and reads it back.
    *
+   * <p>Between actor systems, the result's class needs a Pekko serializer. Without a serializer,
+   * the command is applied, but its sender gets no answer. {@link #encoded} needs none.
+   *
    * @param codec of commands
    * @param command the command
    * @param replyTo gets the result as an object; if it is on another node, Pekko's serialization

@@ -31,6 +31,20 @@ import org.raftactors.snapshot.Snapshots;
  * finds a state that must never be, stays stopped for as long as the actor system lives, keeps its
  * files, and says so in {@link PartitionStatus} and in the log. Damage is found when a record is
  * read: at a start, or when entries that are not in memory any more are read back.
+ *
+ * <p>To run replicas without a node or a {@code RaftGroup}, give each replica an id that no other
+ * replica of its partition has ever had, and the ids of the first voters. A replica gets the
+ * references of the other replicas when it is created, from a later {@link Connect}, or from a
+ * {@link ReplicaLookup}. {@code RocksDbLogs} supplies the settings and the {@link LogStore} for the
+ * RocksDB plugin. Call {@link #refuseUndelivered} before the first replica starts. {@link Command}
+ * lists the messages.
+ *
+ * <p>Only the leader accepts proposals. Another replica rejects them with {@link
+ * RejectReason#NOT_LEADER}, and names the leader if it knows the leader. If it names none, wait for
+ * the rejection's {@code retryAfter}, and ask again. A replica that is still reading its log
+ * rejects proposals with {@link RejectReason#RESTORING}. Only a node and a group have a client for
+ * sessions, request ids, tickets and timers. Other callers have to encode and retry a {@link
+ * ProposeHosted} themselves.
  */
 public final class RaftPartition {
 

@@ -9,6 +9,10 @@ import java.io.OutputStream;
  *
  * <p>Taken on the state machine's thread, written on another one, closed once. There is at most one
  * open view of a state machine at a time.
+ *
+ * <p>A snapshot that fails is reported by {@code explain} as {@code snapshots-fail}. An exception
+ * from {@link #close} is only logged. The streams need only 64 KiB of memory for a state of any
+ * size.
  */
 @FunctionalInterface
 public interface SnapshotView extends AutoCloseable {

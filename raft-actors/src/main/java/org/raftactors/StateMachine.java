@@ -26,6 +26,39 @@ import java.io.IOException;
  * restart begins with it, and a replica that is new or was away for long receives it. A command
  * that is applied while a snapshot is being taken or written waits only for {@link #snapshot}.
  *
+ * <p>An application writes {@link #apply}, {@link #query}, {@link #snapshot} and {@link #restore}.
+ * The methods for splitting and merging, and for storage of its own, are optional. The last five
+ * methods are hooks for storage adapters, such as the adapter that runs a {@code DiskMachine}.
+ * Sessions, request ids, tickets and timers need no code: the library stores their records beside
+ * the state, also in snapshots, and passes each command to {@code apply} once.
+ *
+ * <p>A command must touch only the state of its key. The library cannot see which keys a command
+ * changes, but {@link ApplyContext#owns} lets a state machine refuse a key of another partition.
+ *
+ * <h2>Slow calls</h2>
+ *
+ * <p>If a call takes longer than {@code apply-stall-timeout}, the replica rejects requests and
+ * hands over its leadership, but still votes and stores the log. A blocked call delays the node's
+ * other partitions by about half a second at most, because other threads then take over their work.
+ * Give a state machine that blocks regularly a dispatcher with {@code
+ * raft-actors.partition.state-machine-dispatcher}.
+ *
+ * <h2>Kinds of exceptions</h2>
+ *
+ * <p>The consequence of an exception is the same for unchecked exceptions, for checked exceptions
+ * from Kotlin or Scala, and for errors such as {@link AssertionError}, {@link LinkageError} and
+ * {@link StackOverflowError}. Only a failure of the JVM, such as {@link OutOfMemoryError}, is
+ * different, because Pekko may then end the process. The status of a stopped replica names the call
+ * that has thrown. If a new instance throws from {@link #durableIndex}, {@link #isRebuildable},
+ * {@link #isDivisible} or {@link #supportsAtomicBatches}, the replica reports that it cannot create
+ * its state machine.
+ *
+ * <h2>Wrappers</h2>
+ *
+ * <p>A wrapper around a state machine must delegate all methods, including those with defaults, and
+ * must unwrap the argument of both {@code merge} methods. A wrapper that replaces the {@link
+ * ApplyContext} must delegate all its methods, including {@link ApplyContext#sender}.
+ *
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results
@@ -74,6 +107,9 @@ public interface StateMachine<C, Q, R> {
    * after each restart, and no replica can be added once that is too long. If this throws anything
    * else, the attempt is reported as failed and made again later; the replica goes on.
    *
+   * <p>Doing without snapshots suits only tests, and state machines that have storage of their own
+   * on every replica. Equal states need not produce equal bytes.
+   *
    * @return the view; no other is taken before it is closed
    */
   SnapshotView snapshot();
@@ -90,6 +126,21 @@ public interface StateMachine<C, Q, R> {
    * answer {@link #durableIndex()} with the snapshot's index only after that; a half restored state
    * counts as 0. The stream also throws as soon as the replica has ended meanwhile.
    *
+   * <p>Any other exception stops the replica. With storage of its own, this method is called only
+   * when the storage is too old to continue from:
+   *
+   * <ul>
+   *   <li>The log no longer has the entries that follow {@link #durableIndex()}.
+   *   <li>The library cannot rebuild its records of sessions, request ids, tickets and timers as of
+   *       that index. To rebuild them, it starts from an intact snapshot at or before that index.
+   *       Without such a snapshot, it can start only from empty records. That is not possible if
+   *       the deleted log entries may have included such requests, a split or a merge.
+   *   <li>The library would have to replay a split, merge or seal to rebuild or update its records,
+   *       and a snapshot that is newer than the storage already includes that change. The library
+   *       restores the snapshot instead, because the data that it needs to replay a merge may have
+   *       been deleted.
+   * </ul>
+   *
    * @param in the state
    * @throws IOException as the stream threw it
    */
@@ -105,6 +156,12 @@ public interface StateMachine<C, Q, R> {
    * <p>Runs on the thread of whatever was last: that of the state machine, or one that may block.
    * Until it returns, the actor system may wait with its termination.
    *
+   * <p>Two instances of a replica therefore never have its storage open at once, even if the
+   * replica crashed during {@link #restore}. Until this method has returned, the restarted replica
+   * is {@code RESTORING}: it votes and stores the log, but serves no requests, and the detail of
+   * its status says what it is waiting for. With storage of its own, this method must not flush the
+   * changes of a split or merge that {@link #endBatch(long)} has not ended.
+   *
    * @throws Exception is logged, and changes nothing
    */
   default void close() throws Exception {}
@@ -114,6 +171,9 @@ public interface StateMachine<C, Q, R> {
   /**
    * Tells whether the partition may be split and merged. That needs snapshots, {@link #split} and
    * {@link #merge}, and a state of which each part belongs to the key that its commands name.
+   *
+   * <p>A replica whose state machine is not divisible waits at a split or merge until a divisible
+   * version is deployed.
    *
    * @return false by default; the same for all instances. True counts only if both methods are
    *     overridden
@@ -137,6 +197,15 @@ public interface StateMachine<C, Q, R> {
    * on at once instead, while another thread takes the result's view, writes it and closes the
    * result.
    *
+   * <p>A range consists of hashes, so this method has to examine every key with {@link
+   * KeyRange#contains(String)}. It should move references instead of copying values. The result
+   * does not come from the factory, runs on another thread, and must not depend on its partition
+   * id.
+   *
+   * <p>With storage of its own, requests for all keys of this partition wait until the result's
+   * snapshot is durable. If the state is rebuildable, only the keys that move wait. The result may
+   * then outlive this instance, and is asked for another view if writing fails.
+   *
    * @param moving the keys to give away
    * @return another instance with these keys only
    */
@@ -148,6 +217,9 @@ public interface StateMachine<C, Q, R> {
    * Takes over all keys of another partition, none of which is here. Called as {@link #split} is.
    * With storage of its own, they must become durable together with the index, not before {@link
    * #endBatch}.
+   *
+   * <p>Until the call has ended, a node that runs both partitions holds the state of the other
+   * partition twice.
    *
    * @param other has restored a snapshot of that partition, see {@link
    *     StateMachineFactory#createTemporary}; closed after the call
@@ -189,6 +261,20 @@ public interface StateMachine<C, Q, R> {
   /**
    * For a state machine with durable storage of its own: how far it has got. Entries up to there
    * are not applied again after a restart. It must never claim more than the log holds.
+   *
+   * <p>Store the index in the same transaction as the state. Also store the digest of {@link
+   * #endBatch(long, byte[])} there if the state machine refuses commands or reports its writes.
+   *
+   * <p>The records of sessions, request ids, tickets and timers are not in that storage. At a
+   * start, the library reads them from the newest snapshot that is not ahead of this index. It
+   * updates them from the later log entries, without applying those entries again. It does not read
+   * those entries if there are no such records, and the key range has not changed since the
+   * snapshot. If the replica has no usable snapshot, and its log no longer has the entries that it
+   * needs for these records, it waits for a snapshot from its leader.
+   *
+   * <p>A retry of a request among those entries gets {@link UnknownReason#RESULT_LOST} at this
+   * replica, unless {@link ReplicaContext#keepResultsIn} was given a table. It may also get that
+   * answer after a restart directly after a split or merge.
    *
    * @return a log index, 0 for a state machine that starts empty
    */
@@ -233,6 +319,11 @@ public interface StateMachine<C, Q, R> {
    * Otherwise its replica compares no digests after a restart, and cannot check the term of the
    * last applied entry. A wrapper passes both methods on.
    *
+   * <p>The digest also identifies the last applied entry. A start thereby notices storage that does
+   * not belong to the log, as after a disk has lost a synced write, or when the storage and the log
+   * come from different copies of the node's files. The replica then fails, unless its state is
+   * {@linkplain #isRebuildable() rebuildable}.
+   *
    * @param index the log index of the batch's last entry
    * @param digest opaque bytes, which the state machine may keep. They are a few dozen bytes, and
    *     up to 1 KiB after commands were refused with a {@link KeyNotOwnedException}. They are empty
@@ -263,6 +354,21 @@ public interface StateMachine<C, Q, R> {
    * includes. A split does not wait until the new partition's snapshot is written, and the periodic
    * snapshot obeys {@code snapshot-growth}.
    *
+   * <p>Rebuildable storage need not sync in {@link #endBatch(long)}. Flush it before a snapshot is
+   * written, or else a crash may cost a whole restore. After a split or merge that no snapshot
+   * includes, the storage is kept only if all snapshots are damaged.
+   *
+   * <p>When {@code snapshot-after-time} has passed, a snapshot is taken if {@code snapshot-growth}
+   * allows it, or if the last entry of the newest snapshot is seven days old. A snapshot is also
+   * taken when the commands since the last snapshot have taken 30 s to apply. For a large state,
+   * that bound is 20 s for each gigabyte of the last snapshot, times {@code snapshot-growth}. This
+   * limits the replay after a move or a repair, and the rule pauses while the disk is short of
+   * space.
+   *
+   * <p>After a start, the size of a rebuildable state is taken from the newest snapshot and the
+   * log, whose bytes are an estimate that can be wrong by about one MiB. The size of other storage
+   * is unknown until the next snapshot.
+   *
    * @return false by default; the same for all instances. True counts only with {@link
    *     #hasOwnStorage()}
    */
@@ -272,8 +378,9 @@ public interface StateMachine<C, Q, R> {
 
   /**
    * Estimates the disk space that storage of its own takes, which placement counts in addition to
-   * the snapshots and the log. Asked at a start and from time to time after a batch, so it should
-   * take well below a millisecond.
+   * the snapshots and the log. Asked at a start, after a snapshot, split or merge, and after each
+   * MiB of entries, so it should take well below a millisecond. {@code Monitor.storedBytes} gives
+   * the last answer.
    *
    * @return bytes, 0 by default
    */

@@ -9,8 +9,10 @@ import java.util.Optional;
  * thread at a time, which may be one that blocks. A merge makes one more, see {@link
  * #createTemporary(PartitionId)}.
  *
- * <p>The library calls the methods that take a {@link ReplicaContext}, whose defaults call those
- * that take only the partition. A factory that wraps another must pass on both kinds.
+ * <p>An application writes {@link #create(PartitionId)}, usually as a lambda. The last three
+ * methods, which take a {@link ReplicaContext}, are hooks for storage adapters. The library calls
+ * these hooks, whose defaults call the methods that take only the partition. A factory that wraps
+ * another must pass on both kinds.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -21,6 +23,17 @@ public interface StateMachineFactory<C, Q, R> {
 
   /**
    * Makes a state machine.
+   *
+   * <p>If this throws, the replica stops. A singleton, such as an injected bean, would mix the
+   * states of all partitions, and apply commands twice after a restart. A replica therefore fails
+   * if it gets an instance that is still open anywhere in the process, and warns if it gets a
+   * closed instance. The library cannot detect separate wrappers around one shared object.
+   *
+   * <p>Only an instance that cannot hold state may be shared. All its fields, including static
+   * fields, must be final. The declared type of each field must be a primitive type, {@code
+   * String}, {@code Boolean}, {@code Integer}, {@code Long}, {@code Double}, {@code BigDecimal},
+   * {@code Duration}, {@code Instant}, SLF4J's {@code Logger}, {@code System.Logger}, or a final
+   * class whose fields follow the same rule.
    *
    * @param partition partition that the state machine belongs to
    * @return a fresh one, or one that says by {@link StateMachine#durableIndex()} how far its own
@@ -41,6 +54,10 @@ public interface StateMachineFactory<C, Q, R> {
    * should be durable when it returns. After a crash or an exception it is called again, so it must
    * cope with storage that is missing or partly deleted.
    *
+   * <p>The node creates no state machine for the partition until the call has returned. The library
+   * itself permanently keeps three small records of each ended replica: a mark in the journal, an
+   * entry in the store, and a line in the file {@code ended-replicas}.
+   *
    * @param partition partition that the state machine belongs to
    */
   default void discard(PartitionId partition) {}
@@ -49,6 +66,8 @@ public interface StateMachineFactory<C, Q, R> {
    * Makes an empty state machine that restores the snapshot of a partition, is passed to {@link
    * StateMachine#merge} of another one, and is closed. It must not touch the storage of either:
    * both may be running on this node.
+   *
+   * <p>If this throws, the merge is given up.
    *
    * @param source partition that is merged into another
    * @return by default empty: then {@link #create(PartitionId)} makes it, and partitions whose

@@ -12,6 +12,11 @@ import org.raftactors.util.BackOff;
  * A known difference makes it longer. Afterwards the replica serves like a replica that has not
  * restarted: it raises the alarm, and stops when a majority outvotes it. Belongs to one
  * incarnation, and nothing is durable. Times are monotonic nanoseconds.
+ *
+ * <p>If no other state machine answers, the replica begins to serve two seconds after it has heard
+ * of a leader. If a voter has another digest, the replica waits up to 15 seconds longer for the
+ * remaining voters, and {@code explain} asks the operator to start them. If both replicas have just
+ * restarted, neither serves during that wait.
  */
 final class StartComparison {
 

@@ -12,6 +12,10 @@ import org.raftactors.core.message.WriteDigests;
  * The write digest after each of a replica's newest entries, by which the first entry that differs
  * is found. It grows while its node's budget has room, and otherwise drops its oldest digests.
  * Belongs to the shell; nothing is durable.
+ *
+ * <p>A replica keeps the digests that some member has not confirmed yet, and only {@link #FREE} of
+ * them while it sleeps. If the first difference is older than the history, for example after a
+ * restart, the alarm names a range of entries that contains the difference.
  */
 final class WriteHistory {
 

@@ -13,6 +13,13 @@ import org.apache.pekko.serialization.jackson.JacksonSerializer;
  * Pekko's serializers with Jackson, except that the first message makes the mapper. Pekko makes
  * those of all serializers that are configured during each start of an actor system, used or not,
  * with all modules for Scala.
+ *
+ * <p>These serializers read and write the same bytes as Pekko's. {@code reference.conf} names them,
+ * and {@code raft-guest.conf} and {@code raft-remote.conf} switch them off. That works if the
+ * application's file is loaded as {@code application.conf} or by {@code ConfigFactory.load(own)}.
+ * With {@code own.withFallback(ConfigFactory.load())}, the defaults are resolved before the
+ * include, and the order of the class path decides. Pekko's own serializers need all Jackson
+ * modules in the same minor version.
  */
 public abstract class LazyJackson extends JacksonSerializer {
 

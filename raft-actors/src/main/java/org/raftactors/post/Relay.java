@@ -34,6 +34,9 @@ import org.raftactors.util.BackOff;
  * Normally a lane gets its letters from the batch that has sent them, and reads nothing. After any
  * failure or overflow it <i>lags</i>: it forgets its queue, scans the stored letters, and asks the
  * target for its marks before it delivers them.
+ *
+ * <p>The relays of a node hold at most about 16 MiB of letters. The letters for a target that is
+ * down delay other targets only while they fill that room, which lasts for some seconds.
  */
 public final class Relay {
 

@@ -16,6 +16,9 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * <p>Release 0.3.0 takes the file for a damaged snapshot.
  *
+ * <p>Recovery and inspection use only those snapshots of an outvoted replica that are from before
+ * the difference.
+ *
  * @param byWrites true if the same entries have caused other writes, false if the entries differ
  * @param equalAt the highest index at which the state is known to be right, or 0
  * @param differsAt the lowest index at which the state is known to be wrong

@@ -8,6 +8,9 @@ import org.raftactors.ReplicaSpec;
 /**
  * Makes the snapshot stores of replicas. {@code raft-actors.partition.snapshot-store} names a class
  * that implements this and has a public constructor without parameters.
+ *
+ * <p>Snapshots are local files by default. A store of your own only keeps bytes under names, and
+ * the library verifies their content.
  */
 @FunctionalInterface
 public interface SnapshotStoreFactory {

@@ -26,7 +26,7 @@ public enum Fault {
   FAILING_DISKS,
   /** A disk answers nothing for a while. */
   HANGING_DISKS,
-  /** Clocks run fast or slow, and the time of day jumps. */
+  /** Clocks run up to 5 % fast or slow, and the time of day jumps by up to an hour. */
   CLOCKS,
   /** Leadership is handed over on request. */
   LEADERSHIP_TRANSFERS

@@ -26,6 +26,31 @@ import org.raftactors.testkit.linearizability.SequentialModel;
  * twice or out of order; no replica stops for good; and once all faults are over, the partition
  * comes to rest. What a state machine adds is checked on demand.
  *
+ * <p>The clients follow the leader and retry rejected operations, but never a plain proposal with
+ * an unknown outcome. A failure names its check. These checks are always on:
+ *
+ * <ul>
+ *   <li>{@code commandsComeBack}: a command differs from the original after being encoded and
+ *       decoded.
+ *   <li>{@code sameLog}, {@code appliedOnceInOrder}: replicas apply different commands, or apply a
+ *       command twice, never or out of order, also after a snapshot was restored.
+ *   <li>{@code trueAnswers}, {@code oneAnswer}: something is answered that was not applied, a
+ *       rejected command was applied, or a request gets two answers, or none from a live process.
+ *   <li>{@code linearizable}: an operation takes effect before another operation that had ended
+ *       before it began.
+ *   <li>{@code staleReads}: a stale read is older than its bound.
+ *   <li>{@code oneStateMachine}: an instance is used after {@code close()}, or is created while the
+ *       previous instance is in use, or two calls run at the same time.
+ *   <li>{@code noReplicaFails}: a state machine throws, an invariant is violated, no fault explains
+ *       a crash, or a replica reports a hang although no call was long.
+ *   <li>{@code liveness}: the partition or its clients do not recover once all faults are over.
+ *   <li>{@code repeatable}: a thread outside the simulation takes part.
+ * </ul>
+ *
+ * <p>Before it reports a failure, the simulation tries up to sixty smaller runs of the same seed,
+ * with fewer operations and faults. If a second run of the seed does not fail, the message says so.
+ * The state machine then depends on something outside the simulation, such as identity hash codes.
+ *
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results
@@ -83,6 +108,9 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
    * StateMachine#durableIndex()} how far it has got. Each replica has one storage for the whole of
    * a run, and makes its state machine over it at every start. What the storage loses when a
    * process is killed, it has to lose by itself: a state machine is not told of its end.
+   *
+   * <p>The simulation sometimes pauses {@link StateMachine#restore} while its replica crashes and
+   * restarts, so that method must not hold a lock that other replicas need.
    *
    * @param codecs of the state machine
    * @param storages makes empty ones
@@ -198,6 +226,23 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
   /**
    * Sets what the clients use, instead of plain proposals and reads alone. If some of the features
    * carry commands, each command goes by one of these, and none ends as unknown.
+   *
+   * <p>With a single seed, a counter in the state then equals {@link SimulationReport#committed()}.
+   * The simulation uses neither type names nor atomic batches. The features add these checks:
+   *
+   * <ul>
+   *   <li>{@code exactlyOnce}: a command of a session or with a request id is applied twice, or a
+   *       command of a session overtakes another.
+   *   <li>{@code trueAnswers}: the command of a ticket or timer is applied twice, or despite a
+   *       rollback, an expiry or a cancellation.
+   *   <li>{@code linearizable}: a lease read misses a write, also at a leader that is cut off or
+   *       was paused.
+   *   <li>{@code tokenReads}: an answer is older than the token of its read.
+   *   <li>{@code streams}: a stream gets anything but the applied commands in order, or a gap
+   *       without a signal.
+   *   <li>{@code liveness}: a timer never fires, or a request, a timer or a fault does not wake a
+   *       sleeping partition.
+   * </ul>
    *
    * @param used the features, such as {@code Feature.values()}
    * @return this
@@ -321,6 +366,16 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
    * must have the answers and the digest of an instance that has applied the commands of its keys
    * alone. {@link org.raftactors.ApplyContext#owns} tells the keys of the part there, and is true
    * for all keys in the run itself.
+   *
+   * <p>The state has up to four parts, with boundaries at and just after the load's keys. The
+   * failure names the mistake, such as {@code split forgets state that should move} for a second
+   * collection that is not divided, or {@code a result depends on the commands of other keys} for a
+   * counter that all keys share. With a state on the heap, a command that changes a second key is
+   * named as the cause only if a query of the load shows the change. Otherwise the failure blames
+   * the split or the merge.
+   *
+   * <p>Commands keep their original index and range generation in this check. It therefore does not
+   * find a state machine that wrongly expects the index to keep growing from a parent to its child.
    *
    * @param keyOfCommand gives the key that a command is proposed with
    * @param keyOfQuery gives the key that a query is read with

@@ -438,6 +438,7 @@ final class NodeLifecycle {
       return;
     }
     // A guest serves until shards and singletons have moved, and may have been elected meanwhile.
+    // So it hands over again, for at most half of this phase's timeout.
     String phase = CoordinatedShutdown.PhaseClusterExitingDone();
     Duration half = Duration.ofNanos(shutdown.timeout(phase).toNanos() / 2);
     Duration within = Collections.min(List.of(half, settings.handOverTimeout()));

@@ -29,6 +29,18 @@ import org.raftactors.process.ProcessEnvironment;
  * key. Nothing notices a replica that starts with an empty or outdated directory. Such a replica
  * has forgotten its votes, which can lose acknowledged writes. Only a node protects against that.
  *
+ * <p>A replica that is stopped and spawned again continues from its log. If a number runs in two
+ * actor systems, the group logs an error, but cannot tell which replica to stop. A file beside the
+ * snapshots records the number of replicas. Actor systems that name different numbers form separate
+ * groups with separate data, and log an error when they see each other. A replica is unreachable
+ * for the others once Pekko has removed its member from the cluster, for example after a split
+ * brain resolver has downed the member.
+ *
+ * <p>Commands and results travel in the form that the codecs give them, so they need no Pekko
+ * serializers. The settings under {@code raft-actors.partition} and {@code raft-actors.node.client}
+ * apply. A group cannot share an actor system with a node; run a named application on that node
+ * instead.
+ *
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results

@@ -12,6 +12,13 @@ import org.raftactors.settings.SettingsReader;
 /**
  * What the configuration tells about the Pekko cluster of a node. Either the nodes form that
  * cluster, or the application does. In the second case, a node is a <em>guest</em>.
+ *
+ * <p>With {@code raft-node.conf} and seed nodes, a node joins the seed nodes like a guest, and logs
+ * a warning. With {@code raft-node.conf} and a resolver, roles, Cluster Bootstrap or Cluster
+ * Sharding, but without seed nodes, it forms a Pekko cluster with the other nodes, and warns. A
+ * guest refuses to start without the role that the resolver counts, and warns if the resolver does
+ * not count that role. Pekko's check at a join compares the resolver's provider and strategy, but
+ * not its role.
  */
 public final class HostCluster {
 

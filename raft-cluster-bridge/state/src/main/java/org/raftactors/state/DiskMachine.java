@@ -12,6 +12,15 @@ import org.raftactors.ApplyContext;
  * rows and give the same results on every replica, so take the time and random numbers from the
  * {@link ApplyContext}.
  *
+ * <p>The snapshots of a {@code DiskMachine} and of a state on the heap have different formats, so a
+ * cluster cannot change from one kind to the other. A replica that is given a snapshot of the other
+ * kind stops, and keeps its files.
+ *
+ * <p>The writes of a command wait on the heap. A replica stores them whenever they and the results
+ * reach 4 MiB. All replicas of a node together hold about an eighth of the heap at most, and no
+ * more than about 256 MiB. An atomic batch that needs more is stored in parts. It stays atomic, but
+ * a crash during it makes the replica rebuild its rows from its snapshot.
+ *
  * @param <C> commands
  * @param <Q> queries
  * @param <R> results
@@ -25,6 +34,10 @@ public interface DiskMachine<C, Q, R> {
    * <p>An exception stops the replica, so answer a command that cannot be obeyed with a result that
    * says so. Let the exceptions of {@link DiskState} and {@link Rows} pass, since the library
    * handles them.
+   *
+   * <p>A result that refuses the command does not undo what the command has written. A failed read
+   * of the disk is a {@link org.raftactors.StorageFailure}. It never becomes a result, even if this
+   * method catches it: the replica restarts and applies the command again.
    *
    * @param context the position and time of the command in the log
    * @param command the decoded command

@@ -27,6 +27,10 @@ public final class DiskSimulation {
    * only when no message waits. {@link StateMachineSimulation#atRest} can then check the sum of a
    * ledger. The simulation has one partition, and no bound on the waiting messages.
    *
+   * <p>The check {@code splitsAndMerges()} also does not suit a state machine that stores or
+   * returns the keys that {@link DiskState#keys} lists. A second replica, which mostly sleeps,
+   * shares each store and checks its own rows. The simulation writes no files.
+   *
    * @param codecs of the state machine
    * @param machine serves all replicas and all seeds
    * @param load makes what the clients do

@@ -51,6 +51,9 @@ public interface DiskState {
    * Reads the partition's clock, a number that commands can only raise. A split copies the clock,
    * and a merge keeps the greater value, so the clock never falls for any key.
    *
+   * <p>So {@code state.raiseClock(state.clock() + 1)} gives version numbers that never fall for any
+   * key, even if the key was deleted meanwhile. Two partitions may give the same number.
+   *
    * @return the clock, which begins at 0
    */
   long clock();

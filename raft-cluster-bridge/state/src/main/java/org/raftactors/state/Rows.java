@@ -96,6 +96,9 @@ public interface Rows {
    * <p>Deleted rows slow down the scans that pass over them, until the database has compacted its
    * files. So begin the scan of a queue at its head, and not at its first name.
    *
+   * <p>A running node remembers some thousand ranges of deleted rows, and later scans skip them.
+   * With more queues than that, keep the first name of each queue in a row.
+   *
    * @param range the names of the rows
    */
   void deleteRange(RowRange range);
@@ -123,6 +126,15 @@ public interface Rows {
    * messages to that target wait for an operator. In a partition that was created by name, a group
    * or a plain actor, all keys are in that partition.
    *
+   * <p>The delivery holds across restarts, changes of the leader, splits, merges and moves. An
+   * exception from the target's {@code apply} is no refusal. It stops the target's replicas, as it
+   * does for a caller's command. Plain actors need {@code raft-actors.partition.hosted-entries =
+   * on}.
+   *
+   * <p>Each pair of keys that has ever exchanged a message keeps a small row at both keys for good,
+   * which contains the other key. A stream of the target's partition has each delivered command
+   * once, but not its keys, so put the keys that a reader needs into the command.
+   *
    * @param to the target's key, which need not have rows, and may be this key
    * @param command a command of this state machine. The application's codec for commands encodes it
    *     at once, and must give the same bytes on every replica
@@ -135,6 +147,8 @@ public interface Rows {
   /**
    * Visits the rows of a range in its direction, until the visitor returns false. The visitor may
    * write rows. The scan then continues after the visited row, and sees those writes.
+   *
+   * <p>A visitor that keeps adding rows further on in the range therefore never ends.
    *
    * @param range the names of the rows, and the direction
    * @param visitor gets each row, and returns true to get the next row

@@ -55,6 +55,9 @@ import org.raftactors.state.store.TemporaryFactory;
  * <p><b>Memory and files.</b> The cache holds rows, indexes and filters, and also counts the write
  * buffers. Raise {@code cache-size} if {@code raft_state_store_cache_misses_total} grows quickly
  * and reads are slow. The store keeps about 512 files open at most.
+ *
+ * <p>After a restore or a recovery, a surviving node deletes the rows of the old cluster once it
+ * has started and the program has called {@link #get}, even if the node gets no replica.
  */
 public final class StateStore implements Extension, AutoCloseable {
 
@@ -97,6 +100,23 @@ public final class StateStore implements Extension, AutoCloseable {
    * machine of its factories begins empty, and loses its rows when it is closed. Like the factories
    * of a node, these factories need a {@link org.raftactors.ReplicaContext}, whose key space
    * decides the order of the keys. A unit test makes a context with {@code ReplicaContext.of}.
+   *
+   * <p>Inspection rebuilds the rows from a snapshot and the log, and does not read the node's
+   * folder {@code state}. Give it, and {@code AdminTool.withGet}, a factory of a temporary store,
+   * and never a factory of {@link #get}. This code reads a balance as of the end of the log,
+   * including entries that may be uncommitted:
+   *
+   * <pre>{@code
+   * try (NodeData data = NodeData.open(directory);
+   *     StateStore store = StateStore.temporary(scratch)) {
+   *   ReplicaData replica = data.replica(data.partitionOf(account));
+   *   var factory = store.factory(new Balances());
+   *   long last = replica.last().index();
+   *   try (var state = replica.asOfUncommitted(last, codecs.command(), factory)) {
+   *     return state.query(account);
+   *   }
+   * }
+   * }</pre>
    *
    * @param directory the store makes a folder of its own in it, which {@link #close} deletes; it
    *     needs room for the rows of the state machines that are open

@@ -19,6 +19,10 @@ import org.raftactors.persistence.rocksdb.internal.StoreRegistry;
  * <p>The highest sequence number outlives the events, so an actor that comes back goes on where it
  * stopped. Only the two operations that say so forget it. Do not delete events that a running actor
  * still needs for its recovery: this class cannot know.
+ *
+ * <p>A read that starts at a deleted event begins with the first remaining event. If events are
+ * deleted while a stream or recovery is reading towards them, it fails with {@link
+ * RocksDbStoreException.Reason#DELETED}.
  */
 public final class RocksDbCleanup {
 

@@ -10,7 +10,33 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 
-/** An open store: one RocksDB database in one data directory, shared by the plugins of a system. */
+/**
+ * An open store: one RocksDB database in one data directory, shared by the plugins of a system.
+ *
+ * <p>The store never passes damaged data off as valid. It makes these checks:
+ *
+ * <ul>
+ *   <li>Each read checks the record's checksum over its key and its bytes, which finds changed bits
+ *       and misplaced records.
+ *   <li>Each event holds the checksum of the previous event, even of a deleted event. Reading a
+ *       journal in order therefore finds missing and outdated events.
+ *   <li>The newest event of a persistence id is read before its first write or recovery.
+ *   <li>When the store opens, RocksDB's write-ahead log must be complete, except for its last
+ *       write. The store is also compared with its high-water mark, which finds a truncated or
+ *       missing write-ahead log, and outdated files. {@link StoreVerdict} tells these faults apart.
+ *   <li>A {@linkplain #scrub() scrub} finds damage in records that nobody reads.
+ * </ul>
+ *
+ * <p>A damaged store does not open, and its files are left unchanged. It is tried again only by
+ * {@link RocksDbStores#open(String)} or a restart. If RocksDB's compaction meets damaged files, the
+ * store closes and writes a file named {@code DAMAGED}, which keeps it closed. Delete that file
+ * only if you are sure that no data is missing.
+ *
+ * <p>If the disk fills up completely, the write in flight fails, and may or may not be stored. The
+ * store closes, and reopens by itself when there is room, with all confirmed writes. While a disk
+ * hangs, the store neither confirms nor fails a write. A process that cannot wait may be killed,
+ * and its unconfirmed writes may or may not be stored.
+ */
 public interface RocksDbStore {
 
   /**
@@ -99,6 +125,11 @@ public interface RocksDbStore {
    * same. It is one write at most, and none that had the hint {@link RocksDbWriteHints#MARKED}.
    * Whoever promised something on the strength of this store gets from others what may be missing,
    * and then calls {@link #trustEnd}. Remembered over restarts. No I/O.
+   *
+   * <p>The store keeps the unreadable batch in a file {@code *.log.unreadable}. A Raft Actors node
+   * calls {@code trustEnd} by itself. A last batch that is merely incomplete is normal after a
+   * crash, and is not reported. More than one unreadable batch means damage, and the store does not
+   * open.
    *
    * @return true if acknowledged writes may be missing, as the detail of {@link #verdict} says
    */

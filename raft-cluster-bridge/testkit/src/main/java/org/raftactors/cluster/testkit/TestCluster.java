@@ -52,6 +52,11 @@ import org.raftactors.core.Role;
  * state, or a closed cluster, causes an {@link IllegalStateException}. No node ever ends the JVM.
  *
  * <p>Use a cluster from one thread at a time. Its nodes and clients are thread-safe.
+ *
+ * <p>By default, the cluster has two partitions, no leader balancing, a client deadline of 30
+ * seconds, and short waits at the start. Its ports are from 10000 to 14999, and its set of nodes is
+ * fixed. An {@code ActorTestKit} can run beside it, since the two share no actor system and no
+ * settings.
  */
 public final class TestCluster implements AutoCloseable {
 
@@ -312,6 +317,9 @@ public final class TestCluster implements AutoCloseable {
    *
    * <p>Cuts need Artery's test mode, which is on unless the settings switch it off. In that mode,
    * replicas send their messages through Artery instead of their own TCP links.
+   *
+   * <p>To test with the links, set {@code pekko.remote.artery.advanced.test-mode = off}. This
+   * method then fails.
    *
    * @param side the nodes on one side of the cut; at least one node, but not all nodes
    */

@@ -15,6 +15,9 @@ import org.rocksdb.SstFileManager;
  * space, or much waits, as fast as it can. RocksDB renames such a file first, so what a crash
  * leaves is known for what it is, and goes after the next opening. Belongs to a database; its
  * writer thread alone uses it.
+ *
+ * <p>The renamed files end in {@code .trash}. If the store cannot open for lack of space, it
+ * removes these files first.
  */
 final class GradualDeletion implements AutoCloseable {
 
