@@ -66,6 +66,7 @@ public final class Stock implements StateMachine<Stock.Add, String, Long> {
     return pieces.getOrDefault(article, 0L);
   }
 
+  // #snapshot
   @Override
   public SnapshotView snapshot() {
     return SnapshotView.of(STATE.encode(new State(pieces)));
@@ -76,4 +77,5 @@ public final class Stock implements StateMachine<Stock.Add, String, Long> {
     byte[] state = in.state().readAllBytes();
     pieces.putAll(STATE.decode(state, 0, state.length).pieces());
   }
+  // #snapshot
 }

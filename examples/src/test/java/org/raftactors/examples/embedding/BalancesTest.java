@@ -22,7 +22,7 @@ import org.raftactors.examples.embedding.Balances.Deposit;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.state.StateStore;
 
-/** The example of src-docs/state-on-disk.md. */
+/** The examples of src-docs/state-on-disk.md and src-docs/testing.md. */
 @Tag("long")
 class BalancesTest {
 
@@ -37,6 +37,7 @@ class BalancesTest {
 
   // #application
 
+  // #failover
   @Test
   void balance_survivesTheLossOfItsLeader() {
     try (TestCluster cluster = TestCluster.builderPerSystem(BalancesTest::application).start()) {
@@ -52,6 +53,8 @@ class BalancesTest {
       assertThat(read.resultOrThrow()).isEqualTo(12);
     }
   }
+
+  // #failover
 
   @Test
   void balancesOfTwoApplications_areReadFromAStoppedNode(@TempDir Path scratch) throws IOException {

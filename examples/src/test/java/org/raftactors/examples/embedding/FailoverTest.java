@@ -9,7 +9,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.testkit.TestCluster;
 
-/** The example of src-docs/test-cluster.md. */
+/** A failover of a state machine on the heap, through the client of a node. */
 class FailoverTest {
 
   // #failover

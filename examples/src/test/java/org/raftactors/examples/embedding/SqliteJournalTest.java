@@ -48,7 +48,14 @@ import org.sqlite.SQLiteException;
 
 /**
  * A partition whose log is in a SQLite file, by the JDBC plugin of Pekko, as {@code
- * src-docs/plain-actors.md} shows it. The three replicas share the file.
+ * src-docs/plain-actors.md} describes it. The three replicas share the file.
+ *
+ * <p>An application needs the dependencies {@code org.apache.pekko:pekko-persistence-jdbc_2.13} and
+ * {@code org.xerial:sqlite-jdbc}. The plugin has no schema for SQLite, so copy the method {@code
+ * createTables}. Call it only when you first create the replicas. If the file is lost, its replicas
+ * then stop with {@code no such table}, instead of voting with an empty log. The file {@code
+ * log.db-wal} is part of the database. Deleted entries free space for reuse, but SQLite shrinks its
+ * file only on {@code VACUUM}.
  */
 class SqliteJournalTest {
 

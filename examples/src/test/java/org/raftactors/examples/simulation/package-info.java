@@ -1,4 +1,4 @@
-/** The tests that src-docs/testing.md shows. */
+/** Simulations as users write them, including two that find bugs: a raffle and an auction. */
 @NullMarked
 package org.raftactors.examples.simulation;
 

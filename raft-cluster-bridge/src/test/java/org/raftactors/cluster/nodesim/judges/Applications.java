@@ -153,7 +153,7 @@ public final class Applications {
   }
 
   /**
-   * state-machine.md, "Comparing what replicas write": a replica takes over the state and the
+   * known-limits.md, "A wrong state can win the vote": a replica takes over the state and the
    * digest of a snapshot. After a split, a snapshot can have a wrong digest without wrong rows.
    */
   boolean mayHaveSpread() {

@@ -80,7 +80,7 @@ public final class Exits {
   }
 
   /**
-   * existing-application.md: a guest also ends if half of the nodes that hold voters were downed in
+   * known-limits.md: a guest also ends if half of the nodes that hold voters were downed in
    * its Pekko cluster. One voter may be on a node that is leaving, which does not count.
    */
   private boolean isOnTheSmallerSide(Machine.Exit exit) {
@@ -149,7 +149,7 @@ public final class Exits {
       return; // state-machine.md, "When your code throws" and "Comparing what replicas write"
     }
     if (machine.state().explains(causes)) {
-      return; // state-on-disk.md: a failure of the state store restarts all its replicas.
+      return; // disks.md: a failure of the state store restarts all its replicas.
     }
     if (causes.stream().anyMatch(each -> each.getClass().getName().contains(".invariant."))
         || !(site.marks(machine).contains(Mark.STALLED) || isForLackOfSpace(machine, causes))) {

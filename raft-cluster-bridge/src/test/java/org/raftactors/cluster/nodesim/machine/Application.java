@@ -31,7 +31,7 @@ public final class Application {
   /** Only a machine whose settings have this path can get a defect, and is watched. */
   public static final String SETTING = "simulation.defects";
 
-  /** state-machine.md, "When your code throws": an exception from these calls stops the replica. */
+  /** As the Javadoc of StateMachine says, an exception from these calls stops the replica. */
   private static final Set<String> VITAL_CALLS =
       Set.of("apply", "endBatch", "split", "merge", "restore", "create", "discard");
 
