@@ -492,8 +492,9 @@
             <quiet>true</quiet>
             <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             <bottom>Licensed under the Apache License, Version 2.0.</bottom>
-            <!-- The one list of the API. It selects the Javadoc, and ApiList reads it for the Released* tests and for
-                 src-docs/java-api.md. Every other package and public type is marked @InternalApi (ApiBoundaryTest). -->
+            <overview>${maven.multiModuleProjectDirectory}/config/javadoc-overview.html</overview>
+            <!-- The one list of the API. It selects the Javadoc, and ApiList reads it for the Released* tests.
+                 Every other package and public type is marked @InternalApi (ApiBoundaryTest). -->
             <sourceFileIncludes>
               <sourceFileInclude>org/raftactors/*.java</sourceFileInclude>
               <sourceFileInclude>org/raftactors/admin/auth/*.java</sourceFileInclude>

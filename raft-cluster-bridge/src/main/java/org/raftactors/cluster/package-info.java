@@ -3,8 +3,8 @@
  * {@link org.raftactors.cluster.RaftClient} sends requests to them. A process that is not a node
  * gets its client from {@link org.raftactors.cluster.RaftRemote}.
  *
- * <p>The page "Java API by task" of the manual ({@code src-docs/java-api.md}) lists every type of
- * the API, including those in the packages below this one. All other types are internal.
+ * <p>The Javadoc has every type of the API, including those in the packages below this one. All
+ * other types are internal.
  */
 @NullMarked
 package org.raftactors.cluster;

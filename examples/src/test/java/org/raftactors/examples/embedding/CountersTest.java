@@ -24,7 +24,7 @@ import org.raftactors.cluster.RaftRequest;
 import org.raftactors.examples.NodeConfig;
 import org.raftactors.examples.process.FreePorts;
 
-/** The state machine of README.md on a node, as shown there. */
+/** A state machine on the heap, which cannot be divided, on a node. */
 class CountersTest {
 
   @TempDir private Path directory = Path.of("");
@@ -36,7 +36,6 @@ class CountersTest {
     Config config =
         new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1)
             .load(Map.of());
-    // #counters-node
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "counters", config);
     // The key of a command or query selects its partition. Here it is the counter's name.
     RaftApplication<String, String, Long> application =
@@ -51,7 +50,6 @@ class CountersTest {
 
     // A read that sees every write acknowledged before it.
     CompletionStage<ReadResult<Long>> read = client.read("visits", ReadLevel.LINEARIZABLE);
-    // #counters-node
     assertThat(get(written))
         .isInstanceOfSatisfying(
             ProposalResult.Committed.class, done -> assertThat(done.result()).isEqualTo(1L));
@@ -61,10 +59,8 @@ class CountersTest {
             ReadResult.Answered.class, answer -> assertThat(answer.result()).isEqualTo(1L));
     Replies<ProposalResult<Long>> replies = new Replies<>(system, "replies");
     ActorRef<ProposalResult<Long>> replyTo = replies.ref;
-    // #counters-message
     ActorRef<RaftRequest<String, String, Long>> counters = client.ref();
     counters.tell(RaftRequest.write("visits", replyTo)); // replyTo gets one ProposalResult<Long>
-    // #counters-message
     assertThat(replies.next()).isInstanceOf(ProposalResult.Committed.class);
     assertThat(get(node.cluster().partitions().splitAt("visits")))
         .isInstanceOfSatisfying(

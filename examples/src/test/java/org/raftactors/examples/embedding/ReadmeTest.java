@@ -135,11 +135,17 @@ class ReadmeTest {
   void serviceVersions_equalThoseOfTheBuild() throws IOException {
     assertThat(Files.readString(MANUAL.resolve("first-service.md")))
         .contains("built with Pekko " + versionOf("pekko") + ":")
-        .contains(
-            "<artifactId>logback-classic</artifactId>\n      <version>%s</version>"
-                .formatted(versionOf("logback")));
+        .contains(artifact("logback-classic", "logback"))
+        .contains(artifact("junit-jupiter", "junit"))
+        .contains(artifact("awaitility", "awaitility"))
+        .contains(artifact("maven-surefire-plugin", "maven-surefire-plugin"));
     assertThat(Files.readString(MANUAL.resolve("scala-and-kotlin.md")))
         .contains("<version>" + versionOf("jackson") + "</version>");
+  }
+
+  private static String artifact(String name, String dependency) throws IOException {
+    return "<artifactId>%s</artifactId><version>%s</version>"
+        .formatted(name, versionOf(dependency));
   }
 
   private static String versionOf(String dependency) throws IOException {

@@ -113,7 +113,7 @@ class LimitsPageTest {
 
       ## The key-value service
 
-      [Limits of the HTTP port](start.md#limits-of-the-http-port) adds the limits on the server's memory and idle connections.
+      [Limits of the HTTP port](../examples/README.md#limits-of-the-http-port) adds the limits on the server's memory and idle connections.
 
       | What | Limit | Beyond the limit |
       |---|---|---|

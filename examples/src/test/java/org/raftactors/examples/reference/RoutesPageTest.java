@@ -165,7 +165,7 @@ class RoutesPageTest {
       ## The key-value service
 
       Only the example service has these routes, and any node answers for any key. The service also answers `HEAD` wherever it
-      answers `GET`. [Its interface](start.md#the-interface-of-the-key-value-service) explains the read levels, the conditional
+      answers `GET`. [Its interface](../examples/README.md#the-interface-of-the-key-value-service) explains the read levels, the conditional
       headers and the header `Idempotency-Key`.
 
       HEADER

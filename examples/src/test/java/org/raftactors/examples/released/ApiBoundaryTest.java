@@ -28,6 +28,9 @@ class ApiBoundaryTest {
   private static final Pattern IMPORT =
       Pattern.compile("^import (?:static )?(org\\.raftactors\\S*\\.(\\w+));", Pattern.MULTILINE);
 
+  private static final Pattern TYPE_IN_TABLE =
+      Pattern.compile("(?m)^\\| `(\\w+)` \\| `(org\\.raftactors[\\w.]*)` \\|");
+
   private static final Pattern NESTED_IN_RECORD =
       Pattern.compile("(?ms)^public record .*^  public (\\w+ )*(record|class|enum|interface) ");
 
@@ -104,7 +107,30 @@ class ApiBoundaryTest {
       }
     }
     used.retainAll(PUBLIC_TYPES.stream().map(Source::name).collect(Collectors.toSet()));
-    assertThat(used).contains("org.raftactors.StateMachine").allMatch(ApiList::contains, "is API");
+    assertThat(used).contains("org.raftactors.state.Rows").allMatch(ApiList::contains, "is API");
+  }
+
+  @Test
+  void javadocOverview_listsTheSameApiTypesAsTheConcepts() {
+    String file = "config/javadoc-overview.html";
+    assertThat(ApiList.read(Path.of("pom.xml"))).contains(file + "</overview>");
+    List<String> overview =
+        ApiList.TYPE
+            .matcher(ApiList.read(Path.of(file)))
+            .results()
+            .map(MatchResult::group)
+            .toList();
+    List<String> concepts =
+        TYPE_IN_TABLE
+            .matcher(ApiList.read(Path.of("src-docs/concepts.md")))
+            .results()
+            .map(row -> row.group(2) + "." + row.group(1))
+            .toList();
+
+    assertThat(overview)
+        .hasSize(15)
+        .isEqualTo(concepts)
+        .isSubsetOf(ApiList.types().stream().map(Source::name).toList());
   }
 
   /** Returns the types that a snippet names in full, or through an import of its source file. */

@@ -29,10 +29,6 @@ public final class ApiList {
       return name.substring(0, name.lastIndexOf('.'));
     }
 
-    public String simpleName() {
-      return name.substring(name.lastIndexOf('.') + 1);
-    }
-
     public String text() {
       return read(file);
     }

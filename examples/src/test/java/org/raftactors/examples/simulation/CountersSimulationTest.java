@@ -9,7 +9,7 @@ import org.raftactors.testkit.Operation;
 import org.raftactors.testkit.SimulationReport;
 import org.raftactors.testkit.StateMachineSimulation;
 
-/** The state machine of README.md keeps its promises, too. */
+/** The example {@code Counters} keeps its promises, too. */
 @ExtendWith(QuietReplicas.class)
 class CountersSimulationTest {
 
