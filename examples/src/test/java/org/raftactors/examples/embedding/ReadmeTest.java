@@ -29,8 +29,11 @@ class ReadmeTest {
 
   private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
   private static final Path MANUAL = PROJECT.resolve("src-docs");
+  private static final List<String> MODULES =
+      List.of("", "examples", "examples/languages", "examples/spring", "examples/tools");
   private static final List<String> FOLDERS =
       List.of(
+          "deploy",
           "src-docs",
           "raft-actors/src",
           "raft-persistence-rocksdb/src",
@@ -50,9 +53,8 @@ class ReadmeTest {
   /** Every page of the project. */
   static Stream<Path> documents() throws IOException {
     List<Path> found = new ArrayList<>();
-    for (Path folder :
-        List.of(PROJECT, PROJECT.resolve("examples"), PROJECT.resolve("examples/tools"))) {
-      try (Stream<Path> files = Files.list(folder)) {
+    for (String folder : MODULES) {
+      try (Stream<Path> files = Files.list(PROJECT.resolve(folder))) {
         files.filter(ReadmeTest::isPage).forEach(found::add);
       }
     }

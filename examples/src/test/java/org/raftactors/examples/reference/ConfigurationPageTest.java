@@ -47,11 +47,11 @@ class ConfigurationPageTest {
 
       Use this page to look up a setting, its default and its effect. It is generated from the configuration files of the library
       and of the key-value service. A node needs only a few of these settings, which
-      [Configuring, starting and stopping nodes](operating.md#configuration) shows.
+      [Operating](operating.md#configuration) shows.
 
       Put your settings into your `application.conf`, in the HOCON format that Pekko uses. The full name of a setting is the
       name of its section, a dot, and the name in the table, as in `raft-actors.node.node-id`. Write a duration as `500ms`, `10s`,
-      `5m`, `1h` or `1d`, and a size as `64 KiB`, `16 MiB` or `1 GiB`. [Concepts](concepts.md) defines the terms.
+      `5m`, `1h` or `1d`, and a size as `64 KiB`, `16 MiB` or `1 GiB`. The [glossary](glossary.md) defines the terms.
 
       """;
 
@@ -68,7 +68,7 @@ class ConfigurationPageTest {
           new Job("Clients without a replica", "See [clients](clients.md).", "remote\\."),
           new Job(
               "Elections and reads",
-              "See [leaders](leaders.md) and [reads](reads.md).",
+              "See [leaders](placement.md#leaders) and [reads](reads.md).",
               "partition\\.(election|heartbeat|lease)|leader-balancing"),
           new Job(
               "Replication and overload",
@@ -84,7 +84,7 @@ class ConfigurationPageTest {
               "partition\\.(snapshot(?!-plugin)|log-)|snapshots"),
           new Job(
               "Starting, restarting and sleeping",
-              "See [many partitions](partitions.md) and [sleep](sleep.md).",
+              "See [many partitions](partitions.md) and [sleep](partitions.md#sleep).",
               "starts|sleep|node\\.(eager|background)|partition\\.(restart|\\w+-stall|compare)"),
           new Job(
               "Moving, splitting and merging partitions",

@@ -95,11 +95,11 @@ class LimitsPageTest {
       | Partitions up to which every replica has its own [metrics](metrics.md) | {ReplicaMeters#ALL_METERED} |
       | Free disk space below which leaders reject writes with `NO_SPACE` | {raft-actors.persistence.rocksdb.store.min-free-disk} (`min-free-disk`) |
 
-      These are the limits that the code enforces. [Many partitions](partitions.md) and [Speed](speed.md) say what was measured.
+      These are the limits that the code enforces. [Many partitions](partitions.md) and the [benchmark](../examples/tools/README.md) say what was measured.
 
       ## Connections between nodes
 
-      A connection is *new* until it has sent its first message. [Limits of the ports](security.md#limits-of-the-ports) explains
+      A connection is *new* until it has sent its first message. The comment of [`RemotingConnections`](../raft-cluster-bridge/src/main/java/org/raftactors/cluster/node/RemotingConnections.java) explains
       what happens at each limit. Each other node, and each [client without a replica](clients.md#limits), opens up to three
       connections of remoting.
 
@@ -148,7 +148,7 @@ class LimitsPageTest {
 
       ## Exit codes of the commands
 
-      [Commands](commands.md) describes these scripts. `kv-admin explain` ends with 0 whatever it finds. `kv-admin ready` ends
+      [Commands](commands.md) describes their options. `kv-admin explain` ends with 0 whatever it finds. `kv-admin ready` ends
       with 1 if the cluster is not ready. `kv-admin standby status` ends with 1 if there is no good copy, or if the copy is older
       than `--max-age` or dated more than a minute in the future.
       """

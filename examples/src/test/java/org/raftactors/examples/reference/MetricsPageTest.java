@@ -102,7 +102,7 @@ class MetricsPageTest {
       lease_reads_total These reads need no round of heartbeats.
       replicas Replicas that have not been needed yet do not count.
       state_machines A state machine is `installing` a snapshot, `missing` its state, `stalled` in a call, or `blocked` by a command that it cannot read.
-      sleeping_partitions See [Sleep](sleep.md).
+      sleeping_partitions See [Sleep](partitions.md#sleep).
       moving_partitions This covers the whole cluster.
       splits_total Add up all nodes.
       merges_total Add up all nodes.

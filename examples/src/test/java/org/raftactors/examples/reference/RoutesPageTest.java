@@ -50,7 +50,7 @@ class RoutesPageTest {
       The column *Role* names the lowest role that an [access token](security.md#tokens) must have. The roles are `monitor`,
       `read`, `write` and `admin`, and each role includes the roles before it. Send the token as `Authorization: Bearer TOKEN`.
       **A server without tokens lets every caller use every route**, except that the server for operators then serves only
-      health checks and metrics [beyond loopback](security.md#browsers-and-servers-without-tokens).
+      health checks and metrics [beyond loopback](security.md#tokens).
 
       These statuses have the same meaning on all routes. The tables do not repeat 400, 401 and 403.
 
@@ -58,14 +58,14 @@ class RoutesPageTest {
       |---|---|
       | 400 | A parameter or the body is missing or wrong. The message says which. |
       | 401 | The request has no known access token. Nothing was done. |
-      | 403 | The token's role is too low, or the request came from a [foreign web page](security.md#browsers-and-servers-without-tokens). Nothing was done. |
+      | 403 | The token's role is too low, or the request came from a [foreign web page](security.md#tokens). Nothing was done. |
       | 503 | Nothing was done, or a health check has failed. A proxy may also answer 503, and then the outcome is unknown. |
       | 504 | It is unknown whether the request has taken effect. |
 
       ## Health checks
 
       HEADER
-      GET /health/live | | Says whether the node is [live](operating.md#health). | 200, or 503 with the `problems`
+      GET /health/live | | Says whether the node is [live](deploying.md#health-checks). | 200, or 503 with the `problems`
       GET /health/ready | | Says whether the node's replicas know a leader and have caught up. | 200, or 503 with the `problems`
       GET /health/leader | `partition` | Says whether this node leads the partition and serves its requests. | 200 at the leader, otherwise 503
       GET /cluster/ready | [`without`] | Says whether every partition has a majority that has caught up. The nodes in `without`, such as `n1,n2`, do not count. | 200, or 503 with the `problems`
@@ -107,8 +107,8 @@ class RoutesPageTest {
 
       ## Transferring a leadership
 
-      The route answers when the transfer has ended. [Balancing the leaders](leaders.md#transferring-a-leadership) lists the
-      reasons of a refusal. After a 503, ask another node. After a 504, send the request again.
+      The route answers when the transfer has ended. [Replicas and leaders](placement.md#transferring-a-leadership) says
+      when it is refused. After a 503, ask another node. After a 504, send the request again.
 
       HEADER
       POST /cluster/transfer | `partition`, `to` | Moves the leadership of the partition to a node. The answer has `outcome` (`done` or `already-leader`), `partition`, `leader` and `term`. After `done`, balancing leaves the leadership alone for `heldMillis`, which is absent if balancing is off. | 200; 409 with `reason` and `message`; 503; 504
@@ -125,7 +125,7 @@ class RoutesPageTest {
 
       ## Changing partitions
 
-      The cluster carries out such a change as a *plan*, which [Splitting, merging and moving partitions](elastic.md) explains.
+      The cluster carries out such a change as a *plan*, which [Splitting and merging](elastic.md) explains.
       A route answers as soon as the cluster has decided. With `wait=true`, it waits up to 25 s for the end of the plan. Write a
       partition as `3` or `p3`, and a position in the key space as 16 hexadecimal digits.
 
@@ -142,7 +142,7 @@ class RoutesPageTest {
       |---|---|
       | 200 | The change is complete. The answer names the new partition of a split, or the survivor of a merge. |
       | 202 | The plan is stored durably, and is in progress. |
-      | 409 `refused` | The cluster has [refused the request](elastic.md#if-a-request-is-refused), and no partition was changed. |
+      | 409 `refused` | The cluster has [refused the request](elastic.md#requests), and no partition was changed. |
       | 409 `given-up` | The plan has ended without effect. The message gives the cause. |
       | 503 | This node has not started, or reaches no majority. Ask another node. |
       | 504 | The request may have been granted. List the partitions to find out. |

@@ -96,6 +96,7 @@ class ApiBoundaryTest {
   @Test
   void manualSnippets_useOnlyTheApi() throws IOException {
     List<Path> pages = new ArrayList<>(List.of(ApiList.PROJECT.resolve("README.md")));
+    pages.add(ApiList.PROJECT.resolve("examples/RECIPES.md"));
     try (Stream<Path> files = Files.list(ApiList.PROJECT.resolve("src-docs"))) {
       files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
     }

@@ -27,7 +27,7 @@ import org.raftactors.cluster.disk.NodeCondition;
  * @param settings empty from releases before 0.4.0
  * @param messages empty from releases before 0.4.0
  * @param archive empty if the node neither has a log archive nor hears of one
- * @param backupFailure empty unless its periodic backups keep failing
+ * @param backupFailure empty unless its periodic backups keep failing; release 0.3.0 leaves it out
  */
 public record NodeFacts(
     NodeId node,

@@ -21,7 +21,7 @@ import org.raftactors.cluster.nodesim.planted.Switches.Played;
  */
 public final class BlindSearch {
 
-  private static final String NAMES = System.getProperty("planted.only", "(gross|subtle)-.*");
+  private static final String NAMES = System.getProperty("planted.only", ".*");
   private static final long FIRST_SEED = Long.getLong("nodes.seed", 1);
   private static final int SCHEDULES = Integer.getInteger("planted.schedules", 1_000);
   private static final int LONGEST_VIOLATION = 400;
@@ -41,7 +41,7 @@ public final class BlindSearch {
 
   /** Continues the search whose results are in the folder, and returns the missed bugs. */
   public List<String> run() throws IOException {
-    List<NodeBug> bugs = NodeBug.all().stream().filter(bug -> bug.name().matches(NAMES)).toList();
+    List<NodeBug> bugs = NodeBug.all().stream().filter(bug -> bug.isBlind() && bug.name().matches(NAMES)).toList();
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
       search(seed, bugs);
     }

@@ -112,6 +112,11 @@ public record NodeBug(
         .toList();
   }
 
+  /** Tells whether the bug was planted without knowledge of the judges. */
+  public boolean isBlind() {
+    return name.startsWith("gross-") || name.startsWith("subtle-");
+  }
+
   /** Tells whether a schedule is worth playing for this bug. */
   public boolean fits(Traits traits) {
     for (Pattern wanted : with) {
