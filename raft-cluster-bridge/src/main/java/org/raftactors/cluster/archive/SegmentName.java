@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
  * the chain and all restore points.
  *
  * <p>The name is {@code segment.TERM.NUMBER.MILLIS.ID.PREVIOUS.MARKS}. The term is the archiver's
- * term in the system partition, and the number counts the segments. The first mark is "f" for
- * a full table, or "c" for a table with only the changed lines. The second mark is "p"
- * for a restore point, or else "n".
+ * term in the system partition, and the number counts the segments. The first mark is "f" for a
+ * full table, or "c" for a table with only the changed lines. The second mark is "p" for a restore
+ * point, or else "n".
  *
  * @param millis the archiver's wall clock at the instant of the round
  * @param id random, so that no name is written twice

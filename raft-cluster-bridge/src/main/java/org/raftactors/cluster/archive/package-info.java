@@ -14,7 +14,8 @@
  *       This moment is the instant. Each node answers with its log ends, and says whether its pause
  *       has lasted.
  *   <li>{@code LogCopy} reads each log that has moved, up to the highest of its ends. Any replica
- *       may answer ({@code LogCopier}). Reads from other nodes follow a {@code Pace}, so that they do not hold up heartbeats.
+ *       may answer ({@code LogCopier}). Reads from other nodes follow a {@code Pace}, so that they
+ *       do not hold up heartbeats.
  *   <li>The entries go into a {@code Segment}, which is read back. Its table says for each
  *       partition where the archived log ends, and from which base a replay begins ({@code Lines}).
  *   <li>The segment is marked as a restore point if no base is missing, and the four rules of
@@ -23,14 +24,15 @@
  * </ol>
  *
  * <p>Each segment names its predecessor, and the <i>chain</i> ends at the whole segment with the
- * highest term of the system partition ({@code Chain}). So a deposed archiver and a repeated
- * upload do no harm. A new archiver continues from the newest table.
+ * highest term of the system partition ({@code Chain}). So a deposed archiver and a repeated upload
+ * do no harm. A new archiver continues from the newest table.
  *
  * <p>A second thread ({@code Upkeep}) stores the bases. A partition needs no base if it is archived
  * before its first snapshot. A base is missing for the child of a split, after a merge, and after a
  * <i>gap</i>, at which no replica had the next entry. The log is copied meanwhile, and a table
  * names a base only once the archived log reaches it. The same thread lists the store once an hour,
- * notices lost objects, and deletes what {@code Pruning} allows. {@code Inventory} bounds the names that it holds in memory.
+ * notices lost objects, and deletes what {@code Pruning} allows. {@code Inventory} bounds the names
+ * that it holds in memory.
  *
  * <p>After a pause, each replica holds its log from its end at the pause before, and a read holds
  * it from the entry that was read. Both holds last for 30 seconds, and no plan waits for them.

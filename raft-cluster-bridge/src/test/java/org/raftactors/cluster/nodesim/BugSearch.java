@@ -86,7 +86,10 @@ public final class BugSearch implements Callable<List<String>> {
     return bugs.stream().filter(bug -> !results.of(bug).isFound()).map(NodeBug::name).toList();
   }
 
-  /** A blind bug, or a bug that no search has found, is sought only if {@code planted.only} names it. */
+  /**
+   * A blind bug, or a bug that no search has found, is sought only if {@code planted.only} names
+   * it.
+   */
   private List<NodeBug> read() throws IOException {
     return NodeBug.all().stream()
         .filter(bug -> only == null ? !bug.isMissed() && !bug.isBlind() : bug.name().matches(only))

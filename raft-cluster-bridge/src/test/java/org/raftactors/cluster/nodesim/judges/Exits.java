@@ -80,8 +80,8 @@ public final class Exits {
   }
 
   /**
-   * known-limits.md: a guest also ends if half of the nodes that hold voters were downed in
-   * its Pekko cluster. One voter may be on a node that is leaving, which does not count.
+   * known-limits.md: a guest also ends if half of the nodes that hold voters were downed in its
+   * Pekko cluster. One voter may be on a node that is leaving, which does not count.
    */
   private boolean isOnTheSmallerSide(Machine.Exit exit) {
     int leaving = site.anyHas(Mark.DISMISSED) ? 1 : 0;

@@ -186,8 +186,7 @@ record Hindrances(Site site, String cluster) {
 
   /**
    * Tells whether a plan may wait for a machine. known-limits.md: the room is not reserved, and a
-   * move can wait for a replica that has lost its state. So
-   * can a split.
+   * move can wait for a replica that has lost its state. So can a split.
    */
   boolean holdsUp(Machine machine, PartitionPlan plan) {
     boolean needsSnapshots =

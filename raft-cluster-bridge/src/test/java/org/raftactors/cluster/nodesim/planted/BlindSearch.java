@@ -41,7 +41,8 @@ public final class BlindSearch {
 
   /** Continues the search whose results are in the folder, and returns the missed bugs. */
   public List<String> run() throws IOException {
-    List<NodeBug> bugs = NodeBug.all().stream().filter(bug -> bug.isBlind() && bug.name().matches(NAMES)).toList();
+    List<NodeBug> bugs =
+        NodeBug.all().stream().filter(bug -> bug.isBlind() && bug.name().matches(NAMES)).toList();
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
       search(seed, bugs);
     }
