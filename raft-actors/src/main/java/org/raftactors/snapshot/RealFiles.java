@@ -64,7 +64,7 @@ final class RealFiles implements FileOperations {
     FileChannel channel = create(file);
     try {
       if (channel.tryLock() != null) {
-        return new Channel(file, channel);
+        return new SteadilySynced(new Channel(file, channel));
       }
     } catch (OverlappingFileLockException e) {
       // By this very process; falls through.
