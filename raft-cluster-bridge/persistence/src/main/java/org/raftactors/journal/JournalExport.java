@@ -37,6 +37,8 @@ public final class JournalExport {
    *     application
    * @param newPlugins the plugins to write
    * @return the export, which has not started
+   * @throws IllegalArgumentException if the id of a journal or store leads to the replicated
+   *     journal of {@code system}, also through a redirection in the settings
    */
   public static JournalExport to(ClassicActorSystemProvider system, OtherPlugins newPlugins) {
     return new JournalExport(new Move(system, newPlugins.now()));

@@ -70,6 +70,8 @@ public final class JournalImport {
    *     application
    * @param oldPlugins the plugins to read, with their ids
    * @return the import, which has not started
+   * @throws IllegalArgumentException if the id of a journal or store leads to the replicated
+   *     journal of {@code system}, also through a redirection in the settings
    */
   public static JournalImport from(ClassicActorSystemProvider system, OtherPlugins oldPlugins) {
     return new JournalImport(new Move(system, oldPlugins.now()));
@@ -218,7 +220,8 @@ public final class JournalImport {
    * others.
    *
    * @return the report; check {@link MoveReport#matches}
-   * @throws IllegalArgumentException if a plugin is unknown or has unsuitable settings
+   * @throws IllegalArgumentException if a plugin is unknown or has unsuitable settings, or if the
+   *     read journal is that of the target
    * @throws IllegalStateException if a tagger or the ids have not been given
    * @throws JournalException if the ids cannot be listed, if there are none, or if 20 ids in a row
    *     have failed

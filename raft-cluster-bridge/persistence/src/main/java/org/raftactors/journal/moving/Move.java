@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.MoveReport;
 import org.raftactors.journal.connection.Connection;
-import org.raftactors.journal.connection.JournalSettings;
 import org.raftactors.journal.machine.Index;
 import org.raftactors.journal.machine.Stored;
 import org.raftactors.journal.moving.Side.Event;
@@ -56,12 +55,19 @@ public final class Move {
     this.otherSystem = plugins.system().orElse(this.system);
     this.plugins = plugins;
     for (String id : List.of(plugins.journal(), plugins.snapshotStore(), plugins.stateStore())) {
-      if (otherSystem.equals(this.system) && id.startsWith(JournalSettings.PATH + ".")) {
-        throw new IllegalArgumentException(
-            ("%s is the replicated journal of this actor system, which cannot be moved into"
-                    + " itself. Name another cluster's actor system with OtherPlugins.inSystem")
-                .formatted(id));
-      }
+      refuseOwnPlugin(id);
+    }
+  }
+
+  // The class decides, because the settings can redirect any plugin id to the replicated journal.
+  private void refuseOwnPlugin(String id) {
+    if (otherSystem.equals(system) && !id.isEmpty() && Plugins.isReplicated(system, id)) {
+      throw new IllegalArgumentException(
+          ("%1$s.class is %2$s, so %1$s is the replicated journal of this actor system, which"
+               + " cannot be moved into itself. If the settings redirect this plugin id, remove the"
+               + " redirection in this process. To use another cluster, name its actor system with"
+               + " OtherPlugins.inSystem")
+              .formatted(id, Plugins.section(system, id).getString("class")));
     }
   }
 
@@ -209,6 +215,7 @@ public final class Move {
       throw new IllegalStateException(
           "the import needs the ids of the entities. Call OtherPlugins.ids or idsOfReadJournal");
     }
+    refuseOwnPlugin(name);
     if (Plugins.isJdbc(otherSystem, name)) {
       throw new IllegalArgumentException(
           ("%s leaves out the entities that have a snapshot and no events, so the import would lose"

@@ -2,9 +2,14 @@ package org.raftactors.journal.moving;
 
 import com.typesafe.config.Config;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
+import org.raftactors.journal.plugin.RaftJournal;
+import org.raftactors.journal.plugin.RaftSnapshotStore;
+import org.raftactors.journal.plugin.RaftStateStoreProvider;
+import org.raftactors.journal.query.RaftReadJournalProvider;
 import scala.reflect.ClassTag;
 
 /**
@@ -53,6 +58,17 @@ public record Plugins(
             .dynamicAccess()
             .getClassFor(section.getString("class"), ClassTag.apply(type))
             .isSuccess();
+  }
+
+  /** Tells whether a plugin id leads to a plugin of the replicated journal. */
+  static boolean isReplicated(ActorSystem system, String pluginId) {
+    return system.settings().config().hasPath(pluginId)
+        && Stream.<Class<?>>of(
+                RaftJournal.class,
+                RaftSnapshotStore.class,
+                RaftStateStoreProvider.class,
+                RaftReadJournalProvider.class)
+            .anyMatch(type -> isA(type, system, pluginId));
   }
 
   static boolean isJdbc(ActorSystem system, String pluginId) {

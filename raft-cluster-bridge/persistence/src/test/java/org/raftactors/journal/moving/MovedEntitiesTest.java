@@ -41,6 +41,7 @@ class MovedEntitiesTest {
 
   private static final String JOURNAL = "quirky";
   private static final String SNAPSHOTS = "pekko.persistence.snapshot-store.local";
+  private static final String NO_SNAPSHOTS = "pekko.persistence.no-snapshot-store";
 
   @TempDir static Path snapshots;
   private static ActorSystem<Void> old;
@@ -67,7 +68,14 @@ class MovedEntitiesTest {
             %2$s.dir = "%3$s"
             """
                 .formatted(DoublingJournal.class.getName(), SNAPSHOTS, snapshots));
-    replicated = system("include required(classpath(\"raft-persistence.conf\"))");
+    replicated =
+        system(
+            """
+            include required(classpath("raft-persistence.conf"))
+            redirected = ${raft-actors.persistence.replicated}
+            quirky { class = "%s", replayBatchSize = 150, replay-filter.mode = off }
+            """
+                .formatted(QuirkyJournal.class.getName()));
     otherCluster = system("include required(classpath(\"raft-persistence.conf\"))");
   }
 
@@ -126,7 +134,7 @@ class MovedEntitiesTest {
   @Test
   void import_reportsDeletedEventsWithoutASnapshot_unlessTheyAreAccepted() {
     retain(new Entity(old, "wrong store"), 100);
-    var without = OtherPlugins.of(JOURNAL, "pekko.persistence.no-snapshot-store").inSystem(old);
+    var without = OtherPlugins.of(JOURNAL, NO_SNAPSHOTS).inSystem(old);
     assertProblem(importOf(without, "wrong store"), "from 1 to 100, and no snapshot covers them");
     assertMoves(importOf("wrong store"), "wrong store");
 
@@ -141,7 +149,7 @@ class MovedEntitiesTest {
 
   @Test
   void import_keepsACopiedSnapshot_whenTheSourceHasNothingInItsPlace() {
-    var without = OtherPlugins.of(JOURNAL, "pekko.persistence.no-snapshot-store").inSystem(old);
+    var without = OtherPlugins.of(JOURNAL, NO_SNAPSHOTS).inSystem(old);
     for (int later = 0; later < 2; later++) {
       String id = "only a snapshot" + later;
       Entity entity = new Entity(old, id);
@@ -249,6 +257,39 @@ class MovedEntitiesTest {
   void import_namesTheMistake_whenThePluginIdsAreSwapped() {
     assertThatThrownBy(importOf(OtherPlugins.of(SNAPSHOTS, JOURNAL).inSystem(old), "any")::run)
         .hasMessageContaining(SNAPSHOTS + " is a snapshot store, but OtherPlugins.of takes first");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"journal", "snapshot", "state", "query"})
+  void import_refusesAnId_whenItIsRedirectedToTheTarget(String plugin) {
+    String id = "redirected." + plugin;
+    persist(new Entity(old, id), 1);
+    assertMoves(importOf(id), id);
+    persist(new Entity(old, id), 1); // A comparison of the target with itself would miss this.
+    OtherPlugins plugins =
+        switch (plugin) {
+          case "journal" -> OtherPlugins.of(id, NO_SNAPSHOTS).ids(Source.single(id));
+          case "snapshot" -> OtherPlugins.of(JOURNAL, id).ids(Source.single(id));
+          case "state" -> OtherPlugins.ofStateStore(id).stateIds(Source.single(id));
+          default -> OtherPlugins.of(JOURNAL, NO_SNAPSHOTS).idsOfReadJournal(id);
+        };
+
+    assertThatThrownBy(
+            () ->
+                JournalImport.from(replicated, plugins)
+                    .only(id::equals)
+                    .tagger(event -> Set.of())
+                    .stateTagger(any -> "")
+                    .run())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll(id + ".class is org.raftactors.journal.", "moved into itself");
+  }
+
+  @Test
+  void export_refusesAnId_whenItIsRedirectedToTheSource() {
+    assertThatThrownBy(
+            () -> JournalExport.to(replicated, OtherPlugins.ofStateStore("redirected.state")))
+        .hasMessageContaining("moved into itself");
   }
 
   private static MoveReport assertMoves(JournalImport move, String id) {
