@@ -4,7 +4,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,10 +19,14 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.StorageFailure;
 
 /**
  * The {@link Counters} with storage of their own: one SQLite database for each partition. A batch
  * of commands is one transaction, which also stores its index, so a crash leaves both or neither.
+ *
+ * <p>No command can make these statements fail, so each {@link SQLException} is a fault of this
+ * node. It becomes a {@link StorageFailure}, after which the replica restarts.
  */
 public final class StoredCounters implements StateMachine<String, String, Long> {
 
@@ -42,7 +45,7 @@ public final class StoredCounters implements StateMachine<String, String, Long> 
           Files.deleteIfExists(directory.resolve(partition + ending));
         }
       } catch (IOException e) {
-        throw new UncheckedIOException(e);
+        throw new StorageFailure("cannot delete " + partition + ".db in " + directory, e);
       }
     }
   }
@@ -55,10 +58,18 @@ public final class StoredCounters implements StateMachine<String, String, Long> 
   private final Connection database;
 
   private StoredCounters(Path file) {
+    this(
+        file,
+        connect(
+            file,
+            "CREATE TABLE IF NOT EXISTS counts (name TEXT PRIMARY KEY, count INTEGER)",
+            "CREATE TABLE IF NOT EXISTS progress AS SELECT 0 AS applied"));
+  }
+
+  /** Takes a connection to a database that has the tables. */
+  StoredCounters(Path file, Connection database) {
     this.file = file;
-    this.database = connect(file);
-    run(database, "CREATE TABLE IF NOT EXISTS counts (name TEXT PRIMARY KEY, count INTEGER)");
-    run(database, "CREATE TABLE IF NOT EXISTS progress AS SELECT 0 AS applied");
+    this.database = database;
   }
 
   // #index
@@ -77,7 +88,7 @@ public final class StoredCounters implements StateMachine<String, String, Long> 
     try {
       database.commit();
     } catch (SQLException e) {
-      throw new IllegalStateException("cannot commit to " + file, e);
+      throw new StorageFailure("cannot commit to " + file, e);
     }
   }
 
@@ -101,8 +112,7 @@ public final class StoredCounters implements StateMachine<String, String, Long> 
   /** The view is a read transaction, whose first query fixes the state that it sees. */
   @Override
   public SnapshotView snapshot() {
-    Connection reader = connect(file);
-    run(reader, "SELECT applied FROM progress");
+    Connection reader = connect(file, "SELECT applied FROM progress");
     return new SnapshotView() {
       @Override
       public void writeTo(OutputStream out) throws IOException {
@@ -127,7 +137,7 @@ public final class StoredCounters implements StateMachine<String, String, Long> 
         out.writeLong(rows.getLong(2));
       }
     } catch (SQLException e) {
-      throw new IOException("cannot read the counters", e);
+      throw new StorageFailure("cannot read the counters", e);
     }
     out.writeInt(-1);
   }
@@ -154,14 +164,23 @@ public final class StoredCounters implements StateMachine<String, String, Long> 
     disconnect(database);
   }
 
-  private static Connection connect(Path file) {
+  /** Begins a transaction with the statements. A failure leaves no connection open. */
+  private static Connection connect(Path file, String... statements) {
     try {
       Connection connection =
           DriverManager.getConnection("jdbc:sqlite:" + file + "?journal_mode=WAL");
-      connection.setAutoCommit(false);
-      return connection;
+      try {
+        connection.setAutoCommit(false);
+        for (String sql : statements) {
+          run(connection, sql);
+        }
+        return connection;
+      } catch (SQLException | StorageFailure e) {
+        connection.close();
+        throw e;
+      }
     } catch (SQLException e) {
-      throw new IllegalStateException("cannot open " + file, e);
+      throw new StorageFailure("cannot open " + file, e);
     }
   }
 
@@ -169,7 +188,7 @@ public final class StoredCounters implements StateMachine<String, String, Long> 
     try {
       connection.close();
     } catch (SQLException e) {
-      throw new IllegalStateException("cannot close the database", e);
+      throw new StorageFailure("cannot close the database", e);
     }
   }
 
@@ -186,7 +205,7 @@ public final class StoredCounters implements StateMachine<String, String, Long> 
         return rows.next() ? rows.getLong(1) : 0;
       }
     } catch (SQLException e) {
-      throw new IllegalStateException("cannot run " + sql, e);
+      throw new StorageFailure("cannot run " + sql, e);
     }
   }
 }

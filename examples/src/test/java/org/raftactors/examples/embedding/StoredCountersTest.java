@@ -1,10 +1,15 @@
 package org.raftactors.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.SnapshotResult;
+import org.raftactors.StorageFailure;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.RaftApplication;
@@ -72,6 +78,50 @@ class StoredCountersTest {
     assertThat(file).exists();
     get(partitions.remove("tenant"));
     await().atMost(LONG).until(() -> Files.notExists(file));
+  }
+
+  @Test
+  void storageFailure_isThrown_whenACommitFails() throws SQLException {
+    Path file = databases.resolve("failing.db");
+    try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + file);
+        Statement setup = database.createStatement()) {
+      // Only the commit checks a deferred constraint.
+      setup.execute("PRAGMA foreign_keys = on");
+      setup.execute("CREATE TABLE allowed (applied INTEGER PRIMARY KEY)");
+      setup.execute(
+          "CREATE TABLE progress (applied REFERENCES allowed DEFERRABLE INITIALLY DEFERRED)");
+      setup.execute("INSERT INTO progress VALUES (NULL)");
+      database.setAutoCommit(false);
+
+      assertThatThrownBy(() -> new StoredCounters(file, database).endBatch(1))
+          .isInstanceOf(StorageFailure.class)
+          .hasMessage("cannot commit to " + file);
+    }
+  }
+
+  @Test
+  void storageFailure_isThrown_whenAStatementFindsNoRoom() throws SQLException {
+    Path file = databases.resolve("full.db");
+    try (Connection database = DriverManager.getConnection("jdbc:sqlite:" + file);
+        Statement setup = database.createStatement()) {
+      setup.execute("CREATE TABLE progress AS SELECT 0 AS applied");
+      setup.execute(
+          "CREATE TRIGGER grow AFTER UPDATE ON progress BEGIN INSERT INTO progress VALUES"
+              + " (zeroblob(100000)); END");
+      setup.execute("PRAGMA max_page_count = 4");
+      database.setAutoCommit(false);
+
+      assertThatThrownBy(() -> new StoredCounters(file, database).endBatch(1))
+          .isInstanceOf(StorageFailure.class)
+          .cause()
+          .hasMessageContaining("SQLITE_FULL");
+    }
+  }
+
+  @Test
+  void storageFailure_isThrown_whenTheDatabaseCannotBeOpened() {
+    assertThatThrownBy(() -> new StoredCounters.Factory(databases.resolve("missing")).create(FIRST))
+        .isInstanceOf(StorageFailure.class);
   }
 
   private static <T> T get(CompletionStage<T> stage) throws Exception {
