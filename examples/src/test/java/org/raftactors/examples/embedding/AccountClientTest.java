@@ -13,7 +13,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
-import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
@@ -24,8 +23,7 @@ class AccountClientTest {
 
   @Test
   void deposit_isCommitted_fromAProcessWithoutADisk() {
-    var application = RaftApplication.of(Accounts.CODECS, partition -> new Accounts());
-    try (TestCluster cluster = TestCluster.builder(application).nodes(1).start()) {
+    try (TestCluster cluster = TestCluster.builderPerSystem(Wallet::application).nodes(1).start()) {
       ActorSystem<Void> node = cluster.system(cluster.nodes().get(0));
       String name = node.name();
       List<String> nodes = node.settings().config().getStringList("raft-actors.node.initial-nodes");
@@ -38,23 +36,22 @@ class AccountClientTest {
 
       // #client
       ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), name, config);
-      var client = RaftRemote.get(system).client(Accounts.CODECS);
-      var id = RequestId.of("7", "deposit 100".getBytes(UTF_8));
-      var outcome = client.propose("alice", new Accounts.Deposit("alice", 100), id);
+      var client = RaftRemote.get(system).client(Wallet.CODECS);
+      var id = RequestId.of("order-17", "deposit 100".getBytes(UTF_8));
+      var outcome = client.proposeOnce(new Wallet.Deposit("alice", 100), id);
       // #client
 
       try {
         assertThat(cluster.await(outcome))
             .isInstanceOf(ProposalResult.Committed.class)
-            .hasFieldOrPropertyWithValue("result", new Accounts.Result(true, 100));
+            .hasFieldOrPropertyWithValue("result", new Wallet.Result(true, 100));
         cluster.restart(cluster.nodes().get(0));
-        var ofTheTestKit = cluster.remote().client(Accounts.CODECS);
-        assertThat(cluster.await(ofTheTestKit.read("alice", "alice", ReadLevel.LINEARIZABLE)))
-            .hasFieldOrPropertyWithValue("result", new Accounts.Result(true, 100));
-        assertThat(
-                cluster.await(
-                    client.propose("alice", new Accounts.Deposit("alice", 1), RequestId.of("8"))))
-            .hasFieldOrPropertyWithValue("result", new Accounts.Result(true, 101));
+        var ofTheTestKit = cluster.remote().client(Wallet.CODECS);
+        assertThat(cluster.await(ofTheTestKit.read("alice", ReadLevel.LINEARIZABLE)))
+            .hasFieldOrPropertyWithValue("result", new Wallet.Result(true, 100));
+        var next = RequestId.of("order-18", "deposit 1".getBytes(UTF_8));
+        assertThat(cluster.await(client.proposeOnce(new Wallet.Deposit("alice", 1), next)))
+            .hasFieldOrPropertyWithValue("result", new Wallet.Result(true, 101));
       } finally {
         system.terminate();
         cluster.await(system.getWhenTerminated());

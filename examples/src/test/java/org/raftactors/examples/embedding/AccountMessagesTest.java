@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.SourceWithContext;
@@ -19,20 +21,18 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.raftactors.Codecs;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftFlow;
 import org.raftactors.cluster.RaftRequest;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
-import org.raftactors.examples.embedding.Accounts.Command;
-import org.raftactors.examples.embedding.Accounts.Deposit;
-import org.raftactors.examples.embedding.Accounts.Result;
+import org.raftactors.examples.embedding.Wallet.Command;
+import org.raftactors.examples.embedding.Wallet.Deposit;
+import org.raftactors.examples.embedding.Wallet.Result;
 
 /** Requests as messages and as a stream, as {@code src-docs/messages.md} shows them. */
 @Tag("long")
@@ -40,22 +40,15 @@ import org.raftactors.examples.embedding.Accounts.Result;
 class AccountMessagesTest {
   private static final NodeId N1 = new NodeId("n1");
 
-  // #keys
-  static final Codecs<Command, String, Result> CODECS =
-      Accounts.CODECS.withKeys(Command::account, account -> account);
-
-  // #keys
-
-  private final RaftApplication<Command, String, Result> application =
-      RaftApplication.of(CODECS, partition -> new Accounts());
   private final TestCluster cluster =
-      TestCluster.builder(application)
+      TestCluster.builderPerSystem(Wallet::application)
           .nodes(1)
           .settings("raft-actors.node.partitions = 2")
           .timeout(Duration.ofMinutes(2))
           .start();
-  private final RaftClient<Command, String, Result> client = cluster.client(N1, application);
   private final ActorSystem<Void> system = cluster.system(N1);
+  private final RaftClient<Command, String, Result> client =
+      cluster.client(N1, Wallet.application(system));
 
   @AfterAll
   void stop() {
@@ -68,13 +61,13 @@ class AccountMessagesTest {
     ActorRef<ProposalResult<Result>> replyTo = replies.ref;
     // #tell
     ActorRef<RaftRequest<Command, String, Result>> accounts = client.ref();
-    accounts.tell(RaftRequest.write(new Deposit("alice", 100), replyTo));
+    RequestId id = RequestId.of("order-17", "deposit 100".getBytes(UTF_8));
+    accounts.tell(RaftRequest.writeOnce(new Deposit("alice", 100), id, replyTo));
     // #tell
     assertThat(replies.next()).isInstanceOf(ProposalResult.Committed.class);
     assertThat(balance("alice")).isEqualTo(100);
   }
 
-  // #ask
   /** The message by which the asking actor learns the outcome. */
   record Paid(String payment, boolean committed) {}
 
@@ -83,7 +76,7 @@ class AccountMessagesTest {
       ActorRef<RaftRequest<Command, String, Result>> accounts,
       String payment,
       Deposit deposit) {
-    byte[] content = ("deposit " + deposit.amount()).getBytes(UTF_8);
+    byte[] content = ("deposit " + deposit.cents()).getBytes(UTF_8);
     context.ask(
         ProposalResult.<Result>messageClass(),
         accounts,
@@ -91,8 +84,6 @@ class AccountMessagesTest {
         replyTo -> RaftRequest.writeOnce(deposit, RequestId.of(payment, content), replyTo),
         (outcome, timeout) -> new Paid(payment, outcome instanceof ProposalResult.Committed));
   }
-
-  // #ask
 
   @Test
   void ask_appliesAPaymentOnce() throws InterruptedException {
@@ -111,20 +102,26 @@ class AccountMessagesTest {
     assertThat(balance("bob")).isEqualTo(5);
   }
 
+  /** A message of a queue. */
+  private record Message(long offset, String body) {}
+
+  private static Pair<Command, Message> depositAt(long offset, int cents) {
+    return Pair.create(new Deposit("carol", cents), new Message(offset, "deposit " + cents));
+  }
+
   @Test
   void flow_appliesEachOffsetOnce() {
-    SourceWithContext<Command, Long, NotUsed> queue =
-        SourceWithContext.fromPairs(
-            Source.<Command>from(List.of(new Deposit("carol", 1), new Deposit("carol", 2)))
-                .zipWithIndex());
+    SourceWithContext<Command, Message, NotUsed> queue =
+        SourceWithContext.fromPairs(Source.from(List.of(depositAt(0, 1), depositAt(1, 2))));
     // #flow
+    BiFunction<Command, Message, RequestId> idOf =
+        (command, message) ->
+            RequestId.of("queue-" + message.offset(), message.body().getBytes(UTF_8));
     Source<Long, NotUsed> appliedOffsets =
-        queue // of commands, each with its offset as the context
-            .via(
-                RaftFlow.of(client)
-                    .<Long>commandsWithIds((command, offset) -> RequestId.of("queue-" + offset)))
+        queue // of commands, each with its message as the context
+            .via(RaftFlow.of(client).commandsWithIds(idOf))
             .asSource()
-            .map(outcomeAndOffset -> outcomeAndOffset.second());
+            .map(outcomeAndMessage -> outcomeAndMessage.second().offset());
     // #flow
 
     for (int run = 0; run < 2; run++) {

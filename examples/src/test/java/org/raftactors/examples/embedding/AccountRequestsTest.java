@@ -32,10 +32,10 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.examples.NodeConfig;
-import org.raftactors.examples.embedding.Accounts.Command;
-import org.raftactors.examples.embedding.Accounts.Deposit;
-import org.raftactors.examples.embedding.Accounts.Result;
-import org.raftactors.examples.embedding.Accounts.Withdraw;
+import org.raftactors.examples.embedding.Wallet.Command;
+import org.raftactors.examples.embedding.Wallet.Deposit;
+import org.raftactors.examples.embedding.Wallet.Result;
+import org.raftactors.examples.embedding.Wallet.Withdraw;
 import org.raftactors.examples.process.FreePorts;
 
 /** The requests that the pages requests, sessions, reads and streams of src-docs show. */
@@ -44,10 +44,8 @@ class AccountRequestsTest {
 
   private static final Duration SESSION_TIME_TO_LIVE = Duration.ofSeconds(6);
 
-  private final RaftApplication<Command, String, Result> application =
-      RaftApplication.of(Accounts.CODECS, partition -> new Accounts());
-
   private ActorSystem<Void> system;
+  private RaftApplication<Command, String, Result> application;
   private RaftNode node;
   private RaftClient<Command, String, Result> client;
 
@@ -60,13 +58,14 @@ class AccountRequestsTest {
     system =
         ActorSystem.create(
             Behaviors.empty(),
-            "accounts",
+            "wallet",
             config.load(
                 Map.of(
                     "raft-actors.node.client.deadline",
                     "60s",
                     "raft-actors.node.client.exactly-once.session-time-to-live",
                     SESSION_TIME_TO_LIVE.toMillis() + "ms")));
+    application = Wallet.application(system);
     node = RaftNode.get(system);
     get(node.start(application));
     client = node.client(application);
@@ -79,18 +78,19 @@ class AccountRequestsTest {
   }
 
   @Test
-  void plainProposal_isCommitted() throws Exception {
+  void deposit_isCommitted() throws Exception {
     // #propose
+    RequestId id = RequestId.of("order-16", "deposit 100".getBytes(UTF_8));
     CompletionStage<String> message =
         client
-            .propose("alice", new Deposit("alice", 100))
+            .proposeOnce(new Deposit("alice", 100), id)
             .thenApply(
                 outcome -> {
                   if (outcome instanceof ProposalResult.Committed<Result> committed) {
                     return "The balance is " + committed.result().balance();
                   }
                   if (outcome instanceof ProposalResult.Rejected<Result> rejected) {
-                    return "Nothing was deposited: " + rejected.detail();
+                    return "This call deposited nothing: " + rejected.detail();
                   }
                   return "The deposit may or may not have been made"; // ProposalResult.Unknown
                 });
@@ -102,9 +102,8 @@ class AccountRequestsTest {
   void session_keepsTheOrder() throws Exception {
     // #session
     RaftSession<Command, Result> session = client.renewingSession();
-    CompletionStage<ProposalResult<Result>> first = session.propose("bob", new Deposit("bob", 100));
-    CompletionStage<ProposalResult<Result>> second =
-        session.propose("bob", new Withdraw("bob", 30));
+    CompletionStage<ProposalResult<Result>> first = session.propose(new Deposit("bob", 100));
+    CompletionStage<ProposalResult<Result>> second = session.propose(new Withdraw("bob", 30));
     // #session
     assertThat(resultOf(first)).isEqualTo(new Result(true, 100));
     assertThat(resultOf(second)).isEqualTo(new Result(true, 70));
@@ -116,20 +115,18 @@ class AccountRequestsTest {
     // #request-id
     RequestId id = RequestId.of("order-17", "deposit 100".getBytes(UTF_8));
     CompletionStage<ProposalResult<Result>> outcome =
-        client.propose("carol", new Deposit("carol", 100), id);
+        client.proposeOnce(new Deposit("carol", 100), id);
     // #request-id
     assertThat(resultOf(outcome).balance()).isEqualTo(100);
-    assertThat(resultOf(client.propose("carol", new Deposit("carol", 100), id)).balance())
+    assertThat(resultOf(client.proposeOnce(new Deposit("carol", 100), id)).balance())
         .isEqualTo(100);
   }
 
   @Test
   void batch_goesOn_afterARefusedCommand() throws Exception {
-    // #batch
     List<Command> commands = List.of(new Withdraw("dave", 5), new Deposit("dave", 100));
     RequestId id = RequestId.of("order-18", "withdraw 5, deposit 100".getBytes(UTF_8));
     CompletionStage<ProposalResult<List<Result>>> outcome = client.proposeAll("dave", commands, id);
-    // #batch
     assertThat(resultOf(outcome)).containsExactly(new Result(false, 0), new Result(true, 100));
   }
 
@@ -141,9 +138,7 @@ class AccountRequestsTest {
     // #prepare
     Ticket ticket = resultOf(prepared);
     assertThat(balanceOf("erin")).isZero();
-    // #commit
     CompletionStage<ProposalResult<TicketOutcome<Result>>> decided = client.commit(ticket);
-    // #commit
     assertThat(resultOf(decided)).isEqualTo(new TicketOutcome.Applied<>(new Result(true, 100)));
   }
 
@@ -161,15 +156,14 @@ class AccountRequestsTest {
   @Test
   void logToken_showsTheWriteAndStartsAStream() throws Exception {
     ProposalResult.Committed<Result> committed =
-        (ProposalResult.Committed<Result>) get(client.propose("grace", new Deposit("grace", 1)));
+        (ProposalResult.Committed<Result>) get(client.propose(new Deposit("grace", 1)));
     // #token
     Token token = committed.token();
-    CompletionStage<ReadResult<Result>> read =
-        client.read("grace", "grace", ReadLevel.atLeast(token));
+    CompletionStage<ReadResult<Result>> read = client.read("grace", ReadLevel.atLeast(token));
     // #token
     assertThat(((ReadResult.Answered<Result>) get(read)).result().balance()).isEqualTo(1);
 
-    resultOf(client.propose("grace", new Deposit("grace", 2)));
+    resultOf(client.propose(new Deposit("grace", 2)));
     // #stream
     CompletionStage<Command> nextForGrace =
         node.streams(application)
@@ -184,13 +178,12 @@ class AccountRequestsTest {
   @Test
   void reads_areAnswered() throws Exception {
     // #read
-    CompletionStage<ReadResult<Result>> current =
-        client.read("heidi", "heidi", ReadLevel.LINEARIZABLE);
+    CompletionStage<ReadResult<Result>> current = client.read("heidi", ReadLevel.LINEARIZABLE);
     // #read
     assertThat(get(current)).isInstanceOf(ReadResult.Answered.class);
     // #stale
     CompletionStage<ReadResult<Result>> recent =
-        client.read("heidi", "heidi", ReadLevel.stale(Duration.ofSeconds(5)));
+        client.read("heidi", ReadLevel.stale(Duration.ofSeconds(5)));
     // #stale
     assertThat(get(recent)).isInstanceOf(ReadResult.Answered.class);
   }
@@ -198,18 +191,18 @@ class AccountRequestsTest {
   @Test
   void renewingSession_proposesOnce_afterItsSessionHasExpired() throws Exception {
     RaftSession<Command, Result> session = client.renewingSession();
-    assertThat(resultOf(session.propose("ivan", new Deposit("ivan", 1))).balance()).isEqualTo(1);
+    assertThat(resultOf(session.propose(new Deposit("ivan", 1))).balance()).isEqualTo(1);
 
     // The timer's entry moves the log time beyond the session's time to live.
     Instant due = Instant.now().plus(SESSION_TIME_TO_LIVE).plusSeconds(1);
     resultOf(client.setTimer("ivan", "later", due, new Deposit("ivan", 10)));
     await().atMost(Duration.ofMinutes(1)).until(() -> balanceOf("ivan") == 11);
 
-    assertThat(resultOf(session.propose("ivan", new Deposit("ivan", 1))).balance()).isEqualTo(12);
+    assertThat(resultOf(session.propose(new Deposit("ivan", 1))).balance()).isEqualTo(12);
   }
 
   private long balanceOf(String account) throws Exception {
-    ReadResult<Result> read = get(client.read(account, account, ReadLevel.LINEARIZABLE));
+    ReadResult<Result> read = get(client.read(account, ReadLevel.LINEARIZABLE));
     return ((ReadResult.Answered<Result>) read).result().balance();
   }
 

@@ -1,0 +1,72 @@
+package org.raftactors.examples.embedding;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.CborCodec;
+import org.raftactors.Codecs;
+import org.raftactors.PlainCodecs;
+import org.raftactors.ReadLevel;
+import org.raftactors.cluster.NamedApplication;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.examples.NodeConfig;
+import org.raftactors.examples.embedding.Balances.Deposit;
+import org.raftactors.examples.process.FreePorts;
+import org.raftactors.state.StateStore;
+
+/** The example of src-docs/applications.md: two state machines on one node. */
+@Tag("long")
+class WalletWithPointsTest {
+
+  @Test
+  void deposit_reachesOnlyTheNamedApplication(@TempDir Path directory) throws Exception {
+    int port = FreePorts.find(1).get(0);
+    String host = "127.0.0.1";
+    var config =
+        new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1)
+            .load(
+                Map.of(
+                    "raft-actors.node.client.deadline", "60s",
+                    "raft-actors.node.client.exactly-once.deadline", "60s"));
+    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "wallet", config);
+    try {
+      RaftNode node = RaftNode.get(system);
+      // #named
+      var codecs =
+          new Codecs<>(
+                  CborCodec.evolving(Deposit.class), PlainCodecs.TEXT, CborCodec.of(Long.class))
+              .withKeys(Deposit::account, account -> account);
+      var balances = RaftApplication.of(codecs, StateStore.get(system).factory(new Balances()));
+      var points = NamedApplication.of("points", 4, balances);
+      var wallet = Wallet.application(system);
+      node.start(wallet, List.of(points));
+
+      var id = RequestId.of("order-17", "deposit 10".getBytes(UTF_8));
+      var outcome = node.client(points).proposeOnce(new Deposit("alice", 10), id);
+      // #named
+
+      assertThat(get(outcome).resultOrThrow()).isEqualTo(10);
+      var money = node.client(wallet).read("alice", ReadLevel.LINEARIZABLE);
+      assertThat(get(money).resultOrThrow().balance()).isZero();
+    } finally {
+      system.terminate();
+      get(system.getWhenTerminated());
+    }
+  }
+
+  private static <T> T get(CompletionStage<T> stage) throws Exception {
+    return stage.toCompletableFuture().get(90, TimeUnit.SECONDS);
+  }
+}
