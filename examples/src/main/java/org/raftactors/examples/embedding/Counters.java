@@ -12,7 +12,6 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 
-// #counters
 /** Named counters. A command adds one, a query reads. */
 public final class Counters implements StateMachine<String, String, Long> {
 
@@ -47,4 +46,3 @@ public final class Counters implements StateMachine<String, String, Long> {
     counts.putAll(STATE.decode(state, 0, state.length).counts());
   }
 }
-// #counters

@@ -20,13 +20,11 @@ public final class TicketHistory {
    * @throws IOException if the data does not reach there, or is damaged
    */
   public static long lastTicket(Path directory, String desk, long index) throws IOException {
-    // #as-of
     try (NodeData data = NodeData.open(directory)) {
       ReplicaData replica = data.replica(data.partitionOf(desk));
       try (var state = replica.asOf(index, Tickets.CODECS.command(), partition -> new Tickets())) {
         return state.query(new Tickets.Last(desk));
       }
     }
-    // #as-of
   }
 }

@@ -107,7 +107,6 @@ public final class TicketOffice {
    */
   public CompletionStage<Long> audit(
       PartitionId partition, long next, Consumer<Tickets.Take> auditor) {
-    // #follow
     ActorRef<RaftPartition.Command> replica = node.partition(partition).orElseThrow();
     return AskPattern.<RaftPartition.Command, LogPage>ask(
             replica,
@@ -124,7 +123,6 @@ public final class TicketOffice {
               }
               return page.nextIndex();
             });
-    // #follow
   }
 
   /**

@@ -20,10 +20,8 @@ public final class TicketOperators {
    * @return the binding, with the address at which it listens
    */
   public static CompletionStage<ServerBinding> serve(ActorSystem<?> system, int port) {
-    // #operators
     return Http.get(system)
         .newServerAt("127.0.0.1", port)
         .bind(new BrowserGuard(system).guard(AdminRoutes.of(system).orElse(AdminRoutes.page())));
-    // #operators
   }
 }

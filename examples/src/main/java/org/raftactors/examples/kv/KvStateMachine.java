@@ -89,7 +89,6 @@ final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult>
 
   @Override
   public SnapshotView snapshot() {
-    // #snapshot
     FrozenMap.Frozen<String, Stored> frozen = store.freeze();
     long[] counters = {lastIndex, commands, history, store.size()};
     return new SnapshotView() {
@@ -113,7 +112,6 @@ final class KvStateMachine implements StateMachine<KvCommand, KvQuery, KvResult>
         frozen.close();
       }
     };
-    // #snapshot
   }
 
   private static void write(DataOutputStream data, byte[] bytes) throws IOException {

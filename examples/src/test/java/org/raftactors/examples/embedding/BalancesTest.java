@@ -90,7 +90,6 @@ class BalancesTest {
   }
 
   private static long lastBalance(Path directory, String account, Path scratch) throws IOException {
-    // #inspect
     try (NodeData data = NodeData.open(directory);
         StateStore store = StateStore.temporary(scratch)) {
       ReplicaData replica = data.replica(data.partitionOf(account));
@@ -99,6 +98,5 @@ class BalancesTest {
         return state.query(account);
       }
     }
-    // #inspect
   }
 }

@@ -12,7 +12,6 @@ import org.raftactors.cluster.testkit.TestCluster;
 /** A failover of a state machine on the heap, through the client of a node. */
 class FailoverTest {
 
-  // #failover
   @Test
   void count_survivesTheLossOfItsLeader() {
     var application = RaftApplication.of(Counters.CODECS, partition -> new Counters());
@@ -28,5 +27,4 @@ class FailoverTest {
       assertThat(((ReadResult.Answered<Long>) read).result()).isEqualTo(1);
     }
   }
-  // #failover
 }

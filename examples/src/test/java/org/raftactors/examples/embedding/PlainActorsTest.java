@@ -56,7 +56,6 @@ class PlainActorsTest {
     system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 
-  // #spawn
   private void spawn(ReplicaId self) {
     Behavior<RaftPartition.Command> replica =
         RaftPartition.create(
@@ -72,9 +71,6 @@ class PlainActorsTest {
     replicas.put(self, ref);
   }
 
-  // #spawn
-
-  // #ask
   /** Asks a replica, and then the leader that it names. */
   private CompletionStage<ProposalResult<byte[]>> propose(ReplicaId asked, String command) {
     return AskPattern.<RaftPartition.Command, ProposalResult<byte[]>>ask(
@@ -89,8 +85,6 @@ class PlainActorsTest {
                     ? propose(rejected.leader().get(), command)
                     : CompletableFuture.completedStage(outcome));
   }
-
-  // #ask
 
   @Test
   void replicas_electALeaderAndCommit() {

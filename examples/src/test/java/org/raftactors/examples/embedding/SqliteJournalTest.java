@@ -59,7 +59,6 @@ import org.sqlite.SQLiteException;
  */
 class SqliteJournalTest {
 
-  // #log-store
   /** SQLite's codes for a damaged file, for one that is no database, and for missing tables. */
   private static final Set<Integer> DAMAGE =
       Set.of(
@@ -70,8 +69,6 @@ class SqliteJournalTest {
   static final LogStore LOG_STORE =
       failure ->
           failure instanceof SQLiteException sqlite && DAMAGE.contains(sqlite.getErrorCode());
-
-  // #log-store
 
   private static final List<ReplicaId> VOTERS =
       List.of(new ReplicaId(1), new ReplicaId(2), new ReplicaId(3));

@@ -86,7 +86,6 @@ class StockTest {
           throw new RejectedExecutionException("it has been shut down");
         },
         event -> {});
-    // #events
     partitions.subscribe(
         executor,
         event -> {
@@ -95,7 +94,6 @@ class StockTest {
           event.changed().forEach(each -> known.put(each.id(), each));
           event.plans().forEach(this::report);
         });
-    // #events
   }
 
   private void report(PartitionPlan plan) {
@@ -115,7 +113,6 @@ class StockTest {
     addOne(client, articles, 1);
     awaitWorkForEachRange();
 
-    // #split
     ClusterPartitions partitions = node.cluster().partitions();
     PartitionId hot = partitions.ownerOf("article-7").id();
 
@@ -123,7 +120,6 @@ class StockTest {
         partitions
             .split(hot)
             .thenCompose(answer -> partitions.whenDone(answer, plan -> log.info("{}", plan)));
-    // #split
 
     assertThat(get(end)).isInstanceOf(PartitionChange.Done.class);
     PartitionId child = ((PartitionChange.Done) get(end)).partition();

@@ -10,7 +10,6 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 
-// #auction
 /** Each command is a bid, and the result is its number. It has a bug. */
 final class Auction implements StateMachine<String, String, String> {
 
@@ -46,4 +45,3 @@ final class Auction implements StateMachine<String, String, String> {
     return bids;
   }
 }
-// #auction

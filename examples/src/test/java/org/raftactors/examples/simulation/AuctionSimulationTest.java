@@ -16,7 +16,6 @@ class AuctionSimulationTest {
 
   @Test
   void simulation_findsASnapshotThatForgetsAField() {
-    // #found
     StateMachineSimulation<String, String, String, Auction> simulation =
         StateMachineSimulation.of(
                 Auction.CODECS,
@@ -28,7 +27,6 @@ class AuctionSimulationTest {
     SimulationFailure failure =
         catchThrowableOfType(SimulationFailure.class, () -> simulation.seeds(1, 20).run());
     assertThat(failure.check()).isEqualTo("snapshotRoundTrip");
-    // #found
     assertThat(failure).hasMessageContaining("the digest is");
   }
 }

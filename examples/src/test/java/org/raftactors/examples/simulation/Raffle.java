@@ -13,7 +13,6 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 
-// #raffle
 /** Each command buys a lot, and the result is who would win now. It has a bug. */
 final class Raffle implements StateMachine<String, String, String> {
 
@@ -52,4 +51,3 @@ final class Raffle implements StateMachine<String, String, String> {
     new String(in.state().readAllBytes(), UTF_8).lines().map(Lot::new).forEach(lots::add);
   }
 }
-// #raffle

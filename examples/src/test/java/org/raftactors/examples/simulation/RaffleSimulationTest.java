@@ -14,7 +14,6 @@ class RaffleSimulationTest {
 
   @Test
   void simulation_findsTheOrderOfAHashSet() {
-    // #found
     StateMachineSimulation<String, String, String, Raffle> simulation =
         StateMachineSimulation.of(
                 Raffle.CODECS,
@@ -25,7 +24,6 @@ class RaffleSimulationTest {
     SimulationFailure failure =
         catchThrowableOfType(SimulationFailure.class, () -> simulation.seeds(1, 20).run());
     assertThat(failure.check()).isEqualTo("deterministicApply");
-    // #found
     assertThat(failure).hasMessageContaining("the result");
   }
 }

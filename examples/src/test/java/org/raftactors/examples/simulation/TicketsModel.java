@@ -5,7 +5,6 @@ import org.raftactors.examples.embedding.Tickets;
 import org.raftactors.testkit.Operation;
 import org.raftactors.testkit.linearizability.SequentialModel;
 
-// #model
 /** Model of one desk, written independently of the state machine: it counts. */
 final class TicketsModel
     implements SequentialModel<Long, Operation<Tickets.Take, Tickets.Last>, Long> {
@@ -29,4 +28,3 @@ final class TicketsModel
     return output == null || output == after ? after : null; // null: this cannot be the answer
   }
 }
-// #model

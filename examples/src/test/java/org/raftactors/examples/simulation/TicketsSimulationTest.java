@@ -12,7 +12,6 @@ import org.raftactors.testkit.StateMachineSimulation;
 @ExtendWith(QuietReplicas.class)
 class TicketsSimulationTest {
 
-  // #simulation
   @Test
   void numbers_areGivenOnce_despiteAnyFault() {
     SimulationReport report =
@@ -36,5 +35,4 @@ class TicketsSimulationTest {
 
     assertThat(report.committed()).isPositive(); // or nothing was tested
   }
-  // #simulation
 }

@@ -23,7 +23,6 @@ final class Customer {
 
   private Customer() {}
 
-  // #entity
   static Behavior<Place> create(String customer, RaftClient<Order, Order, Boolean> orders) {
     return Behaviors.receiveMessage(
         place -> {
@@ -35,5 +34,4 @@ final class Customer {
           return Behaviors.same();
         });
   }
-  // #entity
 }

@@ -13,7 +13,6 @@ import org.springframework.boot.actuate.health.Status;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-// #configuration
 /** Ties a Raft node to the life cycle and the health of a Spring application. */
 @Configuration(proxyBeanMethods = false)
 class RaftConfiguration {
@@ -56,4 +55,3 @@ class RaftConfiguration {
     };
   }
 }
-// #configuration

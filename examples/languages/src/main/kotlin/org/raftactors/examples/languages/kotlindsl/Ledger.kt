@@ -45,7 +45,6 @@ val codecs: Codecs<Command, String, Reply> =
 val application = RaftApplication.of(codecs) { Ledger() }
 // #protocol
 
-// #describe
 fun describe(outcome: ProposalResult<Reply>): String =
   when (outcome) {
     is ProposalResult.Committed ->
@@ -56,7 +55,6 @@ fun describe(outcome: ProposalResult<Reply>): String =
     is ProposalResult.Rejected -> "rejected: ${outcome.detail()}"
     is ProposalResult.Unknown -> "unknown"
   }
-// #describe
 
 internal data class State(val balances: Map<String, Long>)
 

@@ -19,10 +19,8 @@ class KotlinLedgerTest {
       val replies = TestProbe.create<ProposalResult<Reply>>(cluster.system(node))
       val replyTo = replies.ref
 
-      // #tell
       val ledger = client.ref()
       ledger.tell(RaftRequest.writeInOrder(Deposit("alice", 10), replyTo))
-      // #tell
       assertThat(describe(replies.receiveMessage(patience))).isEqualTo("done, 10 left")
 
       ledger.tell(RaftRequest.writeInOrder(Withdraw("alice", 11), replyTo))

@@ -18,7 +18,6 @@ import scala.concurrent.duration._
 import scala.jdk.DurationConverters._
 
 class ScalaLedgerTest extends AnyFunSuite with BeforeAndAfterAll {
-  // #suite
   private val patience = 2.minutes
   private lazy val testKit = ActorTestKit()
   private lazy val cluster = TestCluster.builder(Ledger.application).timeout(patience.toJava).start()
@@ -44,7 +43,6 @@ class ScalaLedgerTest extends AnyFunSuite with BeforeAndAfterAll {
     val answered = reads.expectMessageType[ReadResult.Answered[Reply]](patience)
     assert(answered.result == Balance(10))
   }
-  // #suite
 
   private def client = cluster.client(cluster.running().get(0), Ledger.application)
 
@@ -68,13 +66,11 @@ class ScalaLedgerTest extends AnyFunSuite with BeforeAndAfterAll {
 
   test("a stream proposes in order") {
     implicit val materializer: Materializer = Materializer(testKit.system)
-    // #flow
     val replies = Source(1 to 3)
       .map(amount => Deposit("carol", amount))
       .via(RaftFlow.of(client).commands())
       .map(_.result)
       .runWith(Sink.seq)
-    // #flow
     assert(Await.result(replies, patience) == Seq(Balance(1), Balance(3), Balance(6)))
   }
 
