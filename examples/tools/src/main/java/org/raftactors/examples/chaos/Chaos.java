@@ -123,22 +123,31 @@ public final class Chaos {
           options.runsJournal()
               ? new JournalChaos(options, cluster).run()
               : new Chaos(options, cluster).run();
+      result.findings().forEach(text -> System.err.println("chaos: " + text));
       if (result.status() != 0 || options.keep()) {
-        for (ChaosNode node : cluster.nodes()) {
-          node.keep();
-        }
+        keep(cluster);
       }
     } finally {
       close(cluster);
       Runtime.getRuntime().removeShutdownHook(hook);
     }
-    result.findings().forEach(text -> System.err.println("chaos: " + text));
     if (result.status() != 0 || options.keep()) {
       System.err.println("chaos: data and logs of the nodes are in " + root);
     } else {
       Folders.delete(root);
     }
     return result;
+  }
+
+  /** A failure to keep the files must not cost the verdict. */
+  private static void keep(ChaosCluster cluster) throws InterruptedException {
+    for (ChaosNode node : cluster.nodes()) {
+      try {
+        node.keep();
+      } catch (IOException e) {
+        System.err.println("chaos: not all files of " + node + " could be kept: " + e);
+      }
+    }
   }
 
   private static void close(ChaosCluster cluster) {

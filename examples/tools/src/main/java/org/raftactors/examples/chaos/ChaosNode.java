@@ -157,7 +157,7 @@ final class ChaosNode {
       process().kill();
     }
     if (disk != null) {
-      disk.copyTo(home.resolveSibling(home.getFileName() + "-kept"));
+      disk.moveTo(home.resolveSibling(home.getFileName() + "-kept"));
     }
   }
 

@@ -125,8 +125,8 @@ final class OwnDisk implements AutoCloseable {
     Files.deleteIfExists(ballast);
   }
 
-  /** Copies what a node has on it to an ordinary directory: this one will be gone. */
-  void copyTo(Path directory) throws IOException {
+  /** Moves a node's files to an ordinary directory, so that they never take room twice. */
+  void moveTo(Path directory) throws IOException {
     free();
     try (Stream<Path> files = Files.walk(root)) {
       for (Path file : files.sorted().toList()) {
@@ -134,7 +134,7 @@ final class OwnDisk implements AutoCloseable {
         if (Files.isDirectory(file)) {
           Files.createDirectories(copy);
         } else {
-          Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+          Files.move(file, copy, StandardCopyOption.REPLACE_EXISTING);
         }
       }
     }
