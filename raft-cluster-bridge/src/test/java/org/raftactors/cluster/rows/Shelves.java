@@ -157,7 +157,8 @@ final class Shelves implements DiskMachine<String, String, String> {
   private static void listKeys(DiskState state, int limit, List<Object> seen) {
     List<String> page = state.keys(limit);
     seen.add(page);
-    while (page.size() == limit) {
+    // The bound lets the model report pages that do not advance.
+    for (int left = 1_000; left > 0 && page.size() == limit; left--) {
       page = state.keysAfter(page.get(limit - 1), limit);
       seen.add(page);
     }
