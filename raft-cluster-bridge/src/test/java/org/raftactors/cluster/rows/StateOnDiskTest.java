@@ -44,14 +44,17 @@ class StateOnDiskTest {
     }
   }
 
-  /** Plays one seed with all features, as the search for blindly planted bugs does. */
+  /**
+   * Plays one seed for the search for blindly planted bugs. Only commands that touch a single key
+   * allow splits and merges, so the seeds take turns.
+   */
   static Optional<Throwable> failureOf(long seed) {
+    boolean hasSingleKeys = seed % 2 == 0;
+    var plain =
+        checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.load(hasSingleKeys)))
+            .seeds(seed, 1);
     try {
-      checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.load(seed % 2 == 0)))
-          .using(Feature.values())
-          .splitsAndMerges()
-          .seeds(seed, 1)
-          .run();
+      (hasSingleKeys ? plain.using(Feature.values()).splitsAndMerges() : plain).run();
       return Optional.empty();
     } catch (SimulationFailure failure) {
       return Optional.of(failure);

@@ -165,7 +165,8 @@ record Reshapes(Site site, String cluster, MapHistory history) {
         "%s/c-%s/%d".formatted(machine.room().snapshotDirectory(), cluster, partition.value());
     long generation = 0;
     for (String file : machine.disk().files(directory)) {
-      if (file.endsWith(".snapshot")) {
+      // The verdict against an outvoted replica is an empty file with the same ending.
+      if (file.endsWith(".snapshot") && !file.contains("-outvoted-")) {
         try {
           var bytes = new HeldLog.Bytes(ByteBuffer.wrap(machine.disk().read(file)));
           Configuration saved = ForeignSnapshot.open(file, bytes).header().base().configuration();
