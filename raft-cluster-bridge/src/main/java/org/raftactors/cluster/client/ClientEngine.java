@@ -130,7 +130,7 @@ public final class ClientEngine {
     if (rounds == null) {
       routing.propose(proposal);
     } else {
-      rounds.propose(proposal);
+      rounds.propose(proposal, owner);
     }
     return answer.thenApply(
         result -> {

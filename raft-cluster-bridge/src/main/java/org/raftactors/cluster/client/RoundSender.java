@@ -2,6 +2,7 @@ package org.raftactors.cluster.client;
 
 import java.time.Duration;
 import java.util.function.LongConsumer;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.settings.ClientSettings;
 
 /**
@@ -26,11 +27,11 @@ final class RoundSender {
     this.rounds = new Rounds(settings.linger().toNanos(), settings.adaptsLinger());
   }
 
-  void propose(PendingProposal proposal) {
+  void propose(PendingProposal proposal, PartitionId owner) {
     if (environment.now() < restUntil) {
       routing.propose(proposal);
     } else {
-      step(now -> rounds.add(proposal, now)).run();
+      step(now -> rounds.add(proposal, owner, now)).run();
     }
   }
 

@@ -1,7 +1,10 @@
 package org.raftactors.cluster.client;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import org.raftactors.PartitionId;
 
 /**
  * Group commit for callers that wait for an answer before they propose again: a state machine
@@ -27,6 +30,12 @@ final class Rounds {
   /** Proposals that are a round of their own: larger ones gain little, and idle the processors. */
   static final int FULL = 256;
 
+  /** Each partition has batches of its own, so a round grows by this many proposals for each. */
+  static final int FULL_PER_PARTITION = 64;
+
+  /** The number of partitions at which a round stops growing. */
+  static final int MOST_PARTITIONS = 64;
+
   static final long NEVER = Long.MAX_VALUE;
 
   /** The longest rest, as a multiple of the linger. */
@@ -35,6 +44,7 @@ final class Rounds {
   private final long linger;
   private final boolean adapts;
   private List<PendingProposal> waiting = new ArrayList<>();
+  private final Set<PartitionId> touched = new HashSet<>();
   private long latestDeparture = NEVER;
 
   private long round = PendingProposal.NO_ROUND + 1;
@@ -57,13 +67,16 @@ final class Rounds {
   }
 
   /** A new proposal, which spends at most half of its time here. */
-  void add(PendingProposal proposal, long now) {
+  void add(PendingProposal proposal, PartitionId owner, long now) {
     if (adapts && unanswered == 0 && now - Math.max(lastInputAt, restUntil) > linger) {
       busy = false;
       restUntil = now + Math.max(linger, rest);
     }
     lastInputAt = now;
     waiting.add(proposal);
+    if (busy && touched.size() < MOST_PARTITIONS) {
+      touched.add(owner);
+    }
     expected = Math.max(0, expected - 1);
     latestDeparture =
         Math.min(latestDeparture, now + Math.min(linger, (proposal.deadline - now) / 2));
@@ -83,10 +96,14 @@ final class Rounds {
   long dueAt() {
     if (waiting.isEmpty()) {
       return NEVER;
-    } else if (!busy || waiting.size() >= FULL || isComplete()) {
+    } else if (!busy || isFull() || isComplete()) {
       return 0;
     }
     return unanswered == 0 ? Math.min(expectedUntil, latestDeparture) : latestDeparture;
+  }
+
+  private boolean isFull() {
+    return waiting.size() >= Math.max(FULL, FULL_PER_PARTITION * touched.size());
   }
 
   private boolean isComplete() {
@@ -112,6 +129,7 @@ final class Rounds {
     }
     List<PendingProposal> leaving = waiting;
     waiting = new ArrayList<>();
+    touched.clear();
     latestDeparture = NEVER;
     leaving.forEach(proposal -> proposal.round = round);
     unanswered += leaving.size();

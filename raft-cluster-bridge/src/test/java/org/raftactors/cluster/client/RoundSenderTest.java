@@ -65,7 +65,7 @@ class RoundSenderTest {
               lockHeld.add(Thread.holdsLock(sender));
               callback.run();
             });
-    sender.propose(proposal);
+    sender.propose(proposal, new PartitionId(1));
     return proposal;
   }
 

@@ -15,8 +15,12 @@ class RoundsTest {
   private Rounds rounds = new Rounds(LINGER, false);
 
   private PendingProposal add(long now, long deadline) {
-    PendingProposal proposal = new PendingProposal(new PartitionId(1), Payload.EMPTY, deadline);
-    rounds.add(proposal, now);
+    return add(new PartitionId(1), now, deadline);
+  }
+
+  private PendingProposal add(PartitionId partition, long now, long deadline) {
+    PendingProposal proposal = new PendingProposal(partition, Payload.EMPTY, deadline);
+    rounds.add(proposal, partition, now);
     return proposal;
   }
 
@@ -126,6 +130,21 @@ class RoundsTest {
     busyRound(0);
     addSome(Rounds.FULL, 1);
     assertThat(rounds.dueAt()).isLessThanOrEqualTo(1);
+  }
+
+  @Test
+  void fullRound_growsWithThePartitionsThatItTouches() {
+    busyRound(0);
+    assertThat(sizeOfFullRound(16)).isEqualTo(16 * Rounds.FULL_PER_PARTITION);
+    assertThat(sizeOfFullRound(2)).isEqualTo(Rounds.FULL);
+    assertThat(sizeOfFullRound(1024)).isEqualTo(Rounds.MOST_PARTITIONS * Rounds.FULL_PER_PARTITION);
+  }
+
+  private int sizeOfFullRound(int partitions) {
+    for (int i = 0; i < 10_000 && rounds.dueAt() > 1; i++) {
+      add(new PartitionId(1 + i % partitions), 1, 1_000_000);
+    }
+    return rounds.take(1).size();
   }
 
   @Test
