@@ -11,6 +11,13 @@ import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.codec.cbor.CborErasedTypes;
+import org.raftactors.codec.cbor.CborLanguage;
+import org.raftactors.codec.cbor.CborMappers;
+import org.raftactors.codec.cbor.CborMissingFields;
+import org.raftactors.codec.cbor.CborRemedies;
+import org.raftactors.codec.cbor.CborText;
+import org.raftactors.codec.cbor.CborVersion;
 
 /**
  * A codec for records, and for anything else that Jackson can handle, as CBOR. Sealed interfaces

@@ -3,6 +3,7 @@ package org.raftactors;
 import java.time.Duration;
 import java.util.Optional;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.util.RejectionDetails;
 
 /**
  * The outcome of a proposal. Every proposal gets exactly one; where the proposer's node or network
@@ -81,13 +82,13 @@ public sealed interface ProposalResult<R> {
      */
     public static <R> Rejected<R> of(
         RejectCause cause, String detail, Optional<ReplicaId> leader, Duration retryAfter) {
-      return Explanations.attach(
+      return RejectionDetails.attach(
           new Rejected<R>(cause.reason(), leader, retryAfter), cause, detail);
     }
 
     @Override
     public String toString() {
-      return Explanations.toString(this);
+      return RejectionDetails.toString(this);
     }
   }
 

@@ -3,6 +3,7 @@ package org.raftactors;
 import java.time.Duration;
 import java.util.Optional;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.util.RejectionDetails;
 
 /**
  * The outcome of a read. A read changes nothing, so one that was not answered can always be tried
@@ -78,13 +79,13 @@ public sealed interface ReadResult<R> {
      */
     public static <R> Rejected<R> of(
         RejectCause cause, String detail, Optional<ReplicaId> leader, Duration retryAfter) {
-      return Explanations.attach(
+      return RejectionDetails.attach(
           new Rejected<R>(cause.reason(), leader, retryAfter), cause, detail);
     }
 
     @Override
     public String toString() {
-      return Explanations.toString(this);
+      return RejectionDetails.toString(this);
     }
   }
 }

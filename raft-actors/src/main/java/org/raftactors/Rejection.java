@@ -3,6 +3,7 @@ package org.raftactors;
 import java.time.Duration;
 import java.util.Optional;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.util.RejectionDetails;
 
 /**
  * A rejected write or read. It tells why the request was rejected, and whether a retry can help.
@@ -24,7 +25,7 @@ public sealed interface Rejection permits ProposalResult.Rejected, ReadResult.Re
 
   /** {@return the precise cause; later releases add causes} */
   default RejectCause cause() {
-    return Explanations.of(this).cause();
+    return RejectionDetails.of(this).cause();
   }
 
   /**
@@ -34,7 +35,7 @@ public sealed interface Rejection permits ProposalResult.Rejected, ReadResult.Re
    * @return one or a few sentences
    */
   default String detail() {
-    return Explanations.of(this).detail();
+    return RejectionDetails.of(this).detail();
   }
 
   /** {@return true if the same request can succeed later; see {@link RejectCause#retryCanHelp}} */

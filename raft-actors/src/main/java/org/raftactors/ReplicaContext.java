@@ -1,5 +1,7 @@
 package org.raftactors;
 
+import org.raftactors.replay.OfflineContext;
+
 /**
  * Tells a {@link StateMachineFactory} which replica it serves, and lets the storage of the state
  * machine restart that replica. All methods may be called on any thread, and none blocks.

@@ -103,6 +103,15 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage("org.raftactors.actor..");
 
+  @ArchTest
+  static final ArchRule theStateMachineDoesNotKnowTheActorOfItsReplica =
+      noClasses()
+          .that()
+          .resideInAPackage("org.raftactors.actor.machine")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage("org.raftactors.actor");
+
   /** Only the actor and the simulator drive the core. */
   @ArchTest
   static final ArchRule theCoreIsDrivenByTheActorAndItsSimulatorAlone =

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.raftactors.util.RejectionDetails;
 
 class RejectionTest {
 
@@ -53,7 +54,7 @@ class RejectionTest {
     for (int i = 0; i < 20_000; i++) {
       dropped.add(ProposalResult.Rejected.of(RejectCause.RESHAPING, Duration.ZERO));
     }
-    assertThat(Explanations.size()).isGreaterThan(dropped.size());
+    assertThat(RejectionDetails.size()).isGreaterThan(dropped.size());
     dropped.clear();
 
     await()
@@ -61,7 +62,7 @@ class RejectionTest {
         .until(
             () -> {
               System.gc();
-              return Explanations.size() < 10_000;
+              return RejectionDetails.size() < 10_000;
             });
     assertThat(kept.cause()).isEqualTo(RejectCause.RESHAPING);
   }

@@ -4,6 +4,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.actor.machine.ReplicaBlueprint;
 import org.raftactors.core.ClockReport;
 import org.raftactors.core.RaftCore;
 

@@ -1,5 +1,8 @@
 package org.raftactors.actor;
 
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.ShellMessage;
+import org.raftactors.actor.machine.StateDiverged;
 import org.raftactors.core.CoreStatus;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.StateDigest;

@@ -10,6 +10,14 @@ import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
+import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.HostMessage;
+import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.JournalReader;
+import org.raftactors.actor.machine.ProposalAnswers;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.ShellMessage;
+import org.raftactors.actor.machine.UnansweredRequests;
 import org.raftactors.archive.WriteGate;
 import org.raftactors.core.Effect;
 import org.raftactors.core.MachineCondition;
@@ -39,7 +47,7 @@ final class Effects {
   private final UnansweredRequests unanswered;
   private final JournalReader journalReader;
   private final SnapshotCoordinator snapshots;
-  private final Answers answers;
+  private final CoreAnswers answers;
   private final ReplicaWatch watch;
   private final ReplicaMonitor monitor;
   private final ProposalAnswers proposalAnswers = new ProposalAnswers();
@@ -55,7 +63,7 @@ final class Effects {
       Peers peers,
       UnansweredRequests unanswered,
       SnapshotCoordinator snapshots,
-      Answers answers,
+      CoreAnswers answers,
       ReplicaWatch watch,
       DurableState durable) {
     this.context = context;
@@ -173,18 +181,18 @@ final class Effects {
 
   private void answer(Effect effect) {
     if (effect instanceof Effect.RejectProposal no) {
-      monitor.rejected(Answers.reasonOf(no.refusal()), 1);
+      monitor.rejected(CoreAnswers.reasonOf(no.refusal()), 1);
       proposalAnswers.tell(
           no.waiter(),
           lacksMachine(no.refusal())
               ? answers.withoutMachine(no.leader())
               : answers.rejected(no.refusal(), no.leader(), core.retryAfter()));
     } else if (effect instanceof Effect.ProposalUnknown unknown) {
-      proposalAnswers.tell(unknown.waiter(), Answers.unknown(unknown.uncertainty()));
+      proposalAnswers.tell(unknown.waiter(), CoreAnswers.unknown(unknown.uncertainty()));
     } else if (effect instanceof Effect.RejectRead no) {
       reject(no.waiter(), no.refusal(), no.leader());
     } else if (effect instanceof Effect.TransferEnded ended) {
-      Answers.transferEnded((TransferLeadership) ended.waiter(), ended.outcome());
+      CoreAnswers.transferEnded((TransferLeadership) ended.waiter(), ended.outcome());
     } else {
       throw new IllegalArgumentException("no such effect: " + effect.getClass());
     }
@@ -203,14 +211,14 @@ final class Effects {
 
   private void reject(Object waiter, Refusal refusal, @Nullable ReplicaId leader) {
     if (waiter instanceof TakeSnapshot request) {
-      Answers.reject(request, refusal);
+      CoreAnswers.reject(request, refusal);
     } else if (waiter instanceof ReplicaLog.Confirmation confirmation) {
       confirmation.done().accept(false);
     } else if (lacksMachine(refusal)) {
-      monitor.rejected(Answers.reasonOf(refusal), 1);
-      Answers.tell(((Read) waiter).replyTo(), answers.withoutMachine(leader).asReadResult());
+      monitor.rejected(CoreAnswers.reasonOf(refusal), 1);
+      CoreAnswers.tell(((Read) waiter).replyTo(), answers.withoutMachine(leader).asReadResult());
     } else {
-      monitor.rejected(Answers.reasonOf(refusal), 1);
+      monitor.rejected(CoreAnswers.reasonOf(refusal), 1);
       long untilRoom = unanswered.readRetryAfter(core.pendingReads(), now);
       answers.reject((Read) waiter, refusal, leader, untilRoom);
     }

@@ -7,6 +7,13 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
+import org.raftactors.actor.machine.CommandCheck;
+import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.HostedRequest;
+import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.ProposalAnswers;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
@@ -25,7 +32,7 @@ final class HostedIntake {
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final ReplicaMonitor monitor;
   private final RaftCore core;
-  private final Answers answers;
+  private final CoreAnswers answers;
   private final ProposalIntake plain;
   private final TicketCommits commits;
   private final TableAdmission admission;
@@ -40,7 +47,7 @@ final class HostedIntake {
   HostedIntake(
       Incarnation<?, ?, ?> incarnation,
       RaftCore core,
-      Answers answers,
+      CoreAnswers answers,
       ProposalIntake plain,
       TicketCommits commits,
       TableAdmission admission) {
@@ -71,8 +78,8 @@ final class HostedIntake {
                   + " on",
               blueprint.label());
       monitor.rejected(RejectReason.UNAVAILABLE, batch.requests().size());
-      Answers.rejectAll(
-          batch, Answers.rejected(RejectCause.LEVEL_NOT_RAISED, null, answers.afterElection()));
+      CoreAnswers.rejectAll(
+          batch, CoreAnswers.rejected(RejectCause.LEVEL_NOT_RAISED, null, answers.afterElection()));
     } else if (!plain.refusesForSpace(core, batch, now)) {
       Sorting sorting = new Sorting(batch, admission.isFull(now), now);
       for (int place = 0; place < batch.requests().size(); place++) {
@@ -233,11 +240,11 @@ final class HostedIntake {
       monitor.rejected(cause.reason(), 1);
       refusals.tell(
           new HostedRequest(batch, place, null),
-          Answers.rejected(cause, core.leader(), retryAfter));
+          CoreAnswers.rejected(cause, core.leader(), retryAfter));
     }
 
     private void refuse(int place, Refusal refusal) {
-      monitor.rejected(Answers.reasonOf(refusal), 1);
+      monitor.rejected(CoreAnswers.reasonOf(refusal), 1);
       refusals.tell(
           new HostedRequest(batch, place, null),
           answers.rejected(refusal, core.leader(), core.retryAfter()));

@@ -4,6 +4,11 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
+import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.RecoveredStateMachine;
+import org.raftactors.actor.machine.ShellMessage;
+import org.raftactors.actor.machine.UnansweredRequests;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
@@ -13,11 +18,11 @@ import org.raftactors.snapshot.HostedProgress;
 
 /**
  * The shell's part in sessions, request ids, tickets and timers: all that comes before the log.
- * {@link HostedApplier} has what comes behind it. Belongs to one incarnation; nothing is durable.
+ * {@code HostedApplier} has what comes behind it. Belongs to one incarnation; nothing is durable.
  */
 final class HostedWork {
   private final RaftCore core;
-  private final Answers answers;
+  private final CoreAnswers answers;
   private final UnansweredRequests.Progress host;
   private final ReplicaMonitor monitor;
   private final TicketCommits commits;
@@ -30,7 +35,7 @@ final class HostedWork {
       ActorContext<RaftPartition.Command> context,
       Incarnation<?, ?, ?> incarnation,
       RaftCore core,
-      Answers answers,
+      CoreAnswers answers,
       ProposalIntake plain,
       Peers peers,
       UnansweredRequests unanswered) {

@@ -5,6 +5,8 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.raftactors.RaftPartition;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.ReplicaMonitor;

@@ -27,6 +27,20 @@ import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
 import org.raftactors.StartReplica;
 import org.raftactors.StorageFailure;
+import org.raftactors.actor.machine.AwaitedHost;
+import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.HostMessage;
+import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.JournalReader;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.ReplicaClock;
+import org.raftactors.actor.machine.ResultBudget;
+import org.raftactors.actor.machine.ShellMessage;
+import org.raftactors.actor.machine.StartLimiter;
+import org.raftactors.actor.machine.StateDiverged;
+import org.raftactors.actor.machine.StateMachineFailure;
+import org.raftactors.actor.machine.StateMachineRecovery;
+import org.raftactors.actor.machine.Tenancy;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
@@ -66,7 +80,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
 
   private final ReplicaBlueprint<C, Q, R> blueprint;
   private final ReplicaClock clock;
-  private final Answers answers;
+  private final CoreAnswers answers;
   private final JournalReader journalReader;
   private final StartLimiter starts;
   private final LargeMessages large;
@@ -105,7 +119,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     super(context);
     this.blueprint = blueprint;
     this.clock = blueprint.environment().clock();
-    this.answers = new Answers(blueprint.settings());
+    this.answers = new CoreAnswers(blueprint.settings());
     this.journalReader =
         JournalReader.of(
             context.getSystem(), blueprint.settings(), blueprint.spec().persistenceId());
@@ -364,8 +378,8 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
             case FAILED -> RejectCause.REPLICA_FAILED;
             default -> RejectCause.REPLICA_RESTARTING;
           };
-      monitor.rejected(cause.reason(), Answers.requestsIn(message));
-      Answers.whileWithout(message, cause, retryAfter(), this::statusWithout);
+      monitor.rejected(cause.reason(), CoreAnswers.requestsIn(message));
+      CoreAnswers.whileWithout(message, cause, retryAfter(), this::statusWithout);
     }
   }
 

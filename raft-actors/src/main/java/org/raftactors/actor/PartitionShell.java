@@ -13,6 +13,11 @@ import org.raftactors.Connect;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
+import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.LogDamaged;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
@@ -37,7 +42,7 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
   private final ActorContext<RaftPartition.Command> context;
   private final Incarnation<C, Q, R> incarnation;
   private final ReplicaBlueprint<C, Q, R> blueprint;
-  private final Answers answers;
+  private final CoreAnswers answers;
   private final LogDeletion logDeletion;
   private final TailBudget tails;
   private final Runnable endDamageWatch;
@@ -57,7 +62,7 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
     this.context = context;
     this.incarnation = incarnation;
     this.blueprint = incarnation.blueprint();
-    this.answers = new Answers(blueprint.settings());
+    this.answers = new CoreAnswers(blueprint.settings());
     this.logDeletion = new LogDeletion(context, blueprint, incarnation.monitor());
     this.tails = TailBudget.get(context.getSystem());
     ActorRef<RaftPartition.Command> self = context.getSelf();
@@ -159,8 +164,8 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
       RejectCause cause,
       PartitionStatus.State state,
       String detail) {
-    incarnation.monitor().rejected(cause.reason(), Answers.requestsIn(message));
-    Answers.whileWithout(
+    incarnation.monitor().rejected(cause.reason(), CoreAnswers.requestsIn(message));
+    CoreAnswers.whileWithout(
         message,
         cause,
         answers.afterElection(),

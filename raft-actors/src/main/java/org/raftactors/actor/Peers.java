@@ -180,7 +180,7 @@ final class Peers {
   /** True if a replica has answered, and runs release 0.1.0 or 0.2.0. */
   boolean isBeforeThirdRelease(ReplicaId replica) {
     int level = peer(replica).level;
-    return level != UNKNOWN && level < PeerMessage.THIRD_RELEASE_LEVEL;
+    return level != UNKNOWN && level < PeerMessage.THIRD_RELEASE_PEER_LEVEL;
   }
 
   /** Names the source of what answers to heartbeats say about the {@link TableBudget} here. */
@@ -215,7 +215,7 @@ final class Peers {
       case HOSTED ->
           peer.level
               >= (Envelope.isVersion2(entry.payload())
-                  ? PeerMessage.THIRD_RELEASE_LEVEL
+                  ? PeerMessage.THIRD_RELEASE_PEER_LEVEL
                   : PeerMessage.HOSTED_LEVEL);
     };
   }

@@ -15,6 +15,13 @@ import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.TransferLeadership;
 import org.raftactors.WrongGeneration;
+import org.raftactors.actor.machine.BatchedCommand;
+import org.raftactors.actor.machine.CommandCheck;
+import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.Fencing;
+import org.raftactors.actor.machine.ProposalAnswers;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.SingleCommand;
 import org.raftactors.core.CoreStatus;
 import org.raftactors.core.PeerStatus;
 import org.raftactors.core.Proposal;
@@ -35,7 +42,7 @@ final class ProposalIntake {
 
   private final ActorSystem<?> system;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
-  private final Answers answers;
+  private final CoreAnswers answers;
   private final ReplicaMonitor monitor;
   private final FullDiskTransfer fullDisk;
   private final CommandCheck commandCheck;
@@ -45,7 +52,7 @@ final class ProposalIntake {
   ProposalIntake(
       ActorSystem<?> system,
       ReplicaBlueprint<?, ?, ?> blueprint,
-      Answers answers,
+      CoreAnswers answers,
       ReplicaMonitor monitor,
       Peers peers) {
     this.system = system;
@@ -78,14 +85,14 @@ final class ProposalIntake {
       Object decoded = decode(core, command, propose.replyTo());
       if (decoded == null) {
         monitor.rejected(RejectReason.TOO_LARGE, 1);
-        Answers.tell(propose.replyTo(), unreadable(core, command));
+        CoreAnswers.tell(propose.replyTo(), unreadable(core, command));
       } else {
         SingleCommand waiter = new SingleCommand(propose, decoded);
         core.propose(new Proposal(command, waiter, EntryKind.COMMAND, generation), now);
       }
     } else {
       monitor.rejected(RejectReason.NO_SPACE, 1);
-      Answers.tell(propose.replyTo(), answers.noSpace());
+      CoreAnswers.tell(propose.replyTo(), answers.noSpace());
       handOverIfDue(core, now);
     }
   }
@@ -98,7 +105,7 @@ final class ProposalIntake {
       core.proposeAll(readable(core, batch, now), now);
     } else {
       monitor.rejected(RejectReason.NO_SPACE, batch.commands().size());
-      Answers.rejectAll(batch, answers.noSpace());
+      CoreAnswers.rejectAll(batch, answers.noSpace());
       handOverIfDue(core, now);
     }
   }
@@ -143,14 +150,14 @@ final class ProposalIntake {
     if (Fencing.lacksGeneration(generation, core.members().fence())) {
       Fencing.logLackOfGeneration(core.members().fence(), blueprint.label(), monitor.failures());
       RejectCause cause = RejectCause.GENERATION_REQUIRED;
-      monitor.rejected(cause.reason(), Answers.requestsIn(message));
-      Answers.refuse(message, cause, Answers.NEVER_AGAIN, cause::description);
+      monitor.rejected(cause.reason(), CoreAnswers.requestsIn(message));
+      CoreAnswers.refuse(message, cause, CoreAnswers.NEVER_AGAIN, cause::description);
       return true;
     }
     WrongGeneration wrong = Fencing.refusal(core, blueprint.spec().partition(), batch, generation);
     if (wrong != null) {
-      monitor.rejected(RejectReason.UNAVAILABLE, Answers.requestsIn(message));
-      Answers.tell(replyTo, wrong);
+      monitor.rejected(RejectReason.UNAVAILABLE, CoreAnswers.requestsIn(message));
+      CoreAnswers.tell(replyTo, wrong);
     }
     return wrong != null;
   }
@@ -161,7 +168,7 @@ final class ProposalIntake {
       return false;
     }
     monitor.rejected(RejectReason.NO_SPACE, batch.requests().size());
-    Answers.rejectAll(batch, answers.noSpace());
+    CoreAnswers.rejectAll(batch, answers.noSpace());
     handOverIfDue(core, now);
     return true;
   }
@@ -225,9 +232,9 @@ final class ProposalIntake {
   /** The rejection of a command for which {@link #decode} has returned null. */
   private ProposalResult<byte[]> unreadable(RaftCore core, Payload command) {
     if (unableToReceive(core, command) != null) {
-      return Answers.forGood(RejectCause.TOO_LARGE_FOR_OLDER_RELEASE);
+      return CoreAnswers.forGood(RejectCause.TOO_LARGE_FOR_OLDER_RELEASE);
     }
-    return Answers.forGood(
+    return CoreAnswers.forGood(
         command.isIntact() ? RejectCause.COMMAND_UNREADABLE : RejectCause.COMMAND_DAMAGED);
   }
 

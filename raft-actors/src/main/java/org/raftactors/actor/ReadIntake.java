@@ -6,6 +6,10 @@ import org.raftactors.ReadLevel;
 import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Token;
+import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.ReplicaClock;
+import org.raftactors.actor.machine.UnansweredRequests;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
@@ -19,7 +23,7 @@ import org.raftactors.monitoring.ReplicaMonitor;
 final class ReadIntake {
 
   private final UnansweredRequests unanswered;
-  private final Answers answers;
+  private final CoreAnswers answers;
   private final ReplicaMonitor monitor;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final ActorSystem<?> system;
@@ -27,7 +31,7 @@ final class ReadIntake {
 
   ReadIntake(
       UnansweredRequests unanswered,
-      Answers answers,
+      CoreAnswers answers,
       ReplicaBlueprint<?, ?, ?> blueprint,
       ActorSystem<?> system,
       ReplicaMonitor monitor) {
@@ -49,7 +53,7 @@ final class ReadIntake {
     } else if (read.level() instanceof ReadLevel.Stale
         && core.machineCondition(now) == MachineCondition.STARTING) {
       monitor.rejected(RejectReason.RESTORING, 1);
-      Answers.reject(read, RejectCause.RESTORING, core.leader(), answers.afterElection());
+      CoreAnswers.reject(read, RejectCause.RESTORING, core.leader(), answers.afterElection());
     } else if (read.level() instanceof ReadLevel.Stale stale) {
       core.wake(WakeCause.REQUEST, now);
       // The clock may have stood still with the process: nobody knows how old the state is.
@@ -67,7 +71,7 @@ final class ReadIntake {
             answersSoon(core, now)
                 ? RejectCause.REPLICA_LAGGING
                 : RejectCause.STATE_MACHINE_UNAVAILABLE;
-        Answers.reject(read, cause, core.leader(), answers.afterElection());
+        CoreAnswers.reject(read, cause, core.leader(), answers.afterElection());
       }
     } else if (read.level().equals(ReadLevel.LEASE) && blueprint.logStore().mayPromise(system)) {
       LogPosition leased =

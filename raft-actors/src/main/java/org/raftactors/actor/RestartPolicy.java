@@ -2,6 +2,10 @@ package org.raftactors.actor;
 
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
+import org.raftactors.actor.machine.LogDamaged;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.StateDiverged;
+import org.raftactors.actor.machine.StateMachineFailure;
 import org.raftactors.codec.DecodeException;
 import org.raftactors.core.invariant.InvariantViolation;
 

@@ -19,6 +19,17 @@ import org.raftactors.StartReplica;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
 import org.raftactors.WakeUp;
+import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.HostMessage;
+import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.RecoveredStateMachine;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.ReplicaClock;
+import org.raftactors.actor.machine.ShellMessage;
+import org.raftactors.actor.machine.StartLimiter;
+import org.raftactors.actor.machine.StateMachineHost;
+import org.raftactors.actor.machine.StateMachineRecovery;
+import org.raftactors.actor.machine.UnansweredRequests;
 import org.raftactors.archive.CopyLog;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
@@ -54,7 +65,7 @@ final class RunningReplica<C, Q, R> {
   private final ActorContext<RaftPartition.Command> context;
   private final Incarnation<C, Q, R> incarnation;
   private final ReplicaClock clock;
-  private final Answers answers;
+  private final CoreAnswers answers;
   private final Peers peers;
   private final TailBudget tails;
   private final UnansweredRequests unanswered = new UnansweredRequests();
@@ -90,7 +101,7 @@ final class RunningReplica<C, Q, R> {
   RunningReplica(
       ActorContext<RaftPartition.Command> context,
       Incarnation<C, Q, R> incarnation,
-      Answers answers,
+      CoreAnswers answers,
       Peers peers,
       TailBudget tails,
       LogDeletion deletion,

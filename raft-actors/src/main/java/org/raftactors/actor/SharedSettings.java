@@ -2,6 +2,8 @@ package org.raftactors.actor;
 
 import com.typesafe.config.ConfigException;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.actor.machine.ResultBudget;
+import org.raftactors.actor.machine.StartLimiter;
 import org.raftactors.link.LinksOfSystem;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.snapshot.SnapshotLimits;

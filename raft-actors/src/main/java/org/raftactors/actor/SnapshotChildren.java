@@ -13,6 +13,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
+import org.raftactors.actor.machine.HostMessage;
+import org.raftactors.actor.machine.ReplicaBlueprint;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.snapshot.SnapshotEvent;

@@ -9,6 +9,12 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
+import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.HostMessage;
+import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.RecoveredStateMachine;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.StateMachineRecovery;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.Effect;
@@ -134,7 +140,7 @@ final class SnapshotCoordinator {
    */
   void asked(TakeSnapshot request, long now) {
     if (core.machineCondition(now) == MachineCondition.STARTING) {
-      Answers.notTaken(
+      CoreAnswers.notTaken(
           request, SnapshotResult.Reason.RESTORING, "its state machine is not there yet");
     } else if (request.upToDate()) {
       core.read(request, now); // and then take()
@@ -146,7 +152,7 @@ final class SnapshotCoordinator {
   /** All that the snapshot must include was handed over to the host. */
   void take(TakeSnapshot request) {
     if (asked.size() >= MAX_ASKED) {
-      Answers.notTaken(
+      CoreAnswers.notTaken(
           request, SnapshotResult.Reason.OVERLOADED, asked.size() + " have asked for a snapshot");
     } else {
       asked.put(++lastAsked, request);
@@ -344,7 +350,7 @@ final class SnapshotCoordinator {
         .values()
         .forEach(
             request ->
-                Answers.notTaken(
+                CoreAnswers.notTaken(
                     request, SnapshotResult.Reason.UNAVAILABLE, "the replica has stopped"));
     asked.clear();
     if (snapshots != null) {

@@ -12,6 +12,7 @@ import org.raftactors.ReplicaLookup;
 import org.raftactors.Reshape;
 import org.raftactors.StartReplica;
 import org.raftactors.TakeSnapshot;
+import org.raftactors.actor.machine.CoreAnswers;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.membership.ReplicaId;
@@ -105,7 +106,7 @@ final class StartGate {
 
   /** A replica that has not started leads nothing, so a transfer does not need it. */
   private static boolean needsReplica(RaftPartition.Command message) {
-    return Answers.requestsIn(message) > 0
+    return CoreAnswers.requestsIn(message) > 0
         || message instanceof ReadLog
         || message instanceof FollowLog
         || message instanceof TakeSnapshot

@@ -10,6 +10,13 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RejectCause;
+import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.HostMessage;
+import org.raftactors.actor.machine.HostedRequest;
+import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.ProposalAnswers;
+import org.raftactors.actor.machine.ShellMessage;
+import org.raftactors.actor.machine.UnansweredRequests;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
@@ -131,7 +138,7 @@ final class TableAdmission {
         label,
         elsewhere ? "the node of a follower" : "this node",
         TableBudget.SETTING);
-    return Answers.rejected(RejectCause.TABLE_BUDGET_FULL, core.leader(), RETRY_AFTER);
+    return CoreAnswers.rejected(RejectCause.TABLE_BUDGET_FULL, core.leader(), RETRY_AFTER);
   }
 
   boolean areWaiting() {

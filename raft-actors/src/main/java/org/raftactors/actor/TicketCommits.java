@@ -6,6 +6,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
+import org.raftactors.actor.machine.CommandCheck;
+import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.HostMessage;
+import org.raftactors.actor.machine.HostedRequest;
+import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.ProposalAnswers;
+import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.hosted.HostedEntry;
@@ -57,7 +64,7 @@ final class TicketCommits {
     } else {
       monitor.rejected(RejectReason.TOO_LARGE, 1);
       ProposalAnswers refusal = new ProposalAnswers();
-      refusal.tell(request, Answers.forGood(RejectCause.COMMAND_UNREADABLE));
+      refusal.tell(request, CoreAnswers.forGood(RejectCause.COMMAND_UNREADABLE));
       refusal.flush();
     }
   }

@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
+import org.raftactors.actor.machine.CoreAnswers;
 
 /**
  * Refuses the requests that came to this actor system for a replica that has stopped for good, or
@@ -31,7 +32,7 @@ public final class UndeliveredRequests {
    * @return to be spawned once
    */
   public static Behavior<DeadLetter> create(PartitionSettings settings) {
-    Duration retryAfter = new Answers(settings).afterElection();
+    Duration retryAfter = new CoreAnswers(settings).afterElection();
     return Behaviors.setup(
         context -> {
           context
@@ -42,7 +43,7 @@ public final class UndeliveredRequests {
               letter -> {
                 if (letter.message() instanceof RaftPartition.Command message
                     && isHere(context, letter)) {
-                  Answers.refuse(
+                  CoreAnswers.refuse(
                       message,
                       RejectCause.REPLICA_STOPPED,
                       retryAfter,

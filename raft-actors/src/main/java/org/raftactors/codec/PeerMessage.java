@@ -46,10 +46,10 @@ public record PeerMessage(
   public static final int RESHAPE_LEVEL = 4;
 
   /** The level from which the entries and messages that release 0.3.0 has added can be read. */
-  public static final int THIRD_RELEASE_LEVEL = 5;
+  public static final int THIRD_RELEASE_PEER_LEVEL = 5;
 
   /** The level of this release. */
-  public static final int LEVEL = THIRD_RELEASE_LEVEL;
+  public static final int LEVEL = THIRD_RELEASE_PEER_LEVEL;
 
   /**
    * A message that does not tell the sender's level.

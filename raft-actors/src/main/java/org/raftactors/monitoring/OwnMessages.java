@@ -24,7 +24,7 @@ final class OwnMessages {
           "codec.KeyedCodec",
           "PlainCodecs",
           "StateMachine",
-          "actor.ResultWriter",
+          "actor.machine.ResultWriter",
           "cluster.work.OutboxFormat",
           "journal.machine.Answer",
           "journal.machine.Command",

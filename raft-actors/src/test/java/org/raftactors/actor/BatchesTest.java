@@ -27,6 +27,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.UnknownReason;
+import org.raftactors.actor.machine.FinalResults;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Holds up whoever passes, until the test opens it. */
-final class Gate {
+public final class Gate {
 
   private final CountDownLatch entered = new CountDownLatch(1);
   private final CountDownLatch open = new CountDownLatch(1);
@@ -29,11 +29,11 @@ final class Gate {
   }
 
   /** Waits until somebody is held up. */
-  void awaitEntered() {
+  public void awaitEntered() {
     assertThat(await(entered, TestPartition.CEILING.toSeconds())).isTrue();
   }
 
-  void open() {
+  public void open() {
     open.countDown();
   }
 }

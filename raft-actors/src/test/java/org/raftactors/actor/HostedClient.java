@@ -31,19 +31,19 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Sends hosted entries to a {@link TestPartition}, one by one and as they are written. */
-final class HostedClient {
-  static final long HOUR = 3_600_000;
+public final class HostedClient {
+  public static final long HOUR = 3_600_000;
 
   private final TestSystem kit;
   private final TestPartition partition;
 
-  HostedClient(TestSystem kit, TestPartition partition) {
+  public HostedClient(TestSystem kit, TestPartition partition) {
     this.kit = kit;
     this.partition = partition;
   }
 
   /** Settings with snapshots in real files, behind which the log keeps so many entries. */
-  static String settings(Path snapshots, int keptEntries) {
+  public static String settings(Path snapshots, int keptEntries) {
     return """
     raft-actors.partition {
       hosted-entries = on
@@ -58,12 +58,12 @@ final class HostedClient {
         .formatted(snapshots, keptEntries, keptEntries == 1 ? 1 : 1 << 20);
   }
 
-  static Body body(String command) {
+  public static Body body(String command) {
     return Body.of(Command.of(command.getBytes(UTF_8)));
   }
 
   /** The result, or the kind of an outcome without one. */
-  static String text(Outcome outcome) {
+  public static String text(Outcome outcome) {
     byte[] result = outcome.result();
     return result == null ? outcome.kind().name() : new String(result, UTF_8);
   }
@@ -84,7 +84,7 @@ final class HostedClient {
   }
 
   /** Sends copies until one is committed. */
-  Outcome send(HostedEntry entry) {
+  public Outcome send(HostedEntry entry) {
     AtomicReference<Outcome> outcome = new AtomicReference<>();
     TestPartition.await(
         () -> {
@@ -96,12 +96,12 @@ final class HostedClient {
     return Objects.requireNonNull(outcome.get());
   }
 
-  LaneId open() {
+  public LaneId open() {
     return new LaneId(1, send(new Open(HOUR)).index());
   }
 
   /** Takes snapshots until the log has durably shrunk: a new leader keeps it for the absent. */
-  void compact(ReplicaId id) {
+  public void compact(ReplicaId id) {
     long before = base(id);
     TestProbe<SnapshotResult> probe = kit.createTestProbe();
     TestPartition.await(
@@ -114,7 +114,7 @@ final class HostedClient {
   }
 
   /** Commits an entry that has no effect. */
-  void idle() {
+  public void idle() {
     send(new Close(new LaneId(9, 9)));
   }
 
@@ -125,7 +125,7 @@ final class HostedClient {
         .orElse(0);
   }
 
-  void awaitState(ReplicaId id, String expected) {
+  public void awaitState(ReplicaId id, String expected) {
     AtomicReference<String> state = new AtomicReference<>();
     TestPartition.await(
         () -> {

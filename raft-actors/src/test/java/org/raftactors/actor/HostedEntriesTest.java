@@ -27,6 +27,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.SnapshotResult;
 import org.raftactors.StateMachine;
 import org.raftactors.TakeSnapshot;
+import org.raftactors.actor.machine.LogDamaged;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;

@@ -14,7 +14,7 @@ import org.raftactors.StateMachine;
  * A state machine that remembers every command with its index. Its answer to a command is how many
  * it has by then; its answer to any query is all of them.
  */
-class Ledger implements StateMachine<String, String, String> {
+public class Ledger implements StateMachine<String, String, String> {
 
   private final List<String> applied = new ArrayList<>();
   private long lastIndex;
@@ -34,7 +34,7 @@ class Ledger implements StateMachine<String, String, String> {
     return String.join(",", applied);
   }
 
-  synchronized List<String> applied() {
+  public synchronized List<String> applied() {
     return List.copyOf(applied);
   }
 

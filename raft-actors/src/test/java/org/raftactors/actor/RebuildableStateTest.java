@@ -34,6 +34,8 @@ import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
+import org.raftactors.actor.machine.StartLimiter;
+import org.raftactors.actor.machine.StateMachineFailure;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;

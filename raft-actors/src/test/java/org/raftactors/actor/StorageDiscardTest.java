@@ -15,6 +15,8 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.actor.machine.Tenancies;
+import org.raftactors.actor.machine.Tenancy;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.process.ProcessEnvironment;
 

@@ -18,10 +18,10 @@ import org.raftactors.StateMachine;
  * A state machine that keeps its state in a database. Such a database takes one user at a time, and
  * notes whoever else comes.
  */
-final class StoredLedger implements StateMachine<String, String, String> {
+public final class StoredLedger implements StateMachine<String, String, String> {
 
   /** That of one replica. Outlives its state machines. */
-  static final class Database {
+  public static final class Database {
     volatile boolean takesBatches;
     private final Queue<String> intrusions = new ConcurrentLinkedQueue<>();
     private List<String> rows = new ArrayList<>();
@@ -32,7 +32,7 @@ final class StoredLedger implements StateMachine<String, String, String> {
     private @Nullable Gate nextView;
 
     /** Uses of it that must not have been. */
-    List<String> intrusions() {
+    public List<String> intrusions() {
       return List.copyOf(intrusions);
     }
 
@@ -44,17 +44,17 @@ final class StoredLedger implements StateMachine<String, String, String> {
       return index;
     }
 
-    synchronized boolean isInUse() {
+    public synchronized boolean isInUse() {
       return user != null || read;
     }
 
-    synchronized Gate holdNextRestore() {
+    public synchronized Gate holdNextRestore() {
       Gate gate = new Gate();
       nextRestore = gate;
       return gate;
     }
 
-    synchronized Gate holdNextView() {
+    public synchronized Gate holdNextView() {
       Gate gate = new Gate();
       nextView = gate;
       return gate;
@@ -75,7 +75,7 @@ final class StoredLedger implements StateMachine<String, String, String> {
 
   private final Database database;
 
-  StoredLedger(Database database) {
+  public StoredLedger(Database database) {
     this.database = database;
     synchronized (database) {
       if (database.user != null || database.read) {

@@ -52,6 +52,9 @@ import org.raftactors.ReadResult;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.ReplicaClock;
+import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.Written;
@@ -60,9 +63,9 @@ import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /** Replicas of one partition in one actor system, connected by nothing but their references. */
-final class TestPartition {
+public final class TestPartition {
 
-  static final Duration CEILING = Duration.ofSeconds(60);
+  public static final Duration CEILING = Duration.ofSeconds(60);
 
   private static final AtomicLong PARTITIONS = new AtomicLong();
 
@@ -145,7 +148,7 @@ final class TestPartition {
    * @param overrides of the settings
    * @param machines makes state machines
    */
-  TestPartition(
+  public TestPartition(
       TestSystem kit,
       int size,
       String overrides,
@@ -154,7 +157,7 @@ final class TestPartition {
   }
 
   /** The same with state machines that know whose they are. */
-  TestPartition(
+  public TestPartition(
       TestSystem kit,
       int size,
       Function<ReplicaId, ? extends StateMachine<String, String, String>> machines,
@@ -168,7 +171,7 @@ final class TestPartition {
     this.committer = ids.get(0);
   }
 
-  static TestPartition started(TestSystem kit, int size) {
+  public static TestPartition started(TestSystem kit, int size) {
     return started(kit, size, "");
   }
 
@@ -178,12 +181,12 @@ final class TestPartition {
     return partition;
   }
 
-  List<ReplicaId> ids() {
+  public List<ReplicaId> ids() {
     return ids;
   }
 
   /** Failures of crashed replicas, as their parents were told, whether they came back or not. */
-  List<Throwable> crashes() {
+  public List<Throwable> crashes() {
     return List.copyOf(crashes);
   }
 
@@ -227,7 +230,7 @@ final class TestPartition {
     commandCodecs.put(id, codec);
   }
 
-  ReplicaSpec spec(ReplicaId id) {
+  public ReplicaSpec spec(ReplicaId id) {
     return new ReplicaSpec(clusterId, new PartitionId(1), id, ids);
   }
 
@@ -242,11 +245,11 @@ final class TestPartition {
     return settings;
   }
 
-  TestStore store(ReplicaId id) {
+  public TestStore store(ReplicaId id) {
     return TestStore.of(spec(id).persistenceId());
   }
 
-  ActorRef<RaftPartition.Command> ref(ReplicaId id) {
+  public ActorRef<RaftPartition.Command> ref(ReplicaId id) {
     ActorRef<RaftPartition.Command> ref = replicas.get(id);
     if (ref == null) {
       throw new IllegalStateException(id + " is not started");
@@ -254,7 +257,7 @@ final class TestPartition {
     return ref;
   }
 
-  ActorRef<RaftPartition.Command> start(ReplicaId id) {
+  public ActorRef<RaftPartition.Command> start(ReplicaId id) {
     return start(id, ids);
   }
 
@@ -364,17 +367,17 @@ final class TestPartition {
     return first ? new SoonFirst(random) : random;
   }
 
-  void stop(ReplicaId id) {
+  public void stop(ReplicaId id) {
     ActorRef<RaftPartition.Command> ref = ref(id);
     replicas.remove(id);
     kit.stop(ref, CEILING);
   }
 
-  void stopAll() {
+  public void stopAll() {
     List.copyOf(replicas.keySet()).forEach(this::stop);
   }
 
-  Ledger ledger(ReplicaId id) {
+  public Ledger ledger(ReplicaId id) {
     StateMachine<String, String, String> machine = current.get(id);
     if (machine instanceof Ledger ledger) {
       return ledger;
@@ -382,14 +385,14 @@ final class TestPartition {
     throw new IllegalStateException(id + " has " + machine);
   }
 
-  PartitionStatus describe(ReplicaId id) {
+  public PartitionStatus describe(ReplicaId id) {
     return join(
         AskPattern.<RaftPartition.Command, PartitionStatus>ask(
             ref(id), Describe::new, CEILING, kit.scheduler()));
   }
 
   /** Waits until one of the running replicas leads and has begun to serve. */
-  ReplicaId awaitLeader() {
+  public ReplicaId awaitLeader() {
     return awaiting()
         .until(
             () ->
@@ -406,7 +409,7 @@ final class TestPartition {
         && status.leaderPublished();
   }
 
-  void awaitState(ReplicaId id, PartitionStatus.State state) {
+  public void awaitState(ReplicaId id, PartitionStatus.State state) {
     await(() -> describe(id).state() == state);
   }
 
@@ -417,11 +420,11 @@ final class TestPartition {
         .pollInterval(Duration.ofMillis(10));
   }
 
-  static void await(Callable<Boolean> condition) {
+  public static void await(Callable<Boolean> condition) {
     awaiting().until(condition);
   }
 
-  ReplicaId other(ReplicaId not) {
+  public ReplicaId other(ReplicaId not) {
     return ids.stream()
         .filter(id -> !id.equals(not) && replicas.containsKey(id))
         .findFirst()
@@ -436,7 +439,7 @@ final class TestPartition {
         kit.scheduler());
   }
 
-  ProposalResult<String> proposed(ReplicaId at, String command) {
+  public ProposalResult<String> proposed(ReplicaId at, String command) {
     return join(propose(at, command));
   }
 
@@ -445,7 +448,7 @@ final class TestPartition {
    *
    * @return the result of the last time
    */
-  ProposalResult.Committed<String> commit(String command) {
+  public ProposalResult.Committed<String> commit(String command) {
     if (replicas.containsKey(committer)
         && proposed(committer, command) instanceof ProposalResult.Committed<String> committed) {
       return committed;
@@ -460,7 +463,7 @@ final class TestPartition {
                 ProposalResult.Committed.class::isInstance);
   }
 
-  ReadResult<String> read(ReplicaId at, ReadLevel level) {
+  public ReadResult<String> read(ReplicaId at, ReadLevel level) {
     return read(at, "all", level);
   }
 
@@ -481,7 +484,7 @@ final class TestPartition {
   }
 
   /** Waits until all running replicas have applied the same, and gives it. */
-  List<String> awaitConverged() {
+  public List<String> awaitConverged() {
     await(
         () -> {
           if (!current.keySet().containsAll(replicas.keySet())) {

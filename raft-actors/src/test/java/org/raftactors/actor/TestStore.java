@@ -17,7 +17,7 @@ import org.raftactors.testkit.actors.JournalStore;
  * waits for the one before it, and all of them while the store is held. Like the real journal, it
  * refuses a write that does not follow on the last one.
  */
-final class TestStore implements JournalStore {
+public final class TestStore implements JournalStore {
 
   private static final Map<String, TestStore> STORES = new ConcurrentHashMap<>();
 
@@ -69,7 +69,7 @@ final class TestStore implements JournalStore {
    *
    * @param writes true if it is written although it fails, as it may be when a disk fails
    */
-  synchronized void failNextWrite(boolean writes) {
+  public synchronized void failNextWrite(boolean writes) {
     failuresToCome++;
     writesThoughFailing = writes;
   }

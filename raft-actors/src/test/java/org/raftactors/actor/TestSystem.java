@@ -18,12 +18,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * One actor system for all tests of a class, with the journal of {@link TestStore}. Registered as
  * {@code @RegisterExtension static final TestSystem kit = new TestSystem();}.
  */
-final class TestSystem implements BeforeAllCallback, AfterAllCallback {
+public final class TestSystem implements BeforeAllCallback, AfterAllCallback {
 
   private final String overrides;
   private @Nullable ActorTestKit kit;
 
-  TestSystem() {
+  public TestSystem() {
     this("");
   }
 
@@ -58,7 +58,7 @@ final class TestSystem implements BeforeAllCallback, AfterAllCallback {
     return kit().scheduler();
   }
 
-  <T> TestProbe<T> createTestProbe() {
+  public <T> TestProbe<T> createTestProbe() {
     return kit().createTestProbe();
   }
 

@@ -19,6 +19,7 @@ import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
+import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.raftactors.cluster.partitions.ChangeOutcomes;
 import org.raftactors.cluster.state.MapChanges;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemCommand;

@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.moves.ReportPolls;
+import org.raftactors.cluster.partitions.ChangeOutcomes;
 import org.raftactors.cluster.partitions.MoveCancellation;
 import org.raftactors.cluster.partitions.PartitionFeed;
 import org.raftactors.cluster.partitions.PartitionRequest;

@@ -17,10 +17,13 @@ import org.raftactors.ReadBack;
 import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.client.HostedEnd;
 import org.raftactors.cluster.client.HostedGate;
 import org.raftactors.cluster.client.HostedScope;
 import org.raftactors.cluster.client.HostedSender;
+import org.raftactors.cluster.client.RequestKeys;
+import org.raftactors.cluster.client.ResultDecoding;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
@@ -369,7 +372,7 @@ final class HostedRequests<C, R> {
         default -> new ProposalResult.Committed<>(value.apply(answer), answer.token());
       };
     } else if (end instanceof HostedEnd.Unanswered unanswered) {
-      return Results.withoutResult(unanswered.result());
+      return ResultDecoding.withoutResult(unanswered.result());
     } else if (end instanceof HostedEnd.Apart apart) {
       throw new KeysApartException(apart.first(), apart.other());
     } else if (end instanceof HostedEnd.NotAllowed refused) {

@@ -4,11 +4,13 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.RaftStreams;
+import org.raftactors.cluster.client.ApplicationHost;
 import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.post.NodePost;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.ApplicationCheck;
 import org.raftactors.cluster.state.NodeRoutes;
 import org.raftactors.cluster.state.NodeState;
 

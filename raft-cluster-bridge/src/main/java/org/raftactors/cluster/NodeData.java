@@ -224,7 +224,9 @@ public final class NodeData implements AutoCloseable {
     if (range.isEmpty()) {
       int level = files.notes().whereabouts().map(Whereabouts::level).orElse(0);
       range =
-          level < ClusterMap.THIRD_RELEASE_LEVEL // without named applications, no map is needed
+          level
+                  < ClusterMap
+                      .THIRD_RELEASE_FORMAT_LEVEL // without named applications, no map is needed
               ? InitialKeys.of(files.record().partitions(), partition)
               : files.initialRange(partition);
     }

@@ -8,9 +8,12 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
+import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.client.HostedGate;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.ApplicationCheck;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.ReplicaFinder;
 import org.raftactors.cluster.system.ClusterMap;
 
 /** A node as the host of clients and streams. Thread-safe. */

@@ -28,9 +28,12 @@ import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.archive.ArchiveAgent;
 import org.raftactors.cluster.archive.Surroundings;
+import org.raftactors.cluster.backup.NodeBackups;
 import org.raftactors.cluster.backup.NodeRestoration;
 import org.raftactors.cluster.backup.Restoration;
+import org.raftactors.cluster.backup.ScheduledBackups;
 import org.raftactors.cluster.balance.LeaderBalancing;
+import org.raftactors.cluster.balance.TransferRequest;
 import org.raftactors.cluster.client.BatchReplies;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.Routes;
@@ -42,6 +45,7 @@ import org.raftactors.cluster.hosting.HandOver;
 import org.raftactors.cluster.hosting.SystemPartition;
 import org.raftactors.cluster.moves.MoveController;
 import org.raftactors.cluster.moves.ReportPolls;
+import org.raftactors.cluster.node.LastWrites;
 import org.raftactors.cluster.node.NodeActor;
 import org.raftactors.cluster.node.NodeSetup;
 import org.raftactors.cluster.node.OperatorServer;
@@ -54,6 +58,7 @@ import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.CertifiedNodes;
 import org.raftactors.cluster.state.MapChanges;
+import org.raftactors.cluster.state.NodeApplications;
 import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeRoutes;
 import org.raftactors.cluster.state.NodeState;
@@ -100,12 +105,12 @@ final class NodeLifecycle {
   private final Routes routes;
   private final ReportPolls polls;
   private final MissedEnd missedEnd;
-  private final Backups backups;
+  private final NodeBackups backups;
   private final ArchiveSettings archive;
   private final LeaderBalancing balancing;
   private final AtomicBoolean startCalled = new AtomicBoolean();
   private final Set<ClientEngine> clients;
-  private volatile @Nullable Applications applications;
+  private volatile @Nullable NodeApplications applications;
   private volatile @Nullable MapChanges changes;
   private volatile @Nullable RocksDbStore store;
   private volatile @Nullable RocksDbLogStore logStore;
@@ -133,7 +138,7 @@ final class NodeLifecycle {
     this.state = state;
     var unused = state.started().thenAccept(Monitor.get(system)::nameCluster);
     this.backups =
-        new Backups(system, settings, this::partitionSettings, addresses, state, this::changes);
+        new NodeBackups(system, settings, this::partitionSettings, addresses, state, this::changes);
     this.archive = ArchiveSettings.read(system.settings().config());
     this.balancing = new LeaderBalancing(process, BalanceSettings.read(system.settings().config()));
     this.missedEnd =
@@ -152,7 +157,7 @@ final class NodeLifecycle {
         node -> balancing.inquire(system, state, addresses, node));
   }
 
-  CompletionStage<Started> start(Applications applications) {
+  CompletionStage<Started> start(NodeApplications applications) {
     if (!startCalled.compareAndSet(false, true)) {
       return CompletableFuture.failedStage(new NodeStartException(startedBefore()));
     }
@@ -272,12 +277,12 @@ final class NodeLifecycle {
   }
 
   /** The applications that the node was started with; null before that. */
-  @Nullable Applications applications() {
+  @Nullable NodeApplications applications() {
     return applications;
   }
 
   /** Backups made on this node. */
-  Backups backups() {
+  NodeBackups backups() {
     return backups;
   }
 
@@ -315,7 +320,7 @@ final class NodeLifecycle {
         partitionSettings, spec, application.codecs(), application.factory(), logStore(), lookup);
   }
 
-  private CompletionStage<String> run(RocksDbStore opened, Applications applications) {
+  private CompletionStage<String> run(RocksDbStore opened, NodeApplications applications) {
     MapChanges made = newChanges();
     changes = made;
     ArchiveAgent.start(new Surroundings(system, archive, state, addresses, made, backups::fetcher));

@@ -13,7 +13,12 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadBack;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.cluster.client.ApplicationHost;
 import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.client.ClientHost;
+import org.raftactors.cluster.client.RequestKeys;
+import org.raftactors.cluster.client.ResultDecoding;
+import org.raftactors.cluster.projection.ClientLogs;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.post.Packet;
 
@@ -25,7 +30,7 @@ final class PlainRequests<C, Q, R> {
   private final ClientHost host;
   private final ClientEngine engine;
   private final Codecs<C, Q, R> codecs;
-  private final Results<R> results;
+  private final ResultDecoding<R> results;
   private final RequestKeys<C, Q> keys;
 
   /** The partition that gets all requests; null if their keys select the partition. */
@@ -39,7 +44,7 @@ final class PlainRequests<C, Q, R> {
     this.host = host;
     this.engine = engine;
     this.codecs = codecs;
-    this.results = new Results<>(codecs.result());
+    this.results = new ResultDecoding<>(codecs.result());
     this.keys = new RequestKeys<>(codecs, named != null || !host.needsKeys());
     this.named = named;
   }

@@ -15,6 +15,9 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.client.ClientHost;
+import org.raftactors.cluster.client.LevelRequest;
+import org.raftactors.cluster.client.RequestKeys;
 
 /**
  * Proposes commands to the partitions of their keys, and reads: it finds the leader, follows it,

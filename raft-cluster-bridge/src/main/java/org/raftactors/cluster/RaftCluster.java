@@ -1,6 +1,6 @@
 package org.raftactors.cluster;
 
-import static org.raftactors.cluster.ChangeOutcomes.refused;
+import static org.raftactors.cluster.partitions.ChangeOutcomes.refused;
 
 import java.time.Duration;
 import java.util.List;
@@ -20,11 +20,13 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.moves.NodePlacement;
+import org.raftactors.cluster.partitions.ChangeOutcomes;
 import org.raftactors.cluster.partitions.PartitionViews;
 import org.raftactors.cluster.post.NodePost;
 import org.raftactors.cluster.state.MapChanges;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.status.ClusterReports;
+import org.raftactors.cluster.status.ProgressWatch;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;

@@ -17,6 +17,7 @@ import org.apache.pekko.stream.javadsl.FlowWithContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.ProposalResult.Committed;
+import org.raftactors.cluster.client.HeldIds;
 import org.raftactors.process.Stages;
 
 /**

@@ -11,6 +11,9 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.RaftStreams;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.cluster.group.GroupDirectory;
+import org.raftactors.cluster.group.GroupSize;
+import org.raftactors.cluster.group.Groups;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.process.ProcessEnvironment;
 

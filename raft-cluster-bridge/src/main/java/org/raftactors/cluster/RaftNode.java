@@ -33,8 +33,10 @@ import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RemoteSettings;
 import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.NodeApplications;
 import org.raftactors.cluster.state.NodeRoutes;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.ReplicaFinder;
 import org.raftactors.cluster.state.ReplicaRefs;
 import org.raftactors.cluster.status.ClusterReports;
 import org.raftactors.cluster.status.ReplicaStatuses;
@@ -250,7 +252,7 @@ public final class RaftNode implements Extension {
    */
   public CompletionStage<Started> start(
       RaftApplication<?, ?, ?> application, List<? extends NamedApplication<?, ?, ?>> named) {
-    return lifecycle.start(new Applications(application, named));
+    return lifecycle.start(new NodeApplications(application, named));
   }
 
   /**

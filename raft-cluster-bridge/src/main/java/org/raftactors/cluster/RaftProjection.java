@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Committed;
+import org.raftactors.cluster.projection.ClientLogs;
 import org.raftactors.cluster.projection.Runner;
 import org.raftactors.process.ProcessEnvironment;
 

@@ -16,13 +16,17 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftStreams;
+import org.raftactors.cluster.client.ApplicationHost;
 import org.raftactors.cluster.client.ApplicationRoutes;
+import org.raftactors.cluster.client.ClientHost;
+import org.raftactors.cluster.node.LastWrites;
 import org.raftactors.cluster.node.OperatorServer;
 import org.raftactors.cluster.node.RemotePreconditions;
 import org.raftactors.cluster.partitions.PartitionViews;
 import org.raftactors.cluster.remote.MainRoutes;
 import org.raftactors.cluster.remote.RemoteCluster;
 import org.raftactors.cluster.settings.RemoteSettings;
+import org.raftactors.cluster.state.NodeApplications;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingNames;
 import org.slf4j.Logger;
@@ -131,7 +135,7 @@ public final class RaftRemote implements Extension {
 
   private MainRoutes routesFor(Codecs<?, ?, ?> codecs) {
     return new MainRoutes(
-        cluster.routes(), Applications.commandType(codecs).map(Class::getName).orElse(""));
+        cluster.routes(), NodeApplications.commandType(codecs).map(Class::getName).orElse(""));
   }
 
   private ClientHost hostWith(MainRoutes routes) {

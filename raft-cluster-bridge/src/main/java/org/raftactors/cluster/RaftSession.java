@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.client.HostedSender;
+import org.raftactors.cluster.client.RequestKeys;
 
 /**
  * Proposes commands that are applied exactly once, and for each key in the order of the calls.

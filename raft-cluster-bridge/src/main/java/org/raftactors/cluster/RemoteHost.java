@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
+import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.client.HostedGate;
 import org.raftactors.cluster.remote.MainRoutes;
 import org.raftactors.cluster.remote.RemoteCluster;

@@ -16,6 +16,7 @@ import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.UnknownReason;
+import org.raftactors.cluster.client.RequestKeys;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;

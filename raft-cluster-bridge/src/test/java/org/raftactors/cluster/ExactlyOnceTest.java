@@ -98,7 +98,10 @@ class ExactlyOnceTest {
     start("n1");
     await("the level is known without a majority")
         .atMost(LONG)
-        .until(() -> cluster.get("n1").node().cluster().level() == ClusterMap.THIRD_RELEASE_LEVEL);
+        .until(
+            () ->
+                cluster.get("n1").node().cluster().level()
+                    == ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
     CompletionStage<ProposalResult<String>> waiting = at("n1").session().propose("a", "a", HOUR);
     cluster.down("n1");
     assertThat(done(waiting)).isInstanceOf(ProposalResult.Rejected.class);

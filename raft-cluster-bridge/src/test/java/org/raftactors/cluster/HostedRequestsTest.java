@@ -141,7 +141,7 @@ class HostedRequestsTest {
       TestCluster.Running node = restored.up("r", Tally.APPLICATION);
       await()
           .atMost(LONG)
-          .until(() -> node.node().cluster().level() == ClusterMap.THIRD_RELEASE_LEVEL);
+          .until(() -> node.node().cluster().level() == ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
       assertThat(committed(node.client().propose("h", "h", RequestId.of("1")))).isEqualTo("1");
       assertThat(restored.read("r", "h", ReadLevel.LINEARIZABLE)).isEqualTo("1");
     }

@@ -52,7 +52,7 @@ class ManyPartitionsTest {
           .formatted(PARTITIONS, AT_ONCE);
 
   private static final Logger STARTS =
-      (Logger) LoggerFactory.getLogger("org.raftactors.actor.StartLimiter");
+      (Logger) LoggerFactory.getLogger("org.raftactors.actor.machine.StartLimiter");
 
   @TempDir Path directory;
 

@@ -32,6 +32,7 @@ import org.raftactors.Rejection;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.cluster.state.NodeApplications;
 
 /** A client or a stream of the main application that was meant for a named application. */
 @Tag("long")
@@ -74,7 +75,7 @@ class WrongApplicationTest {
 
   private Map<String, String> namedTypes(Codec<?> main, Codec<?> named) {
     var other = NamedApplication.of("other", 1, application(named));
-    return new Applications(application(main), List.of(other)).namedTypes();
+    return new NodeApplications(application(main), List.of(other)).namedTypes();
   }
 
   @Test

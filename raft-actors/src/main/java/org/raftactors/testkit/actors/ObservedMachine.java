@@ -11,7 +11,7 @@ import org.raftactors.KeyRange;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.actor.BatchContext;
+import org.raftactors.actor.machine.BatchContext;
 import org.raftactors.monitoring.ReturnedNull;
 
 /**

@@ -81,7 +81,7 @@ public final class LeaderBalancing {
    */
   public CompletionStage<Willingness> inquire(
       ActorSystem<?> system, NodeState state, Addresses addresses, MappedNode node) {
-    return state.releases().level(node) < ClusterMap.THIRD_RELEASE_LEVEL
+    return state.releases().level(node) < ClusterMap.THIRD_RELEASE_FORMAT_LEVEL
         ? CompletableFuture.completedStage(new Willingness(Optional.empty(), holdMillis()))
         : DirectAsk.<BalanceAgent.Command, Willingness>stage(
             addresses.service(addresses.locate(node), BalanceAgent.NAME),

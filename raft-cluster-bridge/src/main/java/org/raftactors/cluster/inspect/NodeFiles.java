@@ -209,7 +209,7 @@ public final class NodeFiles implements AutoCloseable {
   public SortedMap<PartitionId, ApplicationPart> applicationParts() throws IOException {
     SortedMap<PartitionId, ApplicationPart> parts = new TreeMap<>();
     int level = notes().whereabouts().map(Whereabouts::level).orElse(0);
-    if (level >= ClusterMap.THIRD_RELEASE_LEVEL) { // else a damaged map must not matter
+    if (level >= ClusterMap.THIRD_RELEASE_FORMAT_LEVEL) { // else a damaged map must not matter
       laterPartitions().forEach((id, each) -> each.part().ifPresent(part -> parts.put(id, part)));
     }
     return parts;

@@ -61,7 +61,7 @@ final class ApplicationUpkeep {
 
   /** The level cannot be lowered, so it is raised only if nothing else stands in the way. */
   private Optional<SystemCommand> next(ClusterMap map) {
-    int level = ClusterMap.THIRD_RELEASE_LEVEL;
+    int level = ClusterMap.THIRD_RELEASE_FORMAT_LEVEL;
     return own().keySet().stream()
         .filter(name -> !map.partitions().applications().containsKey(name))
         .map(name -> creation(map, name))
@@ -112,7 +112,8 @@ final class ApplicationUpkeep {
                   state
                       .releases()
                       .gate()
-                      .refusal(map, true, ClusterMap.THIRD_RELEASE_LEVEL, "named applications"))
+                      .refusal(
+                          map, true, ClusterMap.THIRD_RELEASE_FORMAT_LEVEL, "named applications"))
           .map(obstacle -> "has not been created, because " + obstacle)
           .orElse("");
     } else if (!mapped.isWhole()) {

@@ -60,7 +60,7 @@ public record ApplicationCreation(
           "its partitions are to have %d voters, and only %d nodes can take one"
               .formatted(wanted, voters));
     }
-    ClusterMap raised = map.withLevel(Math.max(map.level(), ClusterMap.THIRD_RELEASE_LEVEL));
+    ClusterMap raised = map.withLevel(Math.max(map.level(), ClusterMap.THIRD_RELEASE_FORMAT_LEVEL));
     return SystemMachine.answer(raised, command) instanceof SystemAnswer.Refused refused
         ? Optional.of("the cluster refuses it (" + refused.text() + ")")
         : Optional.empty();

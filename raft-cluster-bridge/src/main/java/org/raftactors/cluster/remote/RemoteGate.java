@@ -52,7 +52,7 @@ final class RemoteGate implements HostedGate {
 
   @Override
   public boolean admitsOwners() {
-    return owners && maps.get().level() >= ClusterMap.THIRD_RELEASE_LEVEL;
+    return owners && maps.get().level() >= ClusterMap.THIRD_RELEASE_FORMAT_LEVEL;
   }
 
   @Override

@@ -24,9 +24,9 @@ import org.raftactors.cluster.system.SystemCommand;
 
 /**
  * Raises the cluster to {@link ClusterMap#HOSTED_LEVEL} when a request or this node's data needs
- * it, to {@link ClusterMap#THIRD_RELEASE_LEVEL} for request ids and timers, and to any level that a
- * feature {@linkplain #askFor asks for}. The level is durable in the system partition and in each
- * node's notes; nothing here is. Each step follows from the present map, so any node can go on
+ * it, to {@link ClusterMap#THIRD_RELEASE_FORMAT_LEVEL} for request ids and timers, and to any level
+ * that a feature {@linkplain #askFor asks for}. The level is durable in the system partition and in
+ * each node's notes; nothing here is. Each step follows from the present map, so any node can go on
  * after a crash. For any thread.
  *
  * <p>A request id or timer that raises the level to 4 waits for that. If the system partition does
@@ -41,7 +41,7 @@ public final class LevelGate implements HostedGate {
   /** Time for one step, and for the first hello of a node whose level is not known. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  private static final int OWNERS_LEVEL = ClusterMap.THIRD_RELEASE_LEVEL;
+  private static final int OWNERS_LEVEL = ClusterMap.THIRD_RELEASE_FORMAT_LEVEL;
 
   /** Time for which requests wait for a level that they can do without. */
   private static final Duration BRIEF_PATIENCE = Duration.ofSeconds(3);
@@ -168,9 +168,9 @@ public final class LevelGate implements HostedGate {
   }
 
   /**
-   * Request ids and timers name their key from {@link ClusterMap#THIRD_RELEASE_LEVEL} on. If all
-   * nodes read that level, the requests wait until it is raised. If a node does not, or the system
-   * partition does not answer soon, they go on in the format of release 0.2.0.
+   * Request ids and timers name their key from {@link ClusterMap#THIRD_RELEASE_FORMAT_LEVEL} on. If
+   * all nodes read that level, the requests wait until it is raised. If a node does not, or the
+   * system partition does not answer soon, they go on in the format of release 0.2.0.
    */
   private final class Owners implements HostedGate {
     private OptionalLong raisingSince = OptionalLong.empty();

@@ -181,7 +181,7 @@ public final class ReplicaRefs {
 
     @Override
     public boolean admitsThirdReleaseEntries() {
-      return state.routingMap().level() >= ClusterMap.THIRD_RELEASE_LEVEL;
+      return state.routingMap().level() >= ClusterMap.THIRD_RELEASE_FORMAT_LEVEL;
     }
 
     @Override
@@ -196,7 +196,7 @@ public final class ReplicaRefs {
 
     @Override
     public void holdsThirdReleaseState() {
-      state.releases().gate().dataNeeds(ClusterMap.THIRD_RELEASE_LEVEL);
+      state.releases().gate().dataNeeds(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
     }
   }
 

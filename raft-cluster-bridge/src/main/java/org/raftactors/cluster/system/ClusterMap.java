@@ -56,7 +56,7 @@ public record ClusterMap(
   public static final int RESHAPE_LEVEL = 3;
 
   /** The level of all stored formats and rules of applying that release 0.3.0 has added. */
-  public static final int THIRD_RELEASE_LEVEL = 4;
+  public static final int THIRD_RELEASE_FORMAT_LEVEL = 4;
 
   /** The level of all stored formats and rules of applying that release 0.4.0 has added. */
   public static final int FOURTH_RELEASE_LEVEL = 5;

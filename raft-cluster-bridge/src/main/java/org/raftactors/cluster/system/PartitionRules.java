@@ -76,13 +76,13 @@ final class PartitionRules {
           wanted.get(i).part().equals(Optional.of(part))
               && wanted.get(i).name().equals(part.partitionName());
     }
-    if (map.level() < ClusterMap.THIRD_RELEASE_LEVEL) {
+    if (map.level() < ClusterMap.THIRD_RELEASE_FORMAT_LEVEL) {
       return Optional.of(
           Decision.refused(
               map,
               Reason.LEVEL_TOO_LOW,
               "named applications need level %d, and the cluster has level %d"
-                  .formatted(ClusterMap.THIRD_RELEASE_LEVEL, map.level())));
+                  .formatted(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL, map.level())));
     } else if (!isWhole) {
       return Optional.of(
           Decision.refused(

@@ -133,7 +133,7 @@ public final class RecoveredMap {
     return new ClusterMap(
         map.version(),
         map.initialPartitions(),
-        Math.max(map.level(), ClusterMap.THIRD_RELEASE_LEVEL),
+        Math.max(map.level(), ClusterMap.THIRD_RELEASE_FORMAT_LEVEL),
         map.nodes(),
         map.system(),
         PartitionTable.of(partitions),

@@ -31,7 +31,7 @@ public final class RestoredMap {
     int level =
         Math.max(
             recordedLevel,
-            marked.isEmpty() ? ClusterMap.RESHAPE_LEVEL : ClusterMap.THIRD_RELEASE_LEVEL);
+            marked.isEmpty() ? ClusterMap.RESHAPE_LEVEL : ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
     Set<PartitionId> parts = new HashSet<>(marked);
     return new ClusterMap(
         1,

@@ -108,7 +108,7 @@ public sealed interface SystemCommand {
    * @param factor own replication factor, 0 for that of the cluster
    * @param eager true if its replicas start with their nodes, not when they are needed
    * @param part empty unless it belongs to a named application, which needs {@link
-   *     ClusterMap#THIRD_RELEASE_LEVEL}
+   *     ClusterMap#THIRD_RELEASE_FORMAT_LEVEL}
    */
   record NewPartition(
       String name,

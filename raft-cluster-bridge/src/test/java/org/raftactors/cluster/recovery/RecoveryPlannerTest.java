@@ -223,7 +223,7 @@ class RecoveryPlannerTest {
         .extracting(each -> each.id() + " " + each.application().orElse("main"))
         .containsExactly("p1 main", "p3 main", "p4 jobs");
     assertThat(map.lastPartition()).isEqualTo(4);
-    assertThat(map.level()).isEqualTo(ClusterMap.THIRD_RELEASE_LEVEL);
+    assertThat(map.level()).isEqualTo(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
   }
 
   @Test

@@ -42,7 +42,7 @@ class RemoteGateTest {
     assertThat(questions).as("the answer is renewed in time").isOne();
     now += RemoteGate.VALID / 2;
     assertThat(gate.isOpen()).isFalse();
-    map = map.withLevel(ClusterMap.THIRD_RELEASE_LEVEL);
+    map = map.withLevel(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
     assertThat(gate.isOpen()).isTrue();
     assertThat(gate.admitsOwners()).isTrue();
   }

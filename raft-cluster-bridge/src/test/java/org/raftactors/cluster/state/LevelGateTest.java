@@ -167,18 +167,18 @@ class LevelGateTest {
   @Test
   void restoredOwners_raiseTheLevelAndKeepOlderNodesOut() {
     introduce(ClusterMap.NEWEST_LEVEL);
-    gate.dataNeeds(ClusterMap.THIRD_RELEASE_LEVEL);
+    gate.dataNeeds(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
     gate.dataNeedsIt();
     assertThat(gate.keepsOut("n3", ClusterMap.RESHAPE_LEVEL).orElseThrow()).contains("level 4");
     gate.followData();
     gate.followData();
-    assertThat(map.level()).isEqualTo(ClusterMap.THIRD_RELEASE_LEVEL);
+    assertThat(map.level()).isEqualTo(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
   }
 
   @Test
   void levelThatAFeatureAsksFor_risesOnlyIfItAsks_afterAllNodesReadIt() {
     int level = ClusterMap.FOURTH_RELEASE_LEVEL;
-    introduce(ClusterMap.THIRD_RELEASE_LEVEL);
+    introduce(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
     assertThat(gate.askFor(level)).isFalse();
     introduce(level);
     gate.followData();

@@ -18,7 +18,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftStreams;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.actor.ReplicaEnvironment;
+import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ExitCodes;
 import org.raftactors.cluster.NamedApplication;

@@ -9,7 +9,7 @@ import java.util.List;
 public enum Pool {
   KEPT_RESULTS("org.raftactors.core.hosted.KeptResults"),
   TABLES("org.raftactors.core.hosted.HostedTable"),
-  OPEN_BATCH("org.raftactors.state.rows.OpenBatch", "org.raftactors.actor.HostAnswers"),
+  OPEN_BATCH("org.raftactors.state.rows.OpenBatch", "org.raftactors.actor.machine.HostAnswers"),
   /** This bound applies to each holder by itself. */
   REPLICA("org.raftactors.actor.RunningReplica"),
   CLIENT("org.raftactors.cluster.client."),

@@ -18,7 +18,7 @@ import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.RejectCause;
 import org.raftactors.ReplicaContext;
-import org.raftactors.actor.BatchContext;
+import org.raftactors.actor.machine.BatchContext;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.step.StepBound;

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.actor.BatchContext;
+import org.raftactors.actor.machine.BatchContext;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;

@@ -1,0 +1,109 @@
+package org.raftactors.actor.machine;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.core.step.StepBound;
+import org.raftactors.process.ProcessEnvironment;
+
+/**
+ * The memory that the replicas of an actor system have for what their open batches have produced,
+ * which are changed rows and the results for proposers. A short command may produce any amount, so
+ * the bytes of its entry bound nothing. No replica waits for room, because a replica makes room by
+ * ending its batch. Thread-safe; nothing is durable.
+ */
+public final class BatchBudget implements Extension {
+
+  /** A batch ends after the entry with which it has produced this much. */
+  static final StepBound BATCH_BYTES = new StepBound("bytes that a batch produces", 4 << 20, 1);
+
+  /** Batches are counted in such steps, so that small batches share no variable between threads. */
+  static final StepBound STEP_BYTES =
+      new StepBound("bytes in which batches are counted", 128 << 10, 1);
+
+  private static final int PART_OF_HEAP = 8;
+  private static final long MOST_BYTES = 256 << 20;
+
+  private static final ExtensionId<BatchBudget> ID =
+      new ExtensionId<>() {
+        @Override
+        public BatchBudget createExtension(ActorSystem<?> system) {
+          long heap = ProcessEnvironment.of(system).maxHeapBytes();
+          return new BatchBudget(Math.min(MOST_BYTES, heap / PART_OF_HEAP));
+        }
+      };
+
+  private final long memory;
+  private final AtomicLong used = new AtomicLong();
+
+  BatchBudget(long memory) {
+    this.memory = memory;
+  }
+
+  static BatchBudget get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Returns the share of a state machine that runs outside of any node. */
+  public static Share withoutNode() {
+    return new BatchBudget(BatchContext.BYTES_WITHOUT_NODE).join();
+  }
+
+  Share join() {
+    return new Share();
+  }
+
+  /** The open batch of one replica. Belongs to the thread that applies its entries. */
+  public final class Share {
+    private long rows;
+    private long results;
+    private long counted;
+
+    /** Includes the rows that have left the heap before the end of the batch. */
+    private long produced;
+
+    private Share() {}
+
+    /** Implements {@link BatchContext#holds}. */
+    boolean holdRows(long bytes) {
+      produced += Math.max(0, bytes - rows);
+      rows = bytes;
+      count();
+      return rows < STEP_BYTES.get() || used.get() <= memory;
+    }
+
+    void addResult(long bytes) {
+      produced += bytes;
+      results += bytes;
+      count();
+    }
+
+    private void count() {
+      long held = (rows + results) / STEP_BYTES.get() * STEP_BYTES.get();
+      if (held != counted) {
+        used.addAndGet(held - counted);
+        counted = held;
+      }
+    }
+
+    /**
+     * Tells whether the batch must end before the next entry. Half of the memory is left for
+     * entries that have begun.
+     */
+    public boolean isFull() {
+      return produced >= STEP_BYTES.get()
+          && (produced >= BATCH_BYTES.get() || used.get() > memory / 2);
+    }
+
+    /** Gives the memory of the batch back, and returns the bytes that the batch has produced. */
+    public long end() {
+      long all = produced;
+      produced = 0;
+      rows = 0;
+      results = 0;
+      count();
+      return all;
+    }
+  }
+}

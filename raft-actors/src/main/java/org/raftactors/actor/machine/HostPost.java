@@ -1,0 +1,172 @@
+package org.raftactors.actor.machine;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.HostedResult;
+import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
+import org.raftactors.ProposalResult;
+import org.raftactors.ProposeHosted;
+import org.raftactors.RaftPartition;
+import org.raftactors.Rejection;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.post.Carrier;
+import org.raftactors.post.Declined;
+import org.raftactors.post.Post;
+import org.raftactors.post.Posts;
+import org.raftactors.post.Relay;
+import org.raftactors.process.Stages;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link Relay} while the replica leads and its state machine has letters. Without a node,
+ * the partition has all keys, and this class carries the letters back to it. Belongs to the {@link
+ * StateMachineHost}; nothing is durable.
+ */
+final class HostPost implements Relay.Host, Carrier {
+
+  private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(Relay.class));
+  private static final Duration DEADLINE = Duration.ofSeconds(5);
+
+  private final ActorContext<HostMessage> actor;
+  private final ActorRef<RaftPartition.Command> shell;
+  private final ReplicaBlueprint<?, ?, ?> blueprint;
+  private final Tenancy tenancy;
+  private final boolean takesBatches;
+  private final HostTasks tasks;
+  private final BooleanSupplier leads;
+  private @Nullable Carrier carrier;
+  private @Nullable Relay relay;
+
+  HostPost(
+      ActorContext<HostMessage> actor,
+      ActorRef<RaftPartition.Command> shell,
+      RecoveredStateMachine<?, ?, ?> start,
+      HostTasks tasks,
+      BooleanSupplier leads) {
+    this.actor = actor;
+    this.shell = shell;
+    this.blueprint = start.blueprint();
+    this.tenancy = start.tenancy();
+    this.takesBatches = start.traits().takesBatches();
+    this.tasks = tasks;
+    this.leads = leads;
+  }
+
+  /** Called after each batch. The letters of a sealed partition wait for its successor. */
+  void batchEnded(boolean sealed) {
+    Post post = tenancy.post();
+    Post.Backlog backlog = post == null ? null : post.backlog();
+    if (post == null || backlog == null) {
+      return;
+    }
+    List<Letter> due = post.takeDue();
+    Posts shared = Posts.get(actor.getSystem());
+    if (carrier == null) {
+      carrier = Objects.requireNonNullElse(shared.carrierOf(blueprint.spec()), this);
+    }
+    if (sealed || backlog.messages() == 0 || !leads()) {
+      stop();
+      return;
+    } else if (relay == null) {
+      int maxEntryBytes = blueprint.settings().core().maxEntryBytes();
+      relay = new Relay(this, post, carrier, shared, takesBatches, maxEntryBytes);
+      due = due != null && due.size() == backlog.messages() ? due : null;
+    }
+    relay.batchEnded(due, backlog);
+  }
+
+  /** Ends the relay, which must not outlive the keys or the instance that it was made for. */
+  void stop() {
+    if (relay != null) {
+      relay.close();
+      relay = null;
+    }
+  }
+
+  @Override
+  public boolean leads() {
+    return leads.getAsBoolean();
+  }
+
+  @Override
+  public void when(CompletionStage<Runnable> next) {
+    ActorRef<HostMessage> self = actor.getSelf();
+    var unused = next.thenAccept(step -> self.tell(new HostMessage.Continue(() -> run(step))));
+  }
+
+  @Override
+  public void after(Duration delay, Runnable next) {
+    tasks.after(delay, () -> run(next));
+  }
+
+  private void run(Runnable next) {
+    if (leads()) {
+      next.run();
+    } else {
+      stop();
+    }
+  }
+
+  @Override
+  public void stalled(Letter letter, String reason) {
+    KeySpace keys = blueprint.environment().lookup().keySpace();
+    LOG.about(reason)
+        .error(
+            "{} holds back message {} from the key at position {} to the key at position {}, and"
+                + " all later messages of that pair, because {}. List such pairs with"
+                + " RaftCluster.stalledPairs or the command 'stalled-pairs', and have their"
+                + " messages delivered again or dropped",
+            blueprint.label(),
+            letter.number(),
+            HexFormat.of().toHexDigits(keys.position(letter.from())),
+            HexFormat.of().toHexDigits(keys.position(letter.to())),
+            reason);
+  }
+
+  @Override
+  public KeyRange rangeOf(String key) {
+    return new KeyRange(blueprint.environment().lookup().keySpace(), 0, -1);
+  }
+
+  @Override
+  public CompletionStage<Integer> propose(String key, Body body) {
+    Payload entry = Payload.of(new HostedEntry.Plain(0, body).encode());
+    CompletionStage<HostedResult> answer =
+        AskPattern.ask(
+            shell,
+            replyTo -> new ProposeHosted(0, List.of(entry), replyTo),
+            DEADLINE,
+            actor.getSystem().scheduler());
+    return Stages.plain(answer).thenApply(results -> verdictOf(results.results().get(0)));
+  }
+
+  private static int verdictOf(ProposalResult<byte[]> result) {
+    if (result instanceof Rejection no) {
+      throw new Declined(no.cause());
+    }
+    byte[] verdict = Outcome.decode(result.resultOrThrow()).result();
+    return ByteBuffer.wrap(Objects.requireNonNull(verdict)).getInt();
+  }
+
+  @Override
+  public CompletionStage<List<Letter>> read(String key, Packet query) {
+    return CompletableFuture.completedStage(Objects.requireNonNull(tenancy.post()).query(query));
+  }
+}

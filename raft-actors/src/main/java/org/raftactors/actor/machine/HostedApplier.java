@@ -1,0 +1,200 @@
+package org.raftactors.actor.machine;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
+import org.raftactors.KeyNotOwnedException;
+import org.raftactors.ReplicaLookup;
+import org.raftactors.StateMachine;
+import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.NotOwned;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.TableBudget;
+import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.monitoring.WriteAlarms;
+import org.raftactors.post.Declined;
+import org.raftactors.snapshot.HostedProgress;
+import org.raftactors.snapshot.HostedState;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the entries of a running replica. Belongs to the {@link StateMachineHost}, and owns the
+ * {@link HostedState}, which it keeps within the node's budgets and shows to the shell.
+ *
+ * @param <C> commands
+ * @param <R> results
+ */
+final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
+  /** Results up to this size are counted at the end of their batch, larger ones at once. */
+  private static final int SMALL_RESULT_BYTES = 1 << 10;
+
+  private final ThrottledLog repeated =
+      new ThrottledLog(LoggerFactory.getLogger(HostedApplier.class));
+  private final String label;
+  private final WriteAlarms alarms;
+  private final CommandCalls<C, R> calls;
+  private final HostAnswers<?, R> answers;
+  private final UnansweredRequests.Progress progress;
+  private final CommandCheck check;
+  private final ReplicaLookup lookup;
+  private final ResultBudget.Share memory;
+  private final TableBudget.Share rows;
+  private HostedState state;
+  private boolean changed = true;
+  private boolean lookupTold;
+  private boolean lookupToldOfFormat;
+
+  HostedApplier(
+      RecoveredStateMachine<C, ?, R> start,
+      CommandCalls<C, R> calls,
+      HostAnswers<?, R> answers,
+      UnansweredRequests.Progress progress,
+      ActorSystem<?> system) {
+    super(
+        start.blueprint().spec().partition(),
+        start.tenancy()::post,
+        start.blueprint().environment().lookup()::initialRange);
+    this.calls = calls;
+    this.answers = answers;
+    this.progress = progress;
+    this.lookup = start.blueprint().environment().lookup();
+    this.label = start.blueprint().label();
+    this.alarms = WriteAlarms.get(system);
+    this.check = new CommandCheck(start.blueprint(), repeated);
+    this.state = start.hosted();
+    this.memory = ResultBudget.get(system).join();
+    this.rows = TableBudget.get(system).join();
+    publish();
+  }
+
+  void stop() {
+    memory.leave();
+    rows.leave();
+  }
+
+  private void trimResults() {
+    long kept = state.trimResults(memory.allowance());
+    memory.hold(kept);
+    rows.holdResults(kept);
+  }
+
+  @Override
+  protected HostedState state() {
+    return state;
+  }
+
+  /** Takes over the state of a received snapshot, on which the log stands now. */
+  void installed(HostedState other, long index) {
+    state = other;
+    compactedTo(index);
+  }
+
+  /** A split or merge has changed the state. */
+  void reshaped() {
+    changed = true;
+  }
+
+  void compactedTo(long index) {
+    state.compactedTo(index);
+    changed = true;
+    publish();
+  }
+
+  /** Shows the state to the shell. Called before the shell hears of what has changed it. */
+  void publish() {
+    trimResults();
+    if (changed) {
+      HostedProgress present = state.progress();
+      changed = present.usage().bytes() > 0; // any entry may let a row expire
+      rows.hold(present.usage());
+      progress.hosted(present);
+      if (!lookupTold && state.isUsed()) {
+        lookupTold = true;
+        lookup.holdsHostedState();
+      }
+      if (!lookupToldOfFormat && state.needsThirdRelease()) {
+        lookupToldOfFormat = true;
+        lookup.holdsThirdReleaseState();
+      }
+    }
+  }
+
+  /** Finds the timers to fire. A command that cannot be read would block the whole partition. */
+  List<HostedEntry.Fire> due(HostMessage.FindDue find) {
+    List<HostedEntry.Fire> readable = new ArrayList<>();
+    for (HostedEntry.Fire timer : state.due(find.logMillis(), find.maxCount(), find.maxBytes())) {
+      if (check.readsDeferred(timer.body(), "leaves a timer pending that is due")) {
+        readable.add(timer);
+      } else {
+        state.setAside(timer);
+        changed = true;
+      }
+    }
+    publish();
+    return readable;
+  }
+
+  /** Applies a hosted entry. Returns its {@link Outcome}, or a {@link Declined}. */
+  Object apply(
+      StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, @Nullable Object waiter)
+      throws Undecodable {
+    if (HostedEntry.isNewer(entry.payload())) {
+      throw new Undecodable(entry);
+    }
+    changed = true;
+    Object answer = applyHosted(machine, at, entry, waiter);
+    if (answer instanceof Outcome outcome) {
+      byte[] result = outcome.result();
+      if (result != null && result.length > SMALL_RESULT_BYTES) {
+        trimResults();
+      }
+    }
+    return answer;
+  }
+
+  @Override
+  protected C decode(LogEntry entry, Command command) throws Undecodable {
+    return calls.decode(entry, command.bytes(), command.offset(), command.length());
+  }
+
+  @Override
+  protected R call(StateMachine<C, ?, R> machine, ApplyContext context, LogEntry entry, C command) {
+    return calls.apply(machine, context, entry, command);
+  }
+
+  @Override
+  protected byte @Nullable [] encode(R result, long bytesBefore, LogEntry entry) {
+    return answers.encodeToKeep(result, bytesBefore, entry);
+  }
+
+  @Override
+  void declined() {
+    changed = true;
+  }
+
+  @Override
+  void refused(LogEntry entry, NotOwned reason, KeyNotOwnedException refusal, boolean ofTimer) {
+    changed = true;
+    alarms.refused();
+    repeated
+        .about(ofTimer)
+        .warn(
+            "{} has refused {} in entry {}. {}",
+            label,
+            ofTimer ? "and dropped the command of a timer" : "the command",
+            entry.position(),
+            reason.detail(),
+            LogText.redact(refusal));
+  }
+
+  @Override
+  void droppedTimer(LogEntry entry, Declined cause) {
+    repeated.error(
+        "{} has dropped the timer of entry {}. {}", label, entry.position(), cause.getMessage());
+  }
+}

@@ -1,0 +1,305 @@
+package org.raftactors.actor.machine;
+
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.Fence;
+import org.raftactors.core.write.DurableState;
+import org.raftactors.monitoring.StateSize;
+import org.raftactors.snapshot.AppliedDigest;
+import org.raftactors.snapshot.SnapshotHeader;
+import org.raftactors.snapshot.SnapshotInfo;
+import org.raftactors.snapshot.SnapshotPolicy;
+import org.raftactors.snapshot.SnapshotTaker;
+
+/**
+ * Summary of what the host has applied, for the label of the next snapshot, and to tell whether
+ * that is due. Owned by the host; all of it is made again from the snapshot and the log.
+ */
+final class SnapshotSource {
+
+  /**
+   * Starting point of a state machine.
+   *
+   * @param configuration in force there
+   * @param timestampMillis of the last entry that is applied, or a later one of the same log
+   * @param digest of what is applied
+   * @param sizeBytes of the snapshot that it was restored from, 0 without one
+   */
+  record Origin(
+      Configuration configuration, long timestampMillis, AppliedDigest digest, long sizeBytes) {
+
+    static Origin of(SnapshotInfo snapshot) {
+      SnapshotHeader header = snapshot.header();
+      return new Origin(
+          header.base().configuration(),
+          header.timestampMillis(),
+          AppliedDigest.of(header.digest()),
+          snapshot.sizeBytes());
+    }
+
+    boolean isSnapshot() {
+      return sizeBytes > 0;
+    }
+
+    Origin with(AppliedDigest other) {
+      return new Origin(configuration, timestampMillis, other, sizeBytes);
+    }
+
+    Origin notBefore(long millis) {
+      return new Origin(configuration, Math.max(timestampMillis, millis), digest, sizeBytes);
+    }
+  }
+
+  /**
+   * The part of a state in storage of its own that no snapshot includes.
+   *
+   * @param newest the newest snapshot, null without one
+   * @param entries applied after that snapshot
+   * @param bytes of these entries, as the log's sparse index estimates them
+   */
+  record Unsaved(@Nullable SnapshotInfo newest, long entries, long bytes) {
+
+    static Unsaved of(@Nullable SnapshotInfo newest, long applied, DurableState log) {
+      long saved = newest == null ? 0 : newest.position().index();
+      if (applied <= saved) {
+        return new Unsaved(newest, 0, 0);
+      }
+      long upToApplied =
+          applied == log.last().index()
+              ? log.writtenBytes()
+              : log.sequence().bytesBefore(applied + 1);
+      return new Unsaved(
+          newest, applied - saved, upToApplied - log.sequence().bytesBefore(saved + 1));
+    }
+  }
+
+  /** Age of the newest snapshot from which the periodic snapshot ignores the growth. */
+  private static final long MAX_AGE_MILLIS = Duration.ofDays(7).toMillis();
+
+  /** The time that an entry is taken to have needed if an earlier process has applied it. */
+  private static final long ASSUMED_APPLY_NANOS = 10_000;
+
+  private final ReplicaSpec spec;
+  private Configuration configuration;
+  private long timestampMillis;
+  private AppliedDigest digest;
+  private long lastSizeBytes;
+  private long entries;
+  private long bytes;
+  private long applyNanos;
+  private long applyNanosInView;
+  private long entriesInView;
+  private long bytesInView;
+  private long generationInView;
+
+  /** Generation of the newest snapshot. A later one makes the next snapshot due. */
+  private long savedGeneration;
+
+  /** False while the state is not the last snapshot and the commands since. */
+  private boolean sizeKnown = true;
+
+  private boolean held;
+
+  /** Time of the last entry in the newest snapshot. */
+  private long savedMillis;
+
+  private long millisInView;
+
+  /** Null unless the state is rebuildable, and so its periodic snapshot obeys the growth. */
+  private @Nullable LongSupplier wallClock;
+
+  private @Nullable ActorRef<SnapshotTaker.Command> taker;
+  private @Nullable SnapshotPolicy policy;
+  private boolean told;
+
+  /** The taker has a timer for the entries that no snapshot includes. It begins with one. */
+  private boolean timed = true;
+
+  SnapshotSource(ReplicaSpec spec, Origin origin) {
+    this.spec = spec;
+    this.configuration = origin.configuration();
+    this.timestampMillis = origin.timestampMillis();
+    this.digest = origin.digest();
+    this.lastSizeBytes = origin.sizeBytes();
+    this.savedGeneration = fence().generation();
+    this.savedMillis = origin.timestampMillis();
+  }
+
+  /** The state is rebuildable, and may be far too large to be written for a few entries. */
+  void sparePeriodicSnapshots(LongSupplier wallClockMillis) {
+    wallClock = wallClockMillis;
+  }
+
+  /**
+   * The state machine has begun from storage of its own, ahead of a snapshot of that generation.
+   */
+  void beganAheadOf(long generation, @Nullable Unsaved unsaved) {
+    savedGeneration = generation;
+    sizeKnown = unsaved != null;
+    if (unsaved != null) {
+      SnapshotInfo newest = unsaved.newest();
+      lastSizeBytes = newest == null ? 0 : newest.sizeBytes();
+      savedMillis = newest == null ? 0 : newest.header().timestampMillis();
+      entries = unsaved.entries();
+      bytes = unsaved.bytes();
+      applyNanos = entries * ASSUMED_APPLY_NANOS;
+    }
+  }
+
+  Fence fence() {
+    return configuration.fence();
+  }
+
+  boolean changesFence(LogEntry next) {
+    return next.kind() == EntryKind.CONFIGURATION && !next.configuration().fence().equals(fence());
+  }
+
+  private boolean isReshaped() {
+    return fence().generation() > savedGeneration;
+  }
+
+  /** Returns null while no snapshot tells the size. */
+  @Nullable StateSize size(boolean divisible) {
+    return sizeKnown && !isReshaped() ? new StateSize(lastSizeBytes, bytes, divisible) : null;
+  }
+
+  /** Begins or ends a time in which the host makes no view. The taker is told anew after it. */
+  void hold(boolean holds) {
+    told &= held == holds;
+    held = holds;
+  }
+
+  void attach(ActorRef<SnapshotTaker.Command> newTaker, SnapshotPolicy newPolicy) {
+    taker = newTaker;
+    policy = newPolicy;
+    told = false;
+    tellIfDue();
+  }
+
+  /** Another state has taken the place of the present one. */
+  void restored(SnapshotInfo snapshot) {
+    Origin origin = Origin.of(snapshot);
+    configuration = origin.configuration();
+    timestampMillis = origin.timestampMillis();
+    digest = origin.digest();
+    lastSizeBytes = origin.sizeBytes();
+    savedMillis = origin.timestampMillis();
+    savedGeneration = fence().generation();
+    sizeKnown = true;
+    entries = 0;
+    bytes = 0;
+    applyNanos = 0;
+    applyNanosInView = 0;
+    entriesInView = 0;
+    bytesInView = 0;
+    told = false;
+  }
+
+  /** Counts an entry; false if its bytes are not what the proposer encoded. */
+  boolean add(LogEntry entry) {
+    entries++;
+    bytes += entry.sizeBytes();
+    timestampMillis = Math.max(timestampMillis, entry.timestampMillis());
+    if (entry.kind() == EntryKind.CONFIGURATION) {
+      configuration = entry.configuration();
+    }
+    return digest.add(entry);
+  }
+
+  /** Counts the time that applying some entries has taken. */
+  void took(long nanos) {
+    applyNanos += nanos;
+  }
+
+  /** Of all that is applied; empty if storage of its own has not kept the digest. */
+  OptionalLong digest() {
+    return digest.value();
+  }
+
+  private boolean hasNews() {
+    return entries > 0 || isReshaped();
+  }
+
+  /**
+   * Tells whether the taker gets a view without insisting. It insists for a request, once it has
+   * found no snapshot at the applied position. So only its timer can be in vain.
+   */
+  boolean wantsView() {
+    if (wallClock == null || policy == null || told || isReshaped()) {
+      return hasNews();
+    }
+    return hasNews()
+        && (bytes >= policy.growth() * lastSizeBytes
+            || wallClock.getAsLong() - savedMillis >= MAX_AGE_MILLIS);
+  }
+
+  /** The taker was told that nothing is new: its timer may have run out. */
+  void foundUnchanged() {
+    timed = false;
+    if (wallClock != null) {
+      tellIfDue(); // the entries that were not worth a snapshot need another timer
+    }
+  }
+
+  /** Tells it once; the taker tries until it has one. */
+  void tellIfDue() {
+    if (held) {
+      return;
+    }
+    if (taker != null && !timed && hasNews()) {
+      timed = true;
+      taker.tell(new SnapshotTaker.Changed());
+    }
+    if (taker != null
+        && policy != null
+        && !told
+        && (isReshaped()
+            || policy.isDue(entries, bytes, lastSizeBytes)
+            || (wallClock != null
+                && hasNews()
+                && policy.isReplayLong(applyNanos, lastSizeBytes)))) {
+      told = true;
+      taker.tell(SnapshotTaker.Take.INSTANCE);
+    }
+  }
+
+  /** The label of a view that was made just now. */
+  SnapshotHeader label(LogPosition position) {
+    entriesInView = entries;
+    bytesInView = bytes;
+    applyNanosInView = applyNanos;
+    millisInView = timestampMillis;
+    generationInView = fence().generation();
+    SnapshotBase base = new SnapshotBase(position, configuration);
+    return new SnapshotHeader(
+        spec.clusterId(), spec.partition(), base, timestampMillis, digest.value());
+  }
+
+  /**
+   * The view that was made last is durable now. If it had failed, its entries would still count.
+   */
+  void saved(long sizeBytes) {
+    lastSizeBytes = sizeBytes;
+    savedMillis = millisInView;
+    savedGeneration = Math.max(savedGeneration, generationInView);
+    sizeKnown = true;
+    timed = false;
+    entries -= entriesInView;
+    bytes -= bytesInView;
+    applyNanos -= applyNanosInView;
+    applyNanosInView = 0;
+    entriesInView = 0;
+    bytesInView = 0;
+    told = false;
+    tellIfDue();
+  }
+}

@@ -1,0 +1,31 @@
+package org.raftactors.actor.machine;
+
+import org.raftactors.process.ProcessEnvironment;
+
+/** The clocks of a process; time begins when the first replica of the process asks. */
+final class SystemClock implements ReplicaClock {
+
+  /** For fault tests: the share by which the monotonic clock runs fast, or slow if negative. */
+  private static final double DRIFT = Long.getLong("raftactors.test.clock-drift-ppm", 0) / 1e6;
+
+  private final ProcessEnvironment process;
+
+  /** Which may be negative, as readings of this clock are. */
+  private final long base;
+
+  SystemClock(ProcessEnvironment process) {
+    this.process = process;
+    this.base = process.nanoTime();
+  }
+
+  @Override
+  public long nanos() {
+    long passed = process.nanoTime() - base;
+    return DRIFT == 0 ? passed : passed + (long) (passed * DRIFT);
+  }
+
+  @Override
+  public long wallClockMillis() {
+    return process.currentTimeMillis();
+  }
+}

@@ -1,0 +1,149 @@
+package org.raftactors.codec.cbor;
+
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.ValueInstantiators;
+import com.fasterxml.jackson.databind.deser.impl.PropertyValueBuffer;
+import com.fasterxml.jackson.databind.deser.std.StdValueInstantiator;
+import com.fasterxml.jackson.databind.introspect.AnnotatedConstructor;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.CborCodec;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices constructor parameters that an encoded value lacks, for which Jackson passes 0, false or
+ * null. A strict reader refuses such a value. Other readers warn once for each primitive; a missing
+ * reference may simply be a null that was not written. The codecs for Scala and Kotlin first use
+ * the default value of the parameter: Scala's is applied here, and Kotlin's by Jackson's module.
+ */
+public final class CborMissingFields extends StdValueInstantiator {
+
+  private static final long serialVersionUID = 1L;
+  private static final Logger LOG = LoggerFactory.getLogger(CborCodec.class);
+  private static final String STRICT = "raft-actors-strict";
+
+  private final transient Set<String> reported = ConcurrentHashMap.newKeySet();
+
+  private final transient ScalaDefaults defaults;
+
+  private CborMissingFields(StdValueInstantiator standard, ScalaDefaults defaults) {
+    super(standard);
+    this.defaults = defaults;
+  }
+
+  /** Returns a module that checks each class which is made by its constructor. */
+  static SimpleModule module() {
+    return moduleOf(CborMissingFields::checking);
+  }
+
+  /** Returns a module that also fills in the default values of Scala classes. */
+  static SimpleModule applyingDefaults() {
+    return moduleOf(CborMissingFields::withDefaults);
+  }
+
+  private static SimpleModule moduleOf(ValueInstantiators instantiators) {
+    return new SimpleModule(CborMissingFields.class.getName()) {
+      private static final long serialVersionUID = 1L;
+
+      @Override
+      public void setupModule(SetupContext context) {
+        context.addValueInstantiators(instantiators);
+      }
+    };
+  }
+
+  private static ValueInstantiator checking(
+      DeserializationConfig config, BeanDescription bean, ValueInstantiator found) {
+    Class<?> type = bean.getBeanClass();
+    CborLanguage.of(type)
+        .filter(language -> language.declaresDefaults(type))
+        .ifPresent(
+            language ->
+                LOG.warn(
+                    "{} declares default values, which this codec does not know. A field that was"
+                        + " null or is missing can be read as another value. Use {}",
+                    type.getName(),
+                    language.factory()));
+    return found.getClass() == StdValueInstantiator.class && found.canCreateFromObjectWith()
+        ? new CborMissingFields((StdValueInstantiator) found, ScalaDefaults.NONE)
+        : found;
+  }
+
+  private static ValueInstantiator withDefaults(
+      DeserializationConfig config, BeanDescription bean, ValueInstantiator found) {
+    if (!(found instanceof StdValueInstantiator standard)
+        || !found.canCreateFromObjectWith()
+        || CborLanguage.KOTLIN.compiled(bean.getBeanClass())) {
+      return found;
+    }
+    boolean byConstructor = standard.getWithArgsCreator() instanceof AnnotatedConstructor;
+    return new CborMissingFields(
+        standard, byConstructor ? ScalaDefaults.of(bean.getBeanClass()) : ScalaDefaults.NONE);
+  }
+
+  public static ObjectReader strict(ObjectReader reader) {
+    return reader.withAttribute(STRICT, true);
+  }
+
+  @Override
+  public Object createFromObjectWith(
+      DeserializationContext context, SettableBeanProperty[] parameters, PropertyValueBuffer values)
+      throws IOException {
+    for (SettableBeanProperty parameter : parameters) {
+      if (values.hasParameter(parameter)) {
+        continue;
+      }
+      if (defaults.has(parameter.getCreatorIndex())) {
+        values.assignParameter(parameter, defaultOf(context, parameter));
+      } else if (!mayBeMissing(parameter)) {
+        missing(context, parameter);
+      }
+    }
+    return super.createFromObjectWith(context, parameters, values);
+  }
+
+  private @Nullable Object defaultOf(DeserializationContext context, SettableBeanProperty parameter)
+      throws IOException {
+    try {
+      return defaults.get(parameter.getCreatorIndex());
+    } catch (ReflectiveOperationException e) {
+      throw rewrapCtorProblem(context, e);
+    }
+  }
+
+  /** Jackson calls {@code Optional} and its relatives reference types. */
+  private static boolean mayBeMissing(SettableBeanProperty parameter) {
+    return parameter.getType().isReferenceType() || parameter.isIgnorable();
+  }
+
+  private void missing(DeserializationContext context, SettableBeanProperty parameter)
+      throws IOException {
+    if (context.getAttribute(STRICT) != null) {
+      context.reportInputMismatch(
+          parameter,
+          "the field \"%s\" of %s is missing or null: %s, or fill it in with a migration",
+          parameter.getName(),
+          getValueClass().getName(),
+          CborLanguage.of(getValueClass())
+              .map(language -> "give it a default value and use " + language.factory())
+              .orElse("make it an Optional"));
+    } else if (parameter.getType().isPrimitive() && reported.add(parameter.getName())) {
+      LOG.warn(
+          "A value of {} lacks the field \"{}\", which is read as 0 or false, whatever default the"
+              + " class declares. If the field was added, old commands now have another meaning:"
+              + " make it an Optional, or fill it in with a migration. CborCodec.strict() refuses"
+              + " such values",
+          getValueClass().getName(),
+          parameter.getName());
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package org.raftactors.codec.cbor;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Says what to change in a class where Jackson's own message does not, or misleads. */
+public final class CborRemedies {
+
+  private CborRemedies() {}
+
+  /**
+   * Finds the remedy for a failure.
+   *
+   * @param failure what Jackson has thrown
+   * @param chosen the language of the codec, or null for Java
+   * @return empty if Jackson's message is the best that is known
+   */
+  public static Optional<String> of(IOException failure, @Nullable CborLanguage chosen) {
+    if (chosen == CborLanguage.KOTLIN && lacksParameter(failure)) {
+      return Optional.of(
+          "a field is missing or null: give it a default value, or fill it in with a migration");
+    }
+    if (failure instanceof MismatchedInputException mismatch && lacksCreator(mismatch)) {
+      return Optional.of(
+          "Jackson finds no constructor for the properties of %s: make it a record, or annotate its constructor with @JsonCreator, and give each parameter and its getter the same name with @JsonProperty"
+              .formatted(mismatch.getTargetType().getName()));
+    }
+    // With a cause, the failure is a refusal by this library or an exception of the application.
+    if (!(failure instanceof InvalidDefinitionException invalid)
+        || invalid.getType() == null
+        || invalid.getCause() != null) {
+      return Optional.empty();
+    }
+    JavaType type = invalid.getType();
+    String name = type.getRawClass().getName();
+    Optional<String> codec =
+        CborLanguage.of(type.getRawClass())
+            .filter(language -> language != chosen)
+            .map(language -> "use " + language.factory());
+    if (type.isAbstract() && !name.startsWith("scala.") && !name.startsWith("java.")) {
+      return Optional.of(
+          "%s is abstract, so each value must name its class: annotate it with @JsonTypeInfo(use = Id.NAME), and list its classes in @JsonSubTypes%s"
+              .formatted(name, codec.map(use -> ", and " + use).orElse("")));
+    }
+    return codec.map(use -> "this codec does not know the language of " + name + ": " + use);
+  }
+
+  /** Finds a Java class of the application whose only constructors take a single plain value. */
+  private static boolean lacksCreator(MismatchedInputException failure) {
+    Class<?> type = failure.getTargetType();
+    return type != null
+        && !type.getName().startsWith("java.")
+        && CborLanguage.of(type).isEmpty()
+        && String.valueOf(failure.getMessage()).contains("no delegate- or property-based Creator");
+  }
+
+  /** Kotlin's module has no exception of its own for a missing primitive. */
+  private static boolean lacksParameter(IOException failure) {
+    String message = String.valueOf(failure.getMessage());
+    return message.startsWith("Missing required creator property")
+        || message.contains("due to missing (therefore NULL) value");
+  }
+}

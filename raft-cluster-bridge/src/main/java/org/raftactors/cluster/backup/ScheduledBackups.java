@@ -1,0 +1,69 @@
+package org.raftactors.cluster.backup;
+
+import java.time.Duration;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.backup.BackupArchive;
+import org.raftactors.backup.BackupStore;
+import org.raftactors.backup.PeriodicBackups;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.SystemLeadership;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.Stages;
+import org.raftactors.settings.SettingsReader;
+
+/**
+ * Applies the settings of {@code raft-actors.periodic-backups}. All nodes have the same settings,
+ * and the leader of the system partition is in charge. Two nodes that both believe so do no harm.
+ */
+public final class ScheduledBackups {
+
+  /** The longest time for one partition to write its snapshot, however large it is. */
+  private static final Duration SNAPSHOT = Duration.ofMinutes(30);
+
+  private ScheduledBackups() {}
+
+  /**
+   * Checks the settings now, and takes backups from the start of the node until its stop.
+   *
+   * @throws IllegalArgumentException naming the setting that is wrong
+   */
+  public static void planIfSet(ActorSystem<?> system, NodeState state, NodeBackups backups) {
+    var reader = SettingsReader.of(system.settings().config(), "raft-actors.periodic-backups");
+    String location = reader.text("directory");
+    if (location.isBlank()) {
+      return;
+    }
+    Duration every = reader.duration("every", Duration.ofSeconds(1), Duration.ofDays(365));
+    String work = reader.text("work-directory");
+    BackupArchive archive =
+        new BackupArchive(
+            storeAt(reader.path("directory"), location),
+            reader.number("keep"),
+            ProcessEnvironment.of(system)
+                .path(work.isBlank() ? System.getProperty("java.io.tmpdir") : work));
+    var unused = state.started().thenRun(() -> run(system, state, archive, backups, every));
+  }
+
+  private static BackupStore storeAt(String setting, String location) {
+    try {
+      return BackupStore.at(location);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(setting + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static void run(
+      ActorSystem<?> system,
+      NodeState state,
+      BackupArchive archive,
+      NodeBackups backups,
+      Duration every) {
+    PeriodicBackups running =
+        PeriodicBackups.startOnNode(
+            archive, () -> backups.begin(SNAPSHOT), every, () -> SystemLeadership.bySample(system));
+    Monitor.get(system).watchBackups(running::overdue, running::lastingFailure);
+    var unused = state.stopped().thenRun(running::close);
+    unused = Stages.plain(system.getWhenTerminated()).thenRun(running::close).toCompletableFuture();
+  }
+}

@@ -1,0 +1,53 @@
+package org.raftactors.cluster.client;
+
+import java.time.Duration;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+import org.raftactors.cluster.system.ClusterMap;
+
+/**
+ * What clients and streams need from the process in which they run, which is a node or a process
+ * without replicas. Implementations are thread-safe, and no method blocks.
+ */
+public interface ClientHost {
+
+  /** Returns the cluster's map, or a provisional map while the cluster is not known yet. */
+  ClusterMap map();
+
+  /** Returns the key space of {@link #map}. */
+  KeySpace keys();
+
+  /** Tells whether the key of a request selects among partitions, now or after a split. */
+  default boolean needsKeys() {
+    return true;
+  }
+
+  /** Returns the error for an id that no partition of {@link #map} has. */
+  IllegalArgumentException noSuchPartition(PartitionId partition);
+
+  /** Returns the gate for sessions, tickets and typed commands. */
+  HostedGate gate();
+
+  /** Returns the gate for request ids and timers. */
+  HostedGate gateForOwners();
+
+  /** Takes a step towards a format level, and returns false if waiting for it is of no use. */
+  default boolean askForLevel(int level) {
+    return false;
+  }
+
+  /** Returns the deadline of a request that is made now, if its caller names none. */
+  Duration deadline();
+
+  /** Returns the replicas that can serve a stream of a partition, the preferred replica first. */
+  List<ActorRef<RaftPartition.Command>> feeds(PartitionId partition);
+
+  /** Throws if this process knows that a named application was given in place of the main one. */
+  default void checkApplication() {}
+
+  /** Throws if this process knows that no replica of the client's application reads a command. */
+  default void check(Object command, byte[] bytes) {}
+}

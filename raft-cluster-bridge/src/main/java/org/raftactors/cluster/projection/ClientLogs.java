@@ -1,0 +1,55 @@
+package org.raftactors.cluster.projection;
+
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+import org.raftactors.cluster.client.ApplicationHost;
+import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.client.ClientHost;
+
+/** The logs of the partitions that a client's requests can reach. Thread-safe. */
+public final class ClientLogs implements ProjectedLogs {
+  private final ClientHost cluster;
+  private final ClientEngine engine;
+  private final Optional<String> application;
+  private final Optional<PartitionId> only;
+
+  /** Stays true while a named application is removed, so that its logs are read to their end. */
+  private volatile boolean started;
+
+  public ClientLogs(ClientHost host, ClientEngine engine, Optional<PartitionId> only) {
+    // The map of a named application's host lacks the closed plans, so the whole map is used.
+    ApplicationHost named = host instanceof ApplicationHost own ? own : null;
+    this.cluster = named == null ? host : named.cluster();
+    this.application = Optional.ofNullable(named).map(own -> own.routes().application());
+    this.engine = engine;
+    this.only = only;
+  }
+
+  @Override
+  public Optional<Lineage> lineage() {
+    if (!started && !engine.isStarted()) {
+      return Optional.empty();
+    }
+    started = true;
+    return Optional.of(
+        new Lineage(
+            cluster.map(),
+            partition ->
+                only.map(partition.id()::equals)
+                    .orElseGet(() -> partition.application().equals(application)),
+            application.isEmpty() && only.isEmpty()));
+  }
+
+  @Override
+  public List<ActorRef<RaftPartition.Command>> replicas(PartitionId partition) {
+    return cluster.feeds(partition);
+  }
+
+  @Override
+  public Runnable watch(Runnable listener) {
+    return engine.watchMap(listener);
+  }
+}
