@@ -180,6 +180,13 @@ final class SnapshotChildren {
     senders.values().forEach(one -> context.stop(one.sender()));
   }
 
+  /** Lets the receiver give up a transfer that a leader of an earlier term has begun. */
+  void inTerm(long term) {
+    if (receiver != null) {
+      receiver.tell(new SnapshotReceiver.InTerm(term));
+    }
+  }
+
   /** An offer that this replica can use: of a snapshot above its commit index. */
   void offered(SnapshotMessage message) {
     ActorRef<RaftPartition.Command> known = receiver;

@@ -238,6 +238,7 @@ final class SnapshotCoordinator {
       sendEnded(ended, now);
     } else if (event instanceof SnapshotEvent.Receiving receiving) {
       progress = receiving;
+      children().inTerm(core.hardState().term());
     } else if (event instanceof SnapshotEvent.Received received) {
       progress = null;
       SnapshotInfo info = received.snapshot();

@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Receives snapshots for one replica, one at a time. Asks for as much as it has room for, writes
- * what comes in order into a stage, and asks again for what did not come. A newer snapshot takes
- * the place of the one that is coming in; another one only when that has stalled.
+ * what comes in order into a stage, and asks again for what did not come. An offer from a later
+ * term, or of a newer snapshot in the same term, replaces the present transfer. A transfer also
+ * ends with its term, because its sender stops then, and the core would not install the snapshot.
  *
  * <p>States: idle; opening the stage; receiving; completing. Durable is only the stage, which is
  * taken up where it was left, by whoever offers the same file; and the whole snapshot, before the
@@ -34,6 +35,13 @@ import org.slf4j.LoggerFactory;
  */
 @InternalApi
 public final class SnapshotReceiver extends AbstractBehavior<RaftPartition.Command> {
+
+  /**
+   * Tells the receiver the present term of its replica.
+   *
+   * @param term the term
+   */
+  public record InTerm(long term) implements RaftPartition.Command {}
 
   private enum Tick implements RaftPartition.Command {
     INSTANCE
@@ -108,6 +116,7 @@ public final class SnapshotReceiver extends AbstractBehavior<RaftPartition.Comma
     return newReceiveBuilder()
         .onMessage(SnapshotMessage.class, this::onMessage)
         .onMessage(Stepped.class, this::onStepped)
+        .onMessage(InTerm.class, this::onTerm)
         .onMessageEquals(Tick.INSTANCE, this::onTick)
         .onSignal(PostStop.class, signal -> onStop())
         .onSignal(PreRestart.class, signal -> onStop())
@@ -130,6 +139,10 @@ public final class SnapshotReceiver extends AbstractBehavior<RaftPartition.Comma
 
   private void onOffer(ReplicaId from, SnapshotMessage.Offer offer) {
     Incoming now = current;
+    if (now != null && offer.term() < now.offer().term()) {
+      answer(from, offer, SnapshotMessage.Outcome.NOT_WANTED);
+      return;
+    }
     if (now != null && now.offer().hash().equals(offer.hash())) {
       now.offeredBy(from, offer); // by a sender that was started again, or by another
       if (now.isReceiving()) {
@@ -137,13 +150,15 @@ public final class SnapshotReceiver extends AbstractBehavior<RaftPartition.Comma
       }
       return;
     }
-    if (now != null && now.offer().position().index() >= offer.position().index()) {
+    if (now != null
+        && now.offer().term() == offer.term()
+        && now.offer().position().index() >= offer.position().index()) {
       answer(from, offer, SnapshotMessage.Outcome.NOT_WANTED);
       return;
     }
     if (now != null) {
       answer(now.from(), now.offer(), SnapshotMessage.Outcome.NOT_WANTED);
-      logger.info("{} is offered a newer snapshot at {}", spec.persistenceId(), offer.position());
+      logger.info("{} is offered another snapshot at {}", spec.persistenceId(), offer.position());
       file.close();
     } else {
       permit = limits.receives().tryNow();
@@ -254,14 +269,26 @@ public final class SnapshotReceiver extends AbstractBehavior<RaftPartition.Comma
     if (incoming.isBusyHere()) {
       pull(incoming, Incoming.Range.NOTHING); // the disk is slow; the sender shall not give up
     } else if (silence >= settings.timeout().toNanos()) {
-      String reason = "nothing came for " + settings.timeout();
-      file.close();
-      idle();
-      shell.tell(new SnapshotEvent.ReceiveFailed(incoming.from(), reason));
+      giveUp(incoming, "nothing came for " + settings.timeout());
     } else if (silence >= settings.resendAfter().toNanos()) {
       pull(incoming, incoming.again());
     }
     return this;
+  }
+
+  /** Frees the node's permit for other partitions, long before the silence would do that. */
+  private Behavior<RaftPartition.Command> onTerm(InTerm replica) {
+    Incoming incoming = current;
+    if (incoming != null && incoming.offer().term() < replica.term() && !incoming.isBusyHere()) {
+      giveUp(incoming, "term " + incoming.offer().term() + " of its sender has ended");
+    }
+    return this;
+  }
+
+  private void giveUp(Incoming incoming, String reason) {
+    file.close();
+    idle();
+    shell.tell(new SnapshotEvent.ReceiveFailed(incoming.from(), reason));
   }
 
   private void pull(Incoming incoming, Incoming.@Nullable Range range) {

@@ -221,10 +221,12 @@ public final class SnapshotSender extends AbstractBehavior<RaftPartition.Command
       onPull(pull, sending);
     } else if (message.body() instanceof SnapshotMessage.Ended finished) {
       if (finished.outcome() == SnapshotMessage.Outcome.BUSY && mayWait(sent)) {
-        // A new sender would come after a growing pause, and check the whole file again.
+        // A new sender would come only after a growing pause.
         Duration pause = settings.resendAfter().dividedBy(OFFERS_WHILE_BUSY);
         timers.startSingleTimer(OfferAgain.INSTANCE, TimerLimit.cut(pause));
         return this;
+      } else if (finished.outcome() == SnapshotMessage.Outcome.BUSY) {
+        file.postpone(sent);
       }
       return end(
           finished.outcome() == SnapshotMessage.Outcome.DELIVERED,

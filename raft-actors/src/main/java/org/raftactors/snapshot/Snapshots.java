@@ -11,9 +11,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotView;
@@ -51,6 +53,7 @@ public final class Snapshots implements Closeable {
   private final SnapshotStore store;
   private final long keptResultsBytes;
   private final Map<String, UnusableSnapshotException> foundDamaged = new ConcurrentHashMap<>();
+  private final AtomicReference<@Nullable SnapshotInfo> postponed = new AtomicReference<>();
   private volatile SnapshotEffort effort = new SnapshotEffort();
 
   /** For readers that answer no requests, and so need no kept results. */
@@ -394,6 +397,21 @@ public final class Snapshots implements Closeable {
       foundDamaged(info, e);
       throw e;
     }
+  }
+
+  /**
+   * Checks a snapshot, unless the last sender has checked it and then met a busy receiver. A new
+   * node keeps many senders waiting, and each retry would read a whole file. If the file is damaged
+   * meanwhile, the receiver refuses it, and the sender after that checks it again.
+   */
+  void verifyForSending(SnapshotInfo info) throws IOException {
+    if (!info.equals(postponed.getAndSet(null))) {
+      verify(info);
+    }
+  }
+
+  void postponed(SnapshotInfo info) {
+    postponed.set(info);
   }
 
   /**

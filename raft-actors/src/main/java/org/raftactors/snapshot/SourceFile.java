@@ -48,7 +48,7 @@ final class SourceFile {
     for (SnapshotInfo candidate : snapshots.list().usable()) {
       if (candidate.position().index() >= atLeastIndex) {
         try {
-          snapshots.verify(candidate);
+          snapshots.verifyForSending(candidate);
           open(candidate);
           return new Found(candidate);
         } catch (UnusableSnapshotException e) {
@@ -57,6 +57,11 @@ final class SourceFile {
       }
     }
     return new Found(null);
+  }
+
+  /** The receiver had no room for this snapshot, so the next sender need not check it again. */
+  void postpone(SnapshotInfo info) {
+    snapshots.postponed(info);
   }
 
   private synchronized void open(SnapshotInfo info) throws IOException {

@@ -33,10 +33,16 @@ class BusyReceiverTest {
   private final TestProbe<RaftPartition.Command> receiver = kit.createTestProbe();
   private final AtomicLong nanos = new AtomicLong();
 
+  private Snapshots source;
+
   @BeforeEach
   void offer(@TempDir Path root) throws IOException {
-    Snapshots source = Fixtures.local(root, ONE);
+    source = Fixtures.local(root, ONE);
     Fixtures.write(source, 20, Fixtures.state(1, 10));
+    startSender();
+  }
+
+  private void startSender() {
     kit.spawn(
         SnapshotSender.create(
             Fixtures.spec(ONE),
@@ -87,6 +93,33 @@ class BusyReceiverTest {
     answer(offer, Outcome.BUSY);
 
     assertThat(granted).succeedsWithin(CEILING);
+  }
+
+  @Test
+  void nextSender_checksTheFileAgain_unlessTheReceiverWasBusy() {
+    SnapshotMessage offer = nextOffer();
+    long checkedOnce = source.effort().sample().passes();
+    endWith(offer, Outcome.BUSY);
+
+    startSender();
+    offer = nextOfferOfAnotherSender(offer);
+    assertThat(source.effort().sample().passes()).isEqualTo(checkedOnce);
+    endWith(offer, Outcome.DAMAGED);
+
+    startSender();
+    nextOfferOfAnotherSender(offer);
+    assertThat(source.effort().sample().passes()).isGreaterThan(checkedOnce);
+  }
+
+  private void endWith(SnapshotMessage offer, Outcome outcome) {
+    nanos.addAndGet(Duration.ofMillis(50).toNanos());
+    answer(offer, outcome);
+    shell.expectMessageClass(SnapshotEvent.SendEnded.class, CEILING);
+  }
+
+  private SnapshotMessage nextOfferOfAnotherSender(SnapshotMessage earlier) {
+    SnapshotMessage next = nextOffer();
+    return next.equals(earlier) ? nextOfferOfAnotherSender(earlier) : next;
   }
 
   @Test

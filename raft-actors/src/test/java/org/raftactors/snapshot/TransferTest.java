@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,6 +51,7 @@ class TransferTest {
   private Snapshots target;
   private final byte[] state = Fixtures.state(11, 300_000);
   private final List<ActorRef<RaftPartition.Command>> spawned = new ArrayList<>();
+  private long term = TERM;
   private Duration resend = Duration.ofMillis(100);
   private TestProbe<RaftPartition.Command> sending;
   private TestProbe<RaftPartition.Command> receiving;
@@ -115,7 +117,7 @@ class TransferTest {
             settings(timeout),
             source,
             SnapshotLimits.get(kit.system()),
-            new SnapshotSender.Order(TWO, by, atLeast, TERM, true),
+            new SnapshotSender.Order(TWO, by, atLeast, term, true),
             System::nanoTime,
             sending.ref()));
   }
@@ -139,7 +141,7 @@ class TransferTest {
     while (event instanceof SnapshotEvent.Received other && !other.snapshot().equals(info)) {
       event = received(); // a late offer of the one before, told of once more
     }
-    assertThat(event).isEqualTo(new SnapshotEvent.Received(info, TERM));
+    assertThat(event).isEqualTo(new SnapshotEvent.Received(info, term));
     assertThat(Fixtures.read(target, info)).isEqualTo(state);
   }
 
@@ -313,6 +315,45 @@ class TransferTest {
     stalledToo.cut(false);
     assertDelivered(newer);
     assertThat(sent().delivered()).isTrue();
+  }
+
+  @Test
+  void olderSnapshot_replacesTheOneInProgress_whenALaterLeaderOffersIt() throws IOException {
+    ActorRef<RaftPartition.Command> receiver = receiver();
+    Fixtures.write(source, 20, Fixtures.state(1, 300_000));
+    Link stalled = new Link(kit, 1, 0).cutAfterChunks(6);
+    sender(stalled.to(receiver), 5, CEILING);
+    await(stalled::isCut);
+
+    source = Fixtures.local(root.resolve("successor"), ONE);
+    SnapshotInfo older = Fixtures.write(source, 10, state);
+    term++;
+    sender(new Link(kit, 1, 0).to(receiver), 5, CEILING);
+
+    assertThat(sent())
+        .isEqualTo(new SnapshotEvent.SendEnded(TWO, term, 10, true, "the receiver says DELIVERED"));
+    assertDelivered(older);
+  }
+
+  @Test
+  void transfer_freesItsPermit_whenItsTermEnds() throws IOException {
+    ActorRef<RaftPartition.Command> receiver = receiver(target, Duration.ofDays(1));
+    Fixtures.write(source, 20, state);
+    Link stalled = new Link(kit, 1, 0).cutAfterChunks(6);
+    sender(stalled.to(receiver), 5, CEILING);
+    await(stalled::isCut);
+
+    RaftPartition.Command event = receiving.receiveMessage(CEILING);
+    for (int i = 0; i < 600 && event instanceof SnapshotEvent.Receiving; i++) {
+      receiver.tell(new SnapshotReceiver.InTerm(TERM + 1));
+      event = receiving.receiveMessage(CEILING);
+    }
+
+    assertThat(event)
+        .isEqualTo(new SnapshotEvent.ReceiveFailed(ONE, "term 5 of its sender has ended"));
+    Permits.Ticket free = SnapshotLimits.get(kit.system()).receives().tryNow();
+    assertThat(free).isNotNull();
+    Objects.requireNonNull(free).release();
   }
 
   @Test
