@@ -2,9 +2,11 @@ package org.raftactors.cluster.client;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
@@ -51,6 +53,9 @@ final class PendingRead extends Addressed {
   private final @Nullable MappedPartition listed;
 
   private @Nullable Course course;
+
+  /** The end of the latest pause, or of the wait for late answers. */
+  private @Nullable Cancellable timer;
 
   /** The latest attempt, and the earlier attempts that may still be answered. */
   private final List<ReadAttempt> attempts = new ArrayList<>(1);
@@ -112,10 +117,23 @@ final class PendingRead extends Addressed {
   }
 
   /**
-   * Called once the read has its outcome, so that unanswered attempts do not keep it on the heap.
+   * Called once the read has its outcome, so that neither unanswered attempts nor a timer keep it
+   * on the heap.
    */
   synchronized void ended() {
     attempts.forEach(ReadAttempt::abandon);
+    cancelTimer();
+  }
+
+  private void after(long nanos, Inbox.Task task) {
+    cancelTimer();
+    timer = environment.schedule(nanos, task);
+  }
+
+  private void cancelTimer() {
+    if (timer != null) {
+      timer.cancel();
+    }
   }
 
   private Runnable rejection(Rejection rejection) {
@@ -141,7 +159,7 @@ final class PendingRead extends Addressed {
       return PendingRead::nothing;
     }
     if (step instanceof ReadPlan.Step.Pause pause) {
-      environment.schedule(pause.nanos(), () -> proceed(on, on.plan()::proceed));
+      after(pause.nanos(), () -> proceed(on, on.plan()::proceed));
       return PendingRead::nothing;
     }
     ReadPlan.Step.Finish finish = (ReadPlan.Step.Finish) step;
@@ -150,7 +168,7 @@ final class PendingRead extends Addressed {
     if (left > 0
         && Retries.isWorthwhile(finish.result())
         && attempts.stream().anyMatch(ReadAttempt::mayBeAnswered)) {
-      environment.schedule(left, () -> rejection);
+      after(left, () -> rejection);
       return PendingRead::nothing;
     }
     return rejection;
@@ -165,7 +183,13 @@ final class PendingRead extends Addressed {
       return;
     }
     ReadAttempt attempt = new ReadAttempt(client, replica, query.length(), patience, deadline);
-    attempts.removeIf(earlier -> !earlier.mayBeAnswered());
+    for (Iterator<ReadAttempt> all = attempts.iterator(); all.hasNext(); ) {
+      ReadAttempt earlier = all.next();
+      if (!earlier.mayBeAnswered()) {
+        earlier.abandon(); // It may still wait for its turn at the link.
+        all.remove();
+      }
+    }
     attempts.add(attempt);
     attempt.start(new Asked(on, to, replica));
   }

@@ -2,6 +2,7 @@ package org.raftactors.cluster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -9,9 +10,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.ActorPaths;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -68,6 +72,7 @@ class FollowingTest implements Routes, HostedGate {
   private volatile ClusterMap map =
       PlainMaps.of(0, 1, List.of(), PartitionTable.of(List.of(WHOLE)), 1);
   private ClientEngine client = client(EVER);
+  private volatile boolean isFirstRemote;
 
   @AfterEach
   void close() {
@@ -133,6 +138,33 @@ class FollowingTest implements Routes, HostedGate {
     publish(range(1, 4, 0, -1));
     tell(next(first, Read.class).replyTo(), new ReadResult.Answered<>(new byte[0], TOKEN));
     assertThat(read).succeedsWithin(LONG).isInstanceOf(ReadResult.Answered.class);
+  }
+
+  @Test
+  void readThatWaitsForItsLink_isNotSentToTheFormerOwner() {
+    Duration day = Duration.ofDays(1);
+    isFirstRemote = true;
+    client =
+        new ClientEngine(
+            KIT.system(),
+            new ClientSettings(day, 1_000, 1 << 20, day, day, day, day, day, Duration.ZERO, false),
+            this,
+            10_000);
+    int firstBudget = 64;
+    int reads = firstBudget + 10;
+    for (int i = 0; i < reads; i++) {
+      var unused = client.read(KEYS, UPPER, new byte[1], ReadLevel.LINEARIZABLE, day);
+    }
+    List<Read> sent = Stream.generate(() -> next(first, Read.class)).limit(firstBudget).toList();
+
+    publish(PARENT, CHILD);
+    for (int i = 0; i < reads; i++) {
+      next(second, Read.class);
+    }
+    var unused = client.read(KEYS, 7, new byte[2], ReadLevel.LINEARIZABLE, day);
+    sent.forEach(each -> tell(each.replyTo(), new WrongGeneration(WHOLE.id(), 0, 1, 2, false)));
+
+    assertThat(next(first, Read.class).query().length()).isEqualTo(2);
   }
 
   @Test
@@ -346,7 +378,25 @@ class FollowingTest implements Routes, HostedGate {
   @Override
   public Optional<ActorRef<RaftPartition.Command>> replica(
       PartitionId partition, ReplicaId replica) {
-    return Optional.of((partition.value() == 1 ? first : second).ref());
+    ActorRef<RaftPartition.Command> actor = (partition.value() == 1 ? first : second).ref();
+    return Optional.of(isFirstRemote && partition.value() == 1 ? remote(actor) : actor);
+  }
+
+  /** Returns a reference to a local actor whose path names another node. */
+  @SuppressWarnings("unchecked") // The proxy has the types of its target.
+  private static <M> ActorRef<M> remote(ActorRef<M> actor) {
+    ActorPath path = ActorPaths.fromString("pekko://other@127.0.0.1:1/user/replica");
+    return (ActorRef<M>)
+        Proxy.newProxyInstance(
+            ActorRef.class.getClassLoader(),
+            new Class<?>[] {ActorRef.class, InternalRecipientRef.class},
+            (proxy, method, arguments) ->
+                switch (method.getName()) {
+                  case "path" -> path;
+                  case "equals" ->
+                      arguments[0] instanceof ActorRef<?> ref && path.equals(ref.path());
+                  default -> method.invoke(actor, arguments);
+                });
   }
 
   @Override
