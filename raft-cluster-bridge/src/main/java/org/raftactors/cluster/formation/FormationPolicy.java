@@ -1,5 +1,6 @@
 package org.raftactors.cluster.formation;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,9 @@ import org.raftactors.cluster.NodeId;
  *       are heard stays, or of two equal clusters that with the leader of partition 1 in the
  *       highest term. The other nodes give way one at a time, each after a grace: they restart, and
  *       join.
+ *   <li>Pekko ignores the gossip of a member that it does not know. Two nodes are therefore in one
+ *       cluster only if they list each other, or if a chain of such nodes connects them. A node
+ *       whose contact has died right after the join lists all members, but is alone.
  * </ul>
  */
 public final class FormationPolicy {
@@ -137,24 +142,23 @@ public final class FormationPolicy {
    * @param now monotonic nanoseconds
    */
   public List<NodeId> apart(ClusterView own, long now) {
+    heard.values().removeIf(each -> now - each.at() > presence);
+    List<ClusterView> together = clusters(own).get(own.incarnation());
     heard.forEach(
         (node, last) -> {
-          if (own.standing() == ClusterView.Standing.MEMBER && isApart(own, last.view())) {
+          if (together != null
+              && last.view().standing() == ClusterView.Standing.MEMBER
+              && !together.contains(last.view())) {
             apartSince.putIfAbsent(node, now);
           } else {
             apartSince.remove(node);
           }
         });
-    apartSince.keySet().removeIf(node -> !isHeard(node, now));
+    apartSince.keySet().retainAll(heard.keySet());
     return apartSince.entrySet().stream()
-        .filter(each -> now - each.getValue() >= splitGrace)
+        .filter(each -> now - each.getValue() >= grace(own, each.getKey()))
         .map(Map.Entry::getKey)
         .toList();
-  }
-
-  private boolean isHeard(NodeId node, long now) {
-    Heard last = heard.get(node);
-    return last != null && now - last.at() <= presence;
   }
 
   private Decision joinOrForm(ClusterView own, long now) {
@@ -194,39 +198,69 @@ public final class FormationPolicy {
     if (splitSince < 0) {
       splitSince = now;
     }
-    return now - splitSince >= splitGrace ? new Decision.Restart(elsewhere.get()) : STAY;
+    return now - splitSince >= grace(own, elsewhere.get())
+        ? new Decision.Restart(elsewhere.get())
+        : STAY;
   }
 
   /** A node of the cluster that stays, if this node is not in that cluster and is next to go. */
   private Optional<NodeId> givesWayTo(ClusterView own) {
-    List<ClusterView> all =
-        Stream.concat(Stream.of(own), heard.values().stream().map(Heard::view))
-            .filter(view -> view.standing() == ClusterView.Standing.MEMBER)
-            .toList();
-    if (all.stream().noneMatch(view -> isApart(own, view))) {
-      return Optional.empty();
-    }
+    Map<String, List<ClusterView>> clusters = clusters(own);
+    Function<ClusterView, List<ClusterView>> clusterOf =
+        view -> Objects.requireNonNull(clusters.get(view.incarnation()));
+    List<ClusterView> all = members(own);
     ClusterView stays =
         Collections.max(
             all,
-            Comparator.comparingLong(
-                    (ClusterView view) -> all.stream().filter(each -> !isApart(view, each)).count())
+            Comparator.comparingLong((ClusterView view) -> clusterOf.apply(view).size())
                 .thenComparingLong(ClusterView::leads)
                 .thenComparing(ClusterView::incarnation));
+    List<ClusterView> going =
+        all.stream().filter(view -> !clusterOf.apply(stays).contains(view)).toList();
     boolean isNext =
-        all.stream()
-            .filter(view -> isApart(view, stays))
+        going.stream()
             .min(Comparator.comparing(ClusterView::incarnation))
             .filter(own::equals)
             .isPresent();
-    return heard.keySet().stream()
-        .filter(node -> isNext && Objects.requireNonNull(heard.get(node)).view().equals(stays))
-        .findAny();
+    return heard.keySet().stream().filter(node -> isNext && viewOf(node).equals(stays)).findAny();
   }
 
-  private static boolean isApart(ClusterView own, ClusterView other) {
-    return other.standing() == ClusterView.Standing.MEMBER
-        && !own.members().contains(other.incarnation())
-        && !other.members().contains(own.incarnation());
+  private ClusterView viewOf(NodeId node) {
+    return Objects.requireNonNull(heard.get(node)).view();
+  }
+
+  private List<ClusterView> members(ClusterView own) {
+    return Stream.concat(Stream.of(own), heard.values().stream().map(Heard::view))
+        .filter(view -> view.standing() == ClusterView.Standing.MEMBER)
+        .toList();
+  }
+
+  /** Returns for the incarnation of each member the members that its gossip reaches. */
+  private Map<String, List<ClusterView>> clusters(ClusterView own) {
+    Map<String, List<ClusterView>> clusters = new TreeMap<>();
+    List<ClusterView> left = new ArrayList<>(members(own));
+    while (!left.isEmpty()) {
+      List<ClusterView> cluster = new ArrayList<>(List.of(left.remove(0)));
+      for (int i = 0; i < cluster.size(); i++) {
+        ClusterView one = cluster.get(i);
+        clusters.put(one.incarnation(), cluster);
+        List<ClusterView> partners =
+            left.stream().filter(other -> lists(one, other) && lists(other, one)).toList();
+        cluster.addAll(partners);
+        left.removeAll(partners);
+      }
+    }
+    return clusters;
+  }
+
+  /** If only one of two nodes lists the other, a join may still be under way. */
+  private long grace(ClusterView own, NodeId node) {
+    return lists(own, viewOf(node)) || lists(viewOf(node), own)
+        ? Math.max(splitGrace, joinPatience)
+        : splitGrace;
+  }
+
+  private static boolean lists(ClusterView view, ClusterView member) {
+    return view.members().contains(member.incarnation());
   }
 }

@@ -2,6 +2,7 @@ package org.raftactors.cluster.formation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -173,10 +174,36 @@ class FormationPolicyTest {
     assertThat(policy.decide(member("1", 0, "1"), 60)).isEqualTo(STAY);
   }
 
+  /** The contact of node 3 has died before it told anybody, and the others ignore strangers. */
+  @Test
+  void memberThatNoOtherMemberLists_givesWay_afterTheTimeOfAJoin() {
+    ClusterView stranded = member("1", 7, "1", "2", "3", "dead");
+    List<Decision> decisions = new ArrayList<>();
+    for (long now : List.of(1L, 60L, 101L)) {
+      policy.heard(TWO, member("2", 0, "2", "3", "dead"), now);
+      policy.heard(THREE, member("3", 0, "2", "3", "dead"), now);
+      assertThat(policy.apart(stranded, now)).hasSize(now > 100 ? 2 : 0);
+      decisions.add(policy.decide(stranded, now));
+    }
+    assertThat(decisions).containsExactly(STAY, STAY, new Decision.Restart(THREE));
+  }
+
+  @Test
+  void membersThatDoNotKnowEachOther_areTogether_whenBothKnowAThird() {
+    ClusterView own = member("1", 0, "1", "2");
+    for (long now : List.of(1L, 200L)) {
+      policy.heard(TWO, member("2", 0, "1", "2", "3"), now);
+      policy.heard(THREE, member("3", 7, "2", "3"), now);
+      assertThat(policy.apart(own, now)).isEmpty();
+      assertThat(policy.decide(own, now)).isEqualTo(STAY);
+    }
+  }
+
   @Test
   void split_isForgotten_whenItHealsWithinTheGrace() {
     policy.heard(TWO, member("2", 7, "2"), 1);
     policy.decide(member("1", 0, "1"), 1);
+    policy.heard(TWO, member("2", 7, "1", "2"), 5);
     policy.decide(member("1", 0, "1", "2"), 5);
     policy.heard(TWO, member("2", 7, "2"), 60);
     assertThat(policy.decide(member("1", 0, "1"), 60)).isEqualTo(STAY);
