@@ -224,6 +224,7 @@ public sealed interface MoveStep {
     PartitionId id = partition.id();
     boolean replacesWorkingReplica =
         partition.replicas().stream()
+            .filter(each -> !partition.hasSuccessor(each))
             .anyMatch(each -> each.role() == ReplicaRole.LEAVING && sight.works(id, each));
     return sight.isLost(id, newcomer)
         || progress.overdue()

@@ -28,6 +28,9 @@ import org.raftactors.monitoring.SnapshotEffort;
  * <p>A new replica that makes no progress for {@code repair-after} is given up, and a repair then
  * tries another node. Each part of its snapshot that is written, checked, sent or restored counts
  * as progress, unless that work keeps beginning again.
+ *
+ * <p>A new replica that has failed on the node of its predecessor is given up at once. The
+ * predecessor cannot run while the move is open, and the partition may need it after a repair.
  */
 public final class MoveWatch {
 
@@ -68,6 +71,7 @@ public final class MoveWatch {
     long receivedBytes;
     int restarts;
     boolean restoring;
+    boolean hasFailedTrial;
 
     Stage(Move move, PartitionStatus leader, long now) {
       this.move = move;
@@ -178,6 +182,7 @@ public final class MoveWatch {
       return;
     } else if (follower.state() != PartitionStatus.State.RUNNING || !follower.detail().isEmpty()) {
       stage.applied.remove(follower.replica());
+      stage.hasFailedTrial |= follower.state() == PartitionStatus.State.FAILED;
       return;
     }
     stage.applied.put(follower.replica(), follower.appliedIndex());
@@ -276,10 +281,12 @@ public final class MoveWatch {
         .map(MappedReplica::id)
         .filter(voter -> stage.applied.getOrDefault(voter, -1L) < due)
         .forEach(lagging::add);
+    boolean blocksARepair =
+        stage.hasFailedTrial && partition.replicas().stream().anyMatch(partition::hasSuccessor);
     return new MoveProgress(
         lagging,
         stage.idleNanos >= STALL.toNanos(),
-        (idle >> Math.min(earlier, MOST_DOUBLINGS)) >= patienceNanos);
+        blocksARepair || (idle >> Math.min(earlier, MOST_DOUBLINGS)) >= patienceNanos);
   }
 
   /** Tells whether the open move of a partition has stalled, with more patience for a restore. */

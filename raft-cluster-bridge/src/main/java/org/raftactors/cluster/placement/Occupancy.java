@@ -259,6 +259,7 @@ final class Occupancy {
         voters.stream()
             .filter(voter -> !voter.equals(old) && loads.containsKey(voter.node()))
             .filter(voter -> !mustLeave(partition, voter))
+            .filter(voter -> Ability.of(partition.id(), voter, sight).stores())
             .count();
     return loads.containsKey(old.node())
         && !sight.lacks(partition.id(), old.node())

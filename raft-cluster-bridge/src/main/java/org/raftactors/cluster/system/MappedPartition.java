@@ -224,6 +224,14 @@ public record MappedPartition(
   }
 
   /**
+   * Tells whether a younger replica is on the node of a replica. Only the younger replica runs, so
+   * what that node reports about the partition says nothing about the older replica.
+   */
+  public boolean hasSuccessor(MappedReplica replica) {
+    return !replica.equals(replicaOn(replica.node()));
+  }
+
+  /**
    * Identity of a replica for its actor, its journal and its snapshots. That of a split's child
    * names no voters, so that it cannot campaign without the state.
    *

@@ -1,0 +1,122 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.nodesim.clients.Clients;
+import org.raftactors.cluster.nodesim.machine.Application;
+import org.raftactors.cluster.nodesim.machine.Application.Defect;
+import org.raftactors.cluster.nodesim.machine.Application.Symptom;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
+import org.raftactors.cluster.nodesim.machine.Room;
+
+/**
+ * A failed replica is replaced on its own node, because no other node is free. The failed replica
+ * cannot run again while that move is open.
+ */
+@Tag("long")
+class RenewalsTest {
+
+  private static final int REPAIR_AFTER = 20;
+
+  private SteeredCluster cluster;
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void failedReplica_isRenewed_whileAnotherVoterIsLost() {
+    start(5);
+    writeAllKeys();
+    cluster.pass(1);
+    cluster.node(5).kill();
+    cluster.pass(REPAIR_AFTER);
+    Machine first = cluster.node(1);
+    String journal = first.process().clusterId() + "|1|1";
+    first.kill();
+    first.device().forget(first.disk().path(NodeConfiguration.DIRECTORY), journal);
+    first.start();
+    cluster.pass(10);
+    assertThat(cluster.findings("replica-failed")).isNotEmpty();
+
+    cluster.pass(2 * REPAIR_AFTER);
+
+    assertThat(cluster.findings("replica-failed")).isEmpty();
+  }
+
+  @Test
+  void correctedReplica_servesAgain_whenItsSuccessorHasFailedAndAnotherDiskIsFull() {
+    start(3);
+    failTheReplicasOfTheFirstNode();
+    assertThat(cluster.world.runUntil(this::isMoving, Duration.ofMinutes(1))).isTrue();
+    cluster.pass(8);
+    fillTheSecondDisk();
+
+    correctTheFirstNode();
+  }
+
+  @Test
+  void renewal_doesNotBegin_whileTheOtherVotersCannotStoreIt() {
+    start(3);
+    failTheReplicasOfTheFirstNode();
+    fillTheSecondDisk();
+    cluster.pass(2 * REPAIR_AFTER);
+
+    assertThat(isMoving()).isFalse();
+    correctTheFirstNode();
+  }
+
+  private void start(int nodes) {
+    Map<String, Object> settings =
+        Map.of(Application.SETTING, true, "raft-actors.node.repair-after", REPAIR_AFTER + "s");
+    cluster = new SteeredCluster(nodes, settings).start();
+    cluster.ask(cluster.node(1), node -> node.cluster().replicate(nodes));
+    cluster.pass(5);
+  }
+
+  private void failTheReplicasOfTheFirstNode() {
+    Defect defect = new Defect(Symptom.THROWS, List.of("apply", "create")::contains, false);
+    cluster.node(1).application().spoil(defect);
+    writeAllKeys();
+    cluster.pass(5);
+    assertThat(cluster.findings("replica-failed")).isNotEmpty();
+  }
+
+  private boolean isMoving() {
+    return cluster.node(3).process().partitions().stream()
+        .anyMatch(each -> each.plan().isPresent());
+  }
+
+  private void fillTheSecondDisk() {
+    cluster.node(2).room().ofTheStore().setFreeSpace(Room.RESERVE / 4);
+    cluster.pass(3);
+    writeAllKeys();
+  }
+
+  private void writeAllKeys() {
+    for (String key : Clients.KEYS) {
+      var unused = cluster.clients.write(cluster.node(3).process(), key);
+    }
+  }
+
+  private void correctTheFirstNode() {
+    Machine first = cluster.node(1);
+    first.application().correct();
+    first.kill();
+    first.start();
+    cluster.pass(30);
+    for (String key : Clients.KEYS) {
+      assertThat(cluster.answer(cluster.clients.write(cluster.node(3).process(), key)))
+          .as(key + " is written")
+          .isTrue();
+    }
+  }
+}
