@@ -26,10 +26,11 @@ import org.raftactors.cluster.balance.BalanceMessage.Polled;
 import org.raftactors.cluster.balance.BalanceMessage.Reply;
 import org.raftactors.cluster.balance.BalanceMessage.Verdict;
 import org.raftactors.cluster.balance.BalanceMessage.Willingness;
-import org.raftactors.cluster.balance.LeaderReport.DiskSample;
 import org.raftactors.cluster.balance.LeaderReport.Traits;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.disk.DiskVerdict;
+import org.raftactors.cluster.disk.DiskWatch;
+import org.raftactors.cluster.disk.DiskWatch.DiskSample;
 import org.raftactors.cluster.disk.NodeCondition;
 import org.raftactors.cluster.explain.SteeringFacts;
 import org.raftactors.cluster.settings.BalanceSettings;
@@ -190,7 +191,7 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
         new DiskWatch.Reading(totals.batches(), totals.writeNanos(), totals.bytes(), now()),
         others);
     showOwnPart();
-    SteeringFacts.SlowDisk slow = disk.verdict().orElse(null);
+    DiskWatch.SlowDisk slow = disk.verdict().orElse(null);
     if (slow != null && !wasSlow) {
       monitor.report(
           Level.WARN,

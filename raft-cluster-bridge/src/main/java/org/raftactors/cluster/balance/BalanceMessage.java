@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.disk.DiskWatch.DiskSample;
 import org.raftactors.cluster.state.LeaderPreference;
 
 /** Messages between the node that plans and all nodes. Nodes of the first release are sent none. */
@@ -24,7 +25,7 @@ public sealed interface BalanceMessage {
    *
    * @param otherDisks the measurements of all nodes but the receiver
    */
-  record Briefing(LeaderPreference preference, List<LeaderReport.DiskSample> otherDisks) {}
+  record Briefing(LeaderPreference preference, List<DiskSample> otherDisks) {}
 
   /**
    * Asks a node whether an operator may give it a leadership. Nodes of release 0.2.0 are not asked.

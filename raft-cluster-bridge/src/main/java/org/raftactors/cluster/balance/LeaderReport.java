@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.disk.DiskWatch.DiskSample;
 
 /**
  * The leaders on one node. Load is counted in log entries per second.
@@ -33,13 +34,6 @@ public record LeaderReport(
    * @param disk its latest measurement; empty if it has hardly written of late
    */
   public record Traits(String preferredZone, boolean slow, Optional<DiskSample> disk) {}
-
-  /**
-   * The writes of a node's store during some seconds.
-   *
-   * @param syncMicros the mean duration of a write with its sync
-   */
-  public record DiskSample(long syncMicros, long bytesPerSecond) {}
 
   LeaderReport with(Traits own) {
     return new LeaderReport(node, number, count, load, measured, movable, Optional.of(own));

@@ -8,6 +8,19 @@ import java.util.Arrays;
  * the other nodes. The verdicts are ordered by how well the node can lead, beginning with the best.
  * A verdict is advice, and decides about no quorum.
  *
+ * <p>{@link OwnDisk} gives the verdict. It knows three ways in which a disk can be slow:
+ *
+ * <ul>
+ *   <li>The disk is {@link #SLUGGISH} if {@link DiskWatch} finds its syncs much slower than those
+ *       of the other nodes. Leader balancing then moves the node's leaderships away.
+ *   <li>The disk is also {@link #SLUGGISH} if its syncs take {@link #SLUGGISH_SYNC} on average.
+ *       That alone moves nothing, but {@code explain} warns.
+ *   <li>The disk is {@link #SLOW} if its syncs take a quarter of an election timeout on average,
+ *       and at least {@link #SLUGGISH_SYNC}. It is also slow while one write has been in flight for
+ *       {@link #HANGING_WRITE}, and for twice the usual time. Routing, placement and hand-over then
+ *       avoid the node.
+ * </ul>
+ *
  * <p>As its disk fills, a node passes through three stages:
  *
  * <ul>

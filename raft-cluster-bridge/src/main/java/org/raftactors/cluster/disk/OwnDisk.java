@@ -14,7 +14,7 @@ public final class OwnDisk {
   /**
    * The figures of the store at one time.
    *
-   * @param slowerThanPeers true if the balancing of leaders finds the other disks much faster
+   * @param slowerThanPeers true if {@link DiskWatch} finds the other disks much faster
    */
   public record Reading(
       RocksDbCounters counters, StorePressure pressure, boolean open, boolean slowerThanPeers) {}

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.disk.DiskWatch.SlowDisk;
 import org.raftactors.cluster.explain.Group.Member;
 import org.raftactors.cluster.placement.EvenVoters;
 import org.raftactors.cluster.system.MappedNode;
@@ -32,7 +33,7 @@ record SteeringRules(Survey survey, List<Group> groups, Findings findings) {
     }
   }
 
-  private void slowDisk(NodeId node, SteeringFacts.SlowDisk slow) {
+  private void slowDisk(NodeId node, SlowDisk slow) {
     if (groups.stream()
         .flatMap(group -> group.members().stream())
         .map(Member::node)

@@ -1,20 +1,20 @@
-package org.raftactors.cluster.balance;
+package org.raftactors.cluster.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.cluster.balance.BalanceModel.SECOND;
 
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.balance.DiskWatch.Reading;
-import org.raftactors.cluster.balance.LeaderReport.DiskSample;
+import org.raftactors.cluster.disk.DiskWatch.DiskSample;
+import org.raftactors.cluster.disk.DiskWatch.Reading;
 import org.raftactors.cluster.settings.BalanceSettings;
 
 class DiskWatchTest {
+  private static final long SECOND = 1_000_000_000L;
   private static final long MIB = 1 << 20;
 
-  private DiskWatch watch = new DiskWatch(BalanceModel.DEFAULTS);
+  private DiskWatch watch = new DiskWatch(BalanceSettings.read(ConfigFactory.defaultReference()));
   private Reading totals = new Reading(0, 0, 0, 0);
   private long bytesPerSecond = 1_000;
   private long otherBytesPerSecond = 100;

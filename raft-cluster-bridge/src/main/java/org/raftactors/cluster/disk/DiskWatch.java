@@ -1,18 +1,18 @@
-package org.raftactors.cluster.balance;
+package org.raftactors.cluster.disk;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.cluster.balance.LeaderReport.DiskSample;
-import org.raftactors.cluster.explain.SteeringFacts.SlowDisk;
 import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.util.BackOff;
 
 /**
  * Decides whether the disk of this node is much slower than the disks of the other nodes. It only
- * looks at writes that happen anyway. The node keeps this verdict itself, so the verdict outlasts a
- * change of the node that plans. The class is pure, and times are monotonic nanoseconds from 0.
+ * looks at writes that happen anyway. The polls of leader balancing bring the samples of the other
+ * nodes, and {@link OwnDisk} makes the result a part of its verdict. The node keeps the result
+ * itself, so the result outlasts a change of the node that plans. The class is pure, and times are
+ * monotonic nanoseconds from 0.
  *
  * <p>A sample is the mean duration of the syncs in about 5 s. It is slow if the syncs took at least
  * {@code slow-disk-sync-time}, and {@code slow-disk-ratio} times as long as on more than half of
@@ -21,10 +21,28 @@ import org.raftactors.util.BackOff;
  * stayed below half of either limit for one {@code cool-down}, and each relapse doubles that time.
  * An idle node keeps its verdict until it has writes again, and a restart clears the verdict.
  */
-final class DiskWatch {
+public final class DiskWatch {
 
   /** The totals of a store at one time. */
-  record Reading(long syncs, long syncNanos, long bytes, long at) {}
+  public record Reading(long syncs, long syncNanos, long bytes, long at) {}
+
+  /**
+   * The writes of a node's store during some seconds.
+   *
+   * @param syncMicros the mean duration of a write with its sync
+   */
+  public record DiskSample(long syncMicros, long bytesPerSecond) {}
+
+  /**
+   * The measurement because of which a node gives its leaderships away.
+   *
+   * @param syncMicros the mean duration of the node's syncs when they were last too slow
+   * @param peerSyncMicros the typical duration on the other nodes at that time
+   * @param recovering true if the latest syncs were fast enough again
+   * @param recoveryMillis the time for which the syncs must stay fast enough
+   */
+  public record SlowDisk(
+      long syncMicros, long peerSyncMicros, boolean recovering, long recoveryMillis) {}
 
   /** A sample covers at least this time, which is just below the default interval of polls. */
   private static final long SAMPLE_TIME = Duration.ofSeconds(4).toNanos();
@@ -55,14 +73,15 @@ final class DiskWatch {
   private long streakBeganAt;
   private long recoveredAt;
 
-  DiskWatch(BalanceSettings settings) {
+  /** Begins without samples. */
+  public DiskWatch(BalanceSettings settings) {
     this.settings = settings;
     this.longestRecovery = LONGEST_RECOVERY * settings.coolDown().toNanos();
     this.recovery = BackOff.of(settings.coolDown().toNanos(), longestRecovery);
   }
 
   /** Takes the present totals of the store, and the recent samples of the other nodes. */
-  void observe(Reading now, List<DiskSample> others) {
+  public void observe(Reading now, List<DiskSample> others) {
     lastOthers = others.isEmpty() ? lastOthers : others;
     Reading first = start;
     if (first == null) {
@@ -147,14 +166,14 @@ final class DiskWatch {
   }
 
   /** Returns the latest sample, unless it is too old to compare with. */
-  Optional<DiskSample> sample(long now) {
+  public Optional<DiskSample> sample(long now) {
     return start != null && now - start.at() < SAMPLE_LIFE
         ? Optional.ofNullable(sample)
         : Optional.empty();
   }
 
   /** Returns the measurement while the disk counts as slow. Without writes, it never changes. */
-  Optional<SlowDisk> verdict() {
+  public Optional<SlowDisk> verdict() {
     return Optional.ofNullable(verdict);
   }
 }
