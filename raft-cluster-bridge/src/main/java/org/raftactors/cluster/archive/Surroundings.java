@@ -16,9 +16,9 @@ import org.raftactors.cluster.settings.ArchiveSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.MapChanges;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.RollCall;
 import org.raftactors.cluster.state.SystemLeadership;
 import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
 import org.raftactors.process.ProcessEnvironment;
@@ -42,9 +42,7 @@ public record Surroundings(
 
   /** Returns the agents of this node and of the nodes that it hears. */
   List<ActorRef<ArchiveMessage.Request>> agents() {
-    return state.map().nodes().stream()
-        .filter(node -> node.standing() != NodeStanding.GONE)
-        .filter(node -> isSelf(node.id()) || state.presence().isPresent(node.id()))
+    return RollCall.ofPresent(state, state.map()).nodes().stream()
         .map(node -> addresses.<ArchiveMessage.Request>service(node, ArchiveAgent.NAME))
         .toList();
   }

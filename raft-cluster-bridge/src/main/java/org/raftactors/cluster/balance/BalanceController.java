@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -31,10 +31,11 @@ import org.raftactors.cluster.balance.BalanceMessage.Verdict;
 import org.raftactors.cluster.balance.BalanceStep.Transfer;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.settings.BalanceSettings;
-import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.RollCall;
 import org.raftactors.cluster.state.SystemLeadership;
+import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.event.Level;
@@ -138,43 +139,33 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
   }
 
   private Behavior<Command> poll(boolean detailed) {
+    boolean isInCharge = isInCharge();
+    RollCall asked =
+        RollCall.ofPresent(state, state.map())
+            .knownToRead(ClusterMap.MEMBERS_LEVEL)
+            .only(node -> isInCharge && Fitness.mayLead(node));
     agents.clear();
-    if (isInCharge()) {
-      for (RosterNode node : addresses.nodes(state.map())) {
-        if (isAsked(node.id())) {
-          agents.put(node.id(), addresses.service(node, BalanceAgent.NAME));
-        }
-      }
-    }
-    List<CompletableFuture<Optional<LeaderReport>>> asked =
-        agents.keySet().stream().map(node -> reportOf(node, detailed)).toList();
+    asked
+        .nodes()
+        .forEach(node -> agents.put(node.id(), addresses.service(node, BalanceAgent.NAME)));
     getContext()
         .pipeToSelf(
-            CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)),
-            (all, never) ->
+            asked.ask(node -> reportOf(node.id(), detailed)),
+            (answers, never) ->
                 new Reports(
-                    detailed, asked.stream().flatMap(each -> each.join().stream()).toList()));
+                    detailed, answers.values().stream().flatMap(Optional::stream).toList()));
     return this;
   }
 
-  private boolean isAsked(NodeId node) {
-    return Fitness.mayLead(state.map().node(node))
-        && state.presence().isPresent(node)
-        && state.releases().wasHeard(node)
-        && !state.releases().isFirstRelease(node);
-  }
-
   /** A node that is silent takes no part; it does not count as one that leads nothing. */
-  private CompletableFuture<Optional<LeaderReport>> reportOf(NodeId node, boolean detailed) {
+  private CompletionStage<Optional<LeaderReport>> reportOf(NodeId node, boolean detailed) {
     Optional<BalanceMessage.Briefing> briefing = Optional.of(traits.briefing(node));
     return DirectAsk.<BalanceAgent.Command, Polled>stage(
             Objects.requireNonNull(agents.get(node)),
             replyTo -> new Poll(detailed, replyTo, briefing),
             POLL_PATIENCE,
             getContext().getSystem())
-        .thenApply(polled -> polled.report().filter(report -> report.node().equals(node)))
-        .exceptionally(silence -> Optional.empty())
-        .toCompletableFuture();
+        .thenApply(polled -> polled.report().filter(report -> report.node().equals(node)));
   }
 
   private Behavior<Command> onReports(Reports polled) {

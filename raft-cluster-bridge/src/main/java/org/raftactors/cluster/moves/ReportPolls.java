@@ -7,21 +7,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.placement.NodeReport;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.placement.Usage;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.RollCall;
 import org.raftactors.cluster.status.FactsActor;
 import org.raftactors.cluster.status.FactsMessage;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.step.StepBound;
 
 /** Asks the nodes that are heard for their reports. Keeps nothing, and its stages never fail. */
@@ -52,9 +52,8 @@ public record ReportPolls(
   /** Asks the nodes of some partitions for the work of their replicas on snapshots. */
   public CompletionStage<Reports> efforts(List<MappedPartition> partitions) {
     return poll(
-        reachable().stream()
-            .filter(node -> partitions.stream().anyMatch(each -> each.replicaOn(node.id()) != null))
-            .toList(),
+        reachable()
+            .only(node -> partitions.stream().anyMatch(each -> each.replicaOn(node.id()) != null)),
         partitions.stream().map(MappedPartition::id).toList(),
         false);
   }
@@ -66,7 +65,7 @@ public record ReportPolls(
 
   /** A node that misses one page is not waited for again. */
   private CompletionStage<Map<PartitionId, Usage>> usage(
-      List<MappedNode> nodes, List<MappedPartition> rest, Map<PartitionId, Usage> found) {
+      RollCall nodes, List<MappedPartition> rest, Map<PartitionId, Usage> found) {
     if (rest.isEmpty()) {
       return CompletableFuture.completedStage(found);
     }
@@ -76,56 +75,43 @@ public record ReportPolls(
             reports -> {
               page.forEach(each -> found.put(each.id(), reports.usage(each)));
               return usage(
-                  nodes.stream().filter(node -> reports.of(node.id()).isPresent()).toList(),
+                  nodes.only(node -> reports.of(node.id()).isPresent()),
                   rest.subList(page.size(), rest.size()),
                   found);
             },
             system.executionContext());
   }
 
-  private Stream<MappedNode> present() {
-    return state.map().nodes().stream()
-        .filter(
-            node -> node.standing() != NodeStanding.GONE && state.presence().isPresent(node.id()));
+  private RollCall present() {
+    return RollCall.ofPresent(state, state.map());
   }
 
-  private List<MappedNode> reachable() {
-    return present()
-        .filter(
-            node ->
-                state.releases().wasHeard(node.id())
-                    && state.releases().level(node) >= ClusterMap.RESHAPE_LEVEL)
-        .toList();
+  private RollCall reachable() {
+    return present().knownToRead(ClusterMap.RESHAPE_LEVEL);
   }
 
   private CompletionStage<Reports> poll(
-      List<MappedNode> nodes, List<PartitionId> partitions, boolean outstanding) {
-    List<CompletableFuture<Optional<NodeReport>>> asked =
-        nodes.stream().map(node -> ask(node, partitions, outstanding)).toList();
-    return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new))
-        .thenApply(done -> asked.stream().flatMap(each -> each.join().stream()).toList())
-        .thenApply(reports -> new Reports(reports, reports.size() >= present().count()));
+      RollCall nodes, List<PartitionId> partitions, boolean outstanding) {
+    return nodes
+        .ask(node -> ask(node, partitions, outstanding), this::noteCondition)
+        .thenApply(answers -> answers.values().stream().flatMap(Optional::stream).toList())
+        .thenApply(reports -> new Reports(reports, reports.size() >= present().nodes().size()));
   }
 
-  private CompletableFuture<Optional<NodeReport>> ask(
+  private CompletionStage<Optional<NodeReport>> ask(
       MappedNode node, List<PartitionId> partitions, boolean outstanding) {
     return DirectAsk.<FactsMessage.Poll, FactsMessage.Polled>detached(
             addresses.service(node, FactsActor.NAME),
             replyTo -> new FactsMessage.Poll(partitions, outstanding, replyTo),
             PATIENCE,
             system)
-        .handle(
-            (polled, silence) ->
-                Optional.ofNullable(polled)
-                    .map(FactsMessage.Polled::report)
-                    .filter(report -> report.node().equals(node.id()))
-                    .map(this::noteCondition))
-        .toCompletableFuture();
+        .thenApply(
+            polled ->
+                Optional.of(polled.report()).filter(report -> report.node().equals(node.id())));
   }
 
   /** A report can tell of a bad disk before the next hello does. */
-  private NodeReport noteCondition(NodeReport report) {
-    state.presence().conditions().heard(report.node(), report.condition());
-    return report;
+  private void noteCondition(NodeId node, Optional<NodeReport> answer) {
+    answer.ifPresent(report -> state.presence().conditions().heard(node, report.condition()));
   }
 }

@@ -2,15 +2,16 @@ package org.raftactors.cluster.status;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
@@ -22,7 +23,6 @@ import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.explain.Diagnosis;
-import org.raftactors.cluster.explain.NodeAnswer;
 import org.raftactors.cluster.explain.Survey;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.Addresses;
@@ -30,6 +30,7 @@ import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeCommand.Report;
 import org.raftactors.cluster.state.NodeCommand.ReportRequest;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.RollCall;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -63,27 +64,24 @@ public final class ClusterReports {
         replicas.merge(replica.node(), 1, Integer::sum);
       }
     }
-    Map<MappedNode, CompletableFuture<Optional<Report>>> asked = new LinkedHashMap<>();
-    map.nodes().forEach(node -> asked.put(node, report(node).toCompletableFuture()));
-    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+    return RollCall.ofPresent(state, map)
+        .withoutFirstRelease()
+        .ask(this::report)
         .thenApply(
-            done -> {
-              List<Report> all =
-                  asked.values().stream().flatMap(each -> each.join().stream()).toList();
-              List<ClusterNode> nodes = new ArrayList<>();
-              asked.forEach(
-                  (node, report) ->
-                      nodes.add(
-                          describe(
-                              node,
-                              replicas.getOrDefault(node.id(), 0),
-                              report.join().map(own -> complete(node.id(), own, all)))));
-              return nodes;
-            });
+            reports ->
+                map.nodes().stream()
+                    .map(
+                        node ->
+                            describe(
+                                node,
+                                replicas.getOrDefault(node.id(), 0),
+                                Optional.ofNullable(reports.get(node.id()))
+                                    .map(own -> complete(node.id(), own, reports.values()))))
+                    .collect(Collectors.toList()));
   }
 
   /** A follower counts only entries that it has: its leaders know how many it lacks. */
-  private static ClusterNode.Report complete(NodeId node, Report own, List<Report> all) {
+  private static ClusterNode.Report complete(NodeId node, Report own, Collection<Report> all) {
     long missing =
         all.stream()
             .mapToLong(each -> each.missing().orElse(Map.of()).getOrDefault(node.value(), 0L))
@@ -101,25 +99,19 @@ public final class ClusterReports {
   public CompletionStage<Explanation> explain(Optional<PartitionId> only) {
     NodeId self = state.presence().self();
     List<MappedNode> nodes = toAsk(self);
-    Map<NodeId, CompletableFuture<NodeAnswer>> asked = new HashMap<>();
-    for (MappedNode node : nodes) {
-      asked.put(node.id(), new FactsInquiry(system, state, addresses, node, only).ask());
-    }
-    return CompletableFuture.allOf(asked.values().toArray(CompletableFuture[]::new))
+    return new RollCall(state, nodes)
+        .ask(node -> new FactsInquiry(system, state, addresses, node, only).ask())
         .thenApplyAsync(
-            done -> {
-              Map<NodeId, NodeAnswer> answers = new HashMap<>();
-              asked.forEach((node, answer) -> answers.put(node, answer.join()));
-              return Diagnosis.of(
-                  new Survey(
-                      self,
-                      ProcessEnvironment.of(system).now(),
-                      state.map(),
-                      nodes,
-                      answers,
-                      state.presence().announcements().all()),
-                  only);
-            },
+            answers ->
+                Diagnosis.of(
+                    new Survey(
+                        self,
+                        ProcessEnvironment.of(system).now(),
+                        state.map(),
+                        nodes,
+                        answers,
+                        state.presence().announcements().all()),
+                    only),
             system.executionContext());
   }
 
@@ -155,17 +147,12 @@ public final class ClusterReports {
         Optional.of(node.zone()).filter(zone -> !zone.isEmpty()));
   }
 
-  /** Does not wait for a node that has been silent, has left, or cannot read the question. */
-  private CompletionStage<Optional<Report>> report(MappedNode node) {
-    if (node.standing() == NodeStanding.GONE
-        || !state.presence().isPresent(node.id())
-        || state.releases().isFirstRelease(node.id())) {
-      return CompletableFuture.completedStage(Optional.empty());
-    }
-    ActorRef<NodeCommand> actor = addresses.service(node, Addresses.NODE);
+  private CompletionStage<Report> report(MappedNode node) {
     return DirectAsk.<NodeCommand, Report>detached(
-            actor, replyTo -> new ReportRequest(NodeCommand.VERSION, replyTo), PATIENCE, system)
-        .handle((report, failure) -> Optional.ofNullable(report));
+        addresses.service(node, Addresses.NODE),
+        replyTo -> new ReportRequest(NodeCommand.VERSION, replyTo),
+        PATIENCE,
+        system);
   }
 
   /** Answers for this node. */

@@ -16,7 +16,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -28,6 +27,7 @@ import org.raftactors.cluster.explain.ReplicaFacts;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.RollCall;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -104,10 +104,8 @@ final class MajoritySurvey {
               .ifPresent(problems::add);
           majority.leaderNode().ifPresent(node -> leaders.put(majority.partition().id(), node));
         };
-    List<MappedNode> telling = map.nodes().stream().filter(this::tellsFacts).toList();
-    CompletionStage<?> told =
-        all(telling.stream().map(state.isLarge() ? this::fetchAtRest : this::fetchDisk));
-    CompletionStage<?> done = state.isLarge() ? told : CompletableFuture.completedStage(telling);
+    CompletionStage<?> told = askForFacts();
+    CompletionStage<?> done = state.isLarge() ? told : CompletableFuture.completedStage(partitions);
     for (int from = 0; from < partitions.size(); from += BATCH.get()) {
       List<MappedPartition> batch =
           partitions.subList(from, Math.min(from + BATCH.get(), partitions.size()));
@@ -120,43 +118,33 @@ final class MajoritySurvey {
         last -> new ClusterReadiness(problems, leaders), ProcessEnvironment.of(system).executor());
   }
 
-  private boolean tellsFacts(MappedNode node) {
-    return state.presence().isPresent(node.id()) && !state.releases().isFirstRelease(node.id());
+  /**
+   * In a small cluster, only the facts of the node itself are needed, and not those of its
+   * replicas.
+   */
+  private CompletionStage<?> askForFacts() {
+    boolean isLarge = state.isLarge();
+    Optional<PartitionId> only = isLarge ? Optional.empty() : Optional.of(ClusterMap.SYSTEM);
+    return RollCall.ofPresent(state, map)
+        .withoutFirstRelease()
+        .ask(
+            node -> new FactsInquiry(system, state, addresses, node, only).ask(),
+            isLarge ? this::takeInAtRest : this::takeIn);
   }
 
-  private CompletionStage<Done> fetchDisk(MappedNode node) {
-    return new FactsInquiry(system, state, addresses, node, Optional.of(ClusterMap.SYSTEM))
-        .ask()
-        .thenApply(
-            answer -> {
-              takeIn(node.id(), answer);
-              return Done.getInstance();
-            });
-  }
-
-  private CompletionStage<Done> fetchAtRest(MappedNode node) {
-    return new FactsInquiry(system, state, addresses, node, Optional.empty())
-        .ask()
-        .thenApply(
-            answer -> {
-              Map<PartitionId, PartitionStatus> statuses = new HashMap<>();
-              answer.facts().replicas().stream()
-                  .map(ReplicaFacts::status)
-                  .filter(status -> status.deferred() || status.asleep())
-                  .forEach(status -> statuses.put(status.partition(), status));
-              atRest.put(node.id(), statuses);
-              takeIn(node.id(), answer);
-              // Without its facts, nothing shows that the store of a node is whole.
-              if (answer.kind() != NodeAnswer.Kind.TOLD
-                  || answer
-                      .facts()
-                      .disk()
-                      .filter(disk -> !disk.doubtfulEnd().isEmpty())
-                      .isPresent()) {
-                doubtful.add(node.id());
-              }
-              return Done.getInstance();
-            });
+  private void takeInAtRest(NodeId node, NodeAnswer answer) {
+    Map<PartitionId, PartitionStatus> statuses = new HashMap<>();
+    answer.facts().replicas().stream()
+        .map(ReplicaFacts::status)
+        .filter(status -> status.deferred() || status.asleep())
+        .forEach(status -> statuses.put(status.partition(), status));
+    atRest.put(node, statuses);
+    takeIn(node, answer);
+    // Without its facts, nothing shows that the store of a node is whole.
+    if (answer.kind() != NodeAnswer.Kind.TOLD
+        || answer.facts().disk().filter(disk -> !disk.doubtfulEnd().isEmpty()).isPresent()) {
+      doubtful.add(node);
+    }
   }
 
   private void takeIn(NodeId node, NodeAnswer answer) {
