@@ -1,20 +1,16 @@
 package org.raftactors.cluster.client;
 
-import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.Describe;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
-import org.raftactors.WakeUp;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.LaneId;
@@ -22,26 +18,23 @@ import org.raftactors.core.hosted.client.Lane;
 import org.raftactors.core.hosted.client.Request;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.sleep.WakeCause;
 
 /**
  * One sender's way to one {@link Owner}: gives a {@link HostedPipeline} its messages and its timer.
  * Guarded by the sender's lock. Without open calls it does no work.
  */
 final class HostedRoute implements HostedEffects, WriteLink.Waiter {
-  private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(1);
-
   final Owner owner;
   final HostedCalls calls;
 
   private final ClientEnvironment environment;
   private final BiFunction<HostedRoute, Runnable, Runnable> step;
   private final HostedPipeline pipeline;
+  private final PipelineTimer timer;
+  private final LeaderSearch search;
   private MappedPartition partition;
   private long usedAt;
   private boolean flushAsked;
-  private long timerAt = Long.MAX_VALUE;
-  private @Nullable Cancellable timer;
 
   /**
    * Makes one that has sent nothing.
@@ -59,6 +52,8 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
     this.owner = owner;
     this.calls = calls;
     this.step = step;
+    this.timer = new PipelineTimer(environment, () -> step.apply(this, this::ring));
+    this.search = new LeaderSearch(environment, partition.id(), this::sawLeader);
     this.pipeline =
         new HostedPipeline(
             environment.settings(), environment.maxBatchBytes(), environment.random(), calls, this);
@@ -124,21 +119,11 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
   }
 
   private void armTimer() {
-    long next = pipeline.nextDeadline();
-    if (next >= timerAt) {
-      return; // the armed one comes first, and then looks again
-    }
-    if (timer != null) {
-      timer.cancel();
-    }
-    timerAt = next;
-    timer =
-        environment.schedule(
-            Math.max(0, next - environment.now()), () -> step.apply(this, this::ring));
+    timer.arm(pipeline.nextDeadline());
   }
 
   private void ring() {
-    timerAt = Long.MAX_VALUE;
+    timer.rang();
     advance();
   }
 
@@ -204,34 +189,18 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
   @Override
   public void look(boolean everywhere) {
     if (everywhere) {
-      mapped().replicas().forEach(replica -> describe(replica.id()));
+      search.askAll();
     } else {
-      describe(nearest());
+      search.ask(nearest());
     }
   }
 
-  private void describe(ReplicaId id) {
-    replica(id)
-        .ifPresent(
-            replica ->
-                DirectAsk.<RaftPartition.Command, PartitionStatus>ask(
-                    replica, Describe::new, LOOK_TIMEOUT, environment, this::described, () -> {}));
-  }
-
-  private void described(PartitionStatus status) {
-    if (status.asleep()) { // it would never notice that its leader hangs
-      environment
-          .routes()
-          .forRequests(status.partition(), status.replica())
-          .ifPresent(replica -> replica.tell(new WakeUp(WakeCause.REQUEST)));
-    }
-    if (status.leaderPublished() && status.leader().isPresent()) {
-      later(
-          () -> {
-            pipeline.sawLeader(status.leader().get(), status.term(), environment.now());
-            armTimer();
-          });
-    }
+  private void sawLeader(ReplicaId leader, PartitionStatus status) {
+    later(
+        () -> {
+          pipeline.sawLeader(leader, status.term(), environment.now());
+          armTimer();
+        });
   }
 
   @Override

@@ -1,26 +1,21 @@
 package org.raftactors.cluster.client;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.Describe;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeBatch;
 import org.raftactors.RaftPartition;
-import org.raftactors.WakeUp;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.core.sleep.WakeCause;
 
 /**
  * One client's way to one {@link Owner}: runs a {@link ProposalPipeline}, guarded by this object's
@@ -33,7 +28,6 @@ import org.raftactors.core.sleep.WakeCause;
  */
 final class PartitionClient {
 
-  private static final Duration LOOK_TIMEOUT = Duration.ofSeconds(1);
   private static final long NEVER = Long.MAX_VALUE;
 
   final Owner owner;
@@ -42,6 +36,8 @@ final class PartitionClient {
   private final PartitionId partition;
   private final Runnable releasable;
   private final ProposalPipeline pipeline;
+  private final PipelineTimer timer;
+  private final LeaderSearch search;
   private long mapVersion;
   private ReplicaId nearest;
 
@@ -49,8 +45,6 @@ final class PartitionClient {
   private boolean hosted;
 
   private List<Runnable> completions = new ArrayList<>();
-  private long timerAt = Long.MAX_VALUE;
-  private @Nullable Cancellable timer;
   private boolean closed;
 
   /** Time until which it holds proposals back; {@link #NEVER} unless it has retired. */
@@ -76,6 +70,8 @@ final class PartitionClient {
     this.mapVersion = map.version();
     this.nearest = environment.standIns().nearest(partition);
     this.hosted = environment.routes().isHere(partition);
+    this.timer = new PipelineTimer(environment, this::ring);
+    this.search = new LeaderSearch(environment, partition.id(), this::sawLeader);
     this.pipeline =
         new ProposalPipeline(
             environment.settings(),
@@ -173,7 +169,7 @@ final class PartitionClient {
     if (over) {
       completions.add(0, releasable);
     }
-    armTimer(over ? NEVER : holdUntil);
+    timer.arm(closed ? NEVER : Math.min(over ? NEVER : holdUntil, pipeline.nextDeadline()));
     if (completions.isEmpty()) {
       return () -> {};
     }
@@ -202,23 +198,10 @@ final class PartitionClient {
     }
   }
 
-  private void armTimer(long latest) {
-    long next = closed ? NEVER : Math.min(latest, pipeline.nextDeadline());
-    if (next >= timerAt) {
-      return; // what is armed comes first, and then looks again
-    }
-    if (timer != null) {
-      timer.cancel();
-    }
-    timerAt = next;
-    timer = environment.schedule(Math.max(0, next - environment.now()), this::ring);
-  }
-
   private Runnable ring() {
     return step(
         () -> {
-          timerAt = Long.MAX_VALUE;
-          timer = null;
+          timer.rang();
           pipeline.tick(environment.now());
         });
   }
@@ -305,35 +288,17 @@ final class PartitionClient {
 
     @Override
     public void look() {
-      MappedPartition present = environment.routes().map().partition(partition);
-      if (present != null) {
-        present.replicas().forEach(replica -> describe(replica.id()));
-      }
+      search.askAll();
     }
 
     @Override
     public void lookHere() {
-      describe(nearest);
+      search.ask(nearest);
     }
 
     @Override
     public boolean isReshaping() {
       return environment.isReshaping(partition);
-    }
-
-    private void describe(ReplicaId replica) {
-      environment
-          .routes()
-          .forRequests(partition, replica)
-          .ifPresent(
-              ref ->
-                  DirectAsk.<RaftPartition.Command, PartitionStatus>ask(
-                      ref,
-                      Describe::new,
-                      LOOK_TIMEOUT,
-                      environment,
-                      PartitionClient.this::described,
-                      () -> {}));
     }
 
     private void answered(ProposalBatch batch, int first, List<ProposalResult<byte[]>> results) {
@@ -346,21 +311,9 @@ final class PartitionClient {
     }
   }
 
-  private void described(PartitionStatus status) {
-    if (status.asleep()) { // it would never notice that its leader hangs
-      environment
-          .routes()
-          .forRequests(status.partition(), status.replica())
-          .ifPresent(replica -> replica.tell(new WakeUp(WakeCause.REQUEST)));
-    }
-    if (status.leaderPublished() && status.leader().isPresent()) {
-      ReplicaId leader = status.leader().get();
-      boolean itself = status.replica().equals(leader);
-      environment
-          .inbox()
-          .put(
-              () ->
-                  step(() -> pipeline.sawLeader(leader, status.term(), itself, environment.now())));
-    }
+  private void sawLeader(ReplicaId leader, PartitionStatus status) {
+    boolean itself = status.replica().equals(leader);
+    Runnable input = () -> pipeline.sawLeader(leader, status.term(), itself, environment.now());
+    environment.inbox().put(() -> step(input));
   }
 }
