@@ -4,32 +4,25 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.RaftStreams;
-import org.raftactors.cluster.client.ApplicationHost;
 import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.post.NodePost;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.ApplicationCheck;
-import org.raftactors.cluster.state.NodeRoutes;
 import org.raftactors.cluster.state.NodeState;
 
 /** Makes the clients and streams of a node, for its main application and for named ones. */
 record NodeClients(
-    ActorSystem<?> system,
-    NodeSettings settings,
-    NodeHost host,
-    NodeRoutes routes,
-    NodeLifecycle lifecycle) {
+    ActorSystem<?> system, NodeSettings settings, NodeHost host, NodeLifecycle lifecycle) {
 
   <C, Q, R> RaftClient<C, Q, R> of(RaftApplication<C, Q, R> application) {
-    return new RaftClient<>(hostOf(application), engine(routes.forClients()), application.codecs());
+    return new RaftClient<>(hostOf(application), engine(host.routes()), application.codecs());
   }
 
   <C, Q, R> RaftClient<C, Q, R> of(NamedApplication<C, Q, R> named) {
-    ApplicationRoutes own = new ApplicationRoutes(routes.forClients(), named.name());
-    return new RaftClient<>(
-        new ApplicationHost(host, own), engine(own), named.application().codecs());
+    ApplicationRoutes own = new ApplicationRoutes(host, named.name());
+    return new RaftClient<>(own, engine(own), named.application().codecs());
   }
 
   /** Makes the ways of the node's relays, which have clients of their own. */
@@ -37,7 +30,7 @@ record NodeClients(
     return new NodePost(
         system,
         state,
-        routes.forClients(),
+        host,
         this::engine,
         name -> Objects.requireNonNull(lifecycle.applications()).get(name).codecs().command());
   }
@@ -55,7 +48,7 @@ record NodeClients(
   }
 
   <C> RaftStreams<C> streams(RaftApplication<C, ?, ?> application, Optional<String> name) {
-    return ApplicationHost.streams(
+    return ApplicationRoutes.streams(
         name.isEmpty() ? hostOf(application) : host, application.codecs().command(), name);
   }
 }

@@ -10,6 +10,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.ApplicationCheck;
 import org.raftactors.cluster.state.NodeState;
@@ -19,13 +20,16 @@ import org.raftactors.cluster.system.ClusterMap;
 /** A node as the host of clients and streams. Thread-safe. */
 final class NodeHost implements ClientHost {
   private final NodeState node;
+  private final Routes routes;
   private final ReplicaFinder replicas;
   private final Duration ordinary;
   private final Duration beforeCluster;
   private final @Nullable ApplicationCheck check;
 
-  NodeHost(NodeState node, ReplicaFinder replicas, NodeSettings settings, Config config) {
+  NodeHost(
+      NodeState node, Routes routes, ReplicaFinder replicas, NodeSettings settings, Config config) {
     this.node = node;
+    this.routes = routes;
     this.replicas = replicas;
     this.ordinary = settings.client().deadline();
     boolean alone = settings.roster().othersThan(settings.self()).isEmpty();
@@ -36,6 +40,7 @@ final class NodeHost implements ClientHost {
   /** Makes the host of one client of the main application. */
   NodeHost(NodeHost shared, ApplicationCheck check) {
     this.node = shared.node;
+    this.routes = shared.routes;
     this.replicas = shared.replicas;
     this.ordinary = shared.ordinary;
     this.beforeCluster = shared.beforeCluster;
@@ -54,6 +59,11 @@ final class NodeHost implements ClientHost {
     if (check != null) {
       check.check(command, bytes);
     }
+  }
+
+  @Override
+  public Routes routes() {
+    return routes;
   }
 
   @Override

@@ -13,7 +13,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadBack;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.cluster.client.ApplicationHost;
+import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.client.RequestKeys;
@@ -128,7 +128,7 @@ final class PlainRequests<C, Q, R> {
   }
 
   private MappedPartition find(PartitionId partition) {
-    ApplicationHost.checkOwner(host.map(), partition, Optional.empty());
+    ApplicationRoutes.checkOwner(host.map(), partition, Optional.empty());
     MappedPartition found = host.map().partitions().get(partition);
     if (found == null) {
       throw host.noSuchPartition(partition);

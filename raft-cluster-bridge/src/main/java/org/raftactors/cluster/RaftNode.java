@@ -183,8 +183,8 @@ public final class RaftNode implements Extension {
     this.local =
         new LocalReplicas(system, settings, state, placement, lifecycle, new AtomicReference<>());
     ReplicaFinder replicas = new ReplicaFinder(state, routes, lifecycle::changes);
-    NodeHost host = new NodeHost(state, replicas, settings, config);
-    this.clients = new NodeClients(system, settings, host, routes, lifecycle);
+    NodeHost host = new NodeHost(state, routes.forClients(), replicas, settings, config);
+    this.clients = new NodeClients(system, settings, host, lifecycle);
     Duration longestDrain = settings.reshape().waitForReaders();
     this.leaders =
         new RaftLeaders(

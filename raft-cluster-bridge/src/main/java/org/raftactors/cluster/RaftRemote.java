@@ -16,15 +16,14 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftStreams;
-import org.raftactors.cluster.client.ApplicationHost;
 import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.node.LastWrites;
 import org.raftactors.cluster.node.OperatorServer;
 import org.raftactors.cluster.node.RemotePreconditions;
 import org.raftactors.cluster.partitions.PartitionViews;
-import org.raftactors.cluster.remote.MainRoutes;
 import org.raftactors.cluster.remote.RemoteCluster;
+import org.raftactors.cluster.remote.RemoteHost;
 import org.raftactors.cluster.settings.RemoteSettings;
 import org.raftactors.cluster.state.NodeApplications;
 import org.raftactors.process.ProcessEnvironment;
@@ -117,7 +116,7 @@ public final class RaftRemote implements Extension {
     this.settings = ProcessEnvironment.of(system).call(() -> RemoteSettings.read(config));
     SettingNames.warn(config);
     this.cluster = new RemoteCluster(system, settings);
-    this.host = new RemoteHost(cluster, settings.client().deadline(), null);
+    this.host = new RemoteHost(cluster, settings.client().deadline(), "");
     if (system.classicSystem().settings().HasCluster()) {
       LastWrites.announce(system, Set::of);
     }
@@ -133,13 +132,15 @@ public final class RaftRemote implements Extension {
     var unused = cluster.replaced().thenAccept(this::onReplaced);
   }
 
-  private MainRoutes routesFor(Codecs<?, ?, ?> codecs) {
-    return new MainRoutes(
-        cluster.routes(), NodeApplications.commandType(codecs).map(Class::getName).orElse(""));
+  private ClientHost hostOf(Codecs<?, ?, ?> main) {
+    return new RemoteHost(
+        cluster,
+        host.deadline(),
+        NodeApplications.commandType(main).map(Class::getName).orElse(""));
   }
 
-  private ClientHost hostWith(MainRoutes routes) {
-    return new RemoteHost(cluster, host.deadline(), routes);
+  private <C, Q, R> RaftClient<C, Q, R> clientAt(ClientHost own, Codecs<C, Q, R> codecs) {
+    return new RaftClient<>(own, cluster.newEngine(own.routes()), codecs);
   }
 
   private void onReplaced(String reason) {
@@ -197,8 +198,7 @@ public final class RaftRemote implements Extension {
    *     partition
    */
   public <C, Q, R> RaftClient<C, Q, R> client(Codecs<C, Q, R> codecs) {
-    MainRoutes own = routesFor(codecs);
-    return new RaftClient<>(hostWith(own), cluster.newEngine(own), codecs);
+    return clientAt(hostOf(codecs), codecs);
   }
 
   /**
@@ -211,9 +211,7 @@ public final class RaftRemote implements Extension {
    * @return a client; its requests wait for the creation of the application, up to their deadlines
    */
   public <C, Q, R> RaftClient<C, Q, R> client(NamedApplication<C, Q, R> named) {
-    ApplicationRoutes own = new ApplicationRoutes(cluster.routes(), named.name());
-    return new RaftClient<>(
-        new ApplicationHost(host, own), cluster.newEngine(own), named.application().codecs());
+    return clientAt(new ApplicationRoutes(host, named.name()), named.application().codecs());
   }
 
   /**
@@ -224,7 +222,7 @@ public final class RaftRemote implements Extension {
    * @return streams that wait for the cluster, and fail after the clients have stopped
    */
   public <C> RaftStreams<C> streams(Codecs<C, ?, ?> codecs) {
-    return ApplicationHost.streams(hostWith(routesFor(codecs)), codecs.command(), Optional.empty());
+    return ApplicationRoutes.streams(hostOf(codecs), codecs.command(), Optional.empty());
   }
 
   /**
@@ -236,7 +234,7 @@ public final class RaftRemote implements Extension {
    * @return streams that wait for the cluster, and fail after the clients have stopped
    */
   public <C> RaftStreams<C> streams(NamedApplication<C, ?, ?> named) {
-    return ApplicationHost.streams(
+    return ApplicationRoutes.streams(
         host, named.application().codecs().command(), Optional.of(named.name()));
   }
 

@@ -14,7 +14,13 @@ import org.raftactors.cluster.system.ClusterMap;
  */
 public interface ClientHost {
 
-  /** Returns the cluster's map, or a provisional map while the cluster is not known yet. */
+  /** Returns the ways to the replicas, which are all that a {@link ClientEngine} needs. */
+  Routes routes();
+
+  /**
+   * Returns the cluster's map, or a provisional map while the cluster is not known yet. A node's
+   * {@link #routes} may go by a newer map that another node has sent.
+   */
   ClusterMap map();
 
   /** Returns the key space of {@link #map}. */

@@ -229,6 +229,11 @@ public final class GroupDirectory implements Routes, ClientHost {
   }
 
   @Override
+  public Routes routes() {
+    return this;
+  }
+
+  @Override
   public KeySpace keys() {
     return KEYS;
   }

@@ -24,6 +24,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
+import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.state.LevelGate;
 import org.raftactors.cluster.state.NodeState;
@@ -46,7 +47,7 @@ public final class NodePost {
   private static final int LEVEL = ClusterMap.FOURTH_RELEASE_LEVEL;
 
   private final NodeState state;
-  private final Routes routes;
+  private final ClientHost host;
   private final Function<Routes, ClientEngine> engines;
   private final Audit audit;
   private final Map<Optional<String>, NodeCarrier> carriers = new ConcurrentHashMap<>();
@@ -63,11 +64,11 @@ public final class NodePost {
   public NodePost(
       ActorSystem<?> system,
       NodeState state,
-      Routes routes,
+      ClientHost host,
       Function<Routes, ClientEngine> engines,
       Function<Optional<String>, Codec<?>> commands) {
     this.state = state;
-    this.routes = routes;
+    this.host = host;
     this.engines = engines;
     this.heaviestQuery =
         Math.min(
@@ -121,7 +122,7 @@ public final class NodePost {
 
   private NodeCarrier newCarrier(Optional<String> application) {
     Routes own =
-        application.<Routes>map(name -> new ApplicationRoutes(routes, name)).orElse(routes);
+        application.<Routes>map(name -> new ApplicationRoutes(host, name)).orElse(host.routes());
     ClientEngine engine = engines.apply(own);
     LevelGate gate = state.releases().gate();
     return new NodeCarrier(

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.cluster.client.ApplicationHost;
+import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.ClientHost;
 
@@ -21,9 +21,9 @@ public final class ClientLogs implements ProjectedLogs {
 
   public ClientLogs(ClientHost host, ClientEngine engine, Optional<PartitionId> only) {
     // The map of a named application's host lacks the closed plans, so the whole map is used.
-    ApplicationHost named = host instanceof ApplicationHost own ? own : null;
-    this.cluster = named == null ? host : named.cluster();
-    this.application = Optional.ofNullable(named).map(own -> own.routes().application());
+    ApplicationRoutes named = host instanceof ApplicationRoutes own ? own : null;
+    this.cluster = named == null ? host : named.process();
+    this.application = Optional.ofNullable(named).map(ApplicationRoutes::application);
     this.engine = engine;
     this.only = only;
   }
