@@ -274,7 +274,16 @@ public final class RaftClient<C, Q, R> {
     return new RaftSession<>(hosted, keys(), hosted.newSession().renewing());
   }
 
-  /** {@return a new session like {@link #renewingSession}, except that its expiry is final} */
+  /**
+   * Makes a session like {@link #renewingSession}, except that its expiry is final. Once the
+   * session has expired in any partition, all its further commands fail with {@link
+   * SessionExpiredException}.
+   *
+   * @return a new session
+   * @deprecated Use {@link #renewingSession}, which gives the same guarantees and survives a long
+   *     pause or outage. This method keeps working.
+   */
+  @Deprecated(since = "0.4.0")
   public RaftSession<C, R> session() {
     return new RaftSession<>(hosted, keys(), hosted.newSession());
   }

@@ -9,8 +9,8 @@ import org.raftactors.cluster.client.RequestKeys;
 
 /**
  * Proposes commands that are applied exactly once, and for each key in the order of the calls.
- * Obtained from {@link RaftClient#renewingSession} or {@link RaftClient#session}; used by many
- * threads, with many commands in flight.
+ * Obtained from {@link RaftClient#renewingSession}; used by many threads, with many commands in
+ * flight.
  *
  * <p><b>Outcomes.</b> A command is sent again until it is answered, across changes of the leader,
  * splits, merges and restarts of other nodes. It is {@code Unknown} only if its deadline passes,
@@ -27,9 +27,10 @@ import org.raftactors.cluster.client.RequestKeys;
  * raft-actors.node.client.exactly-once.session-time-to-live}. A {@linkplain
  * RaftClient#renewingSession renewing session} then opens itself again in that partition, and
  * resends the commands that were certainly not applied, in their order. A command that may have
- * been applied ends as {@code Unknown}. For a session from {@link RaftClient#session}, expiry is
- * final: its stages fail with {@link SessionExpiredException} from then on. No session outlives its
- * process; a request that must survive the process needs a {@link RequestId}.
+ * been applied ends as {@code Unknown}. For a session from the deprecated {@link
+ * RaftClient#session}, expiry is final: its stages fail with {@link SessionExpiredException} from
+ * then on. No session outlives its process; a request that must survive the process needs a {@link
+ * RequestId}.
  *
  * <p>A renewal takes up to two extra rounds of replication, and does not affect other partitions. A
  * final expiry affects all partitions. An idle session sends nothing, so it notices its expiry only

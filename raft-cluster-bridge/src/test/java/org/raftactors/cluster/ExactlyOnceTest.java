@@ -54,7 +54,7 @@ class ExactlyOnceTest {
     cluster.awaitReady();
     cluster.kill("n3");
     assertThat(cluster.get("n1").node().cluster().level()).isZero();
-    RaftSession<String, String> session = at("n1").session();
+    RaftSession<String, String> session = at("n1").renewingSession();
     assertThat(committed(session.propose("first", "first"))).as("a node is down").isEqualTo("1");
     start("n3");
 
@@ -102,7 +102,8 @@ class ExactlyOnceTest {
             () ->
                 cluster.get("n1").node().cluster().level()
                     == ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
-    CompletionStage<ProposalResult<String>> waiting = at("n1").session().propose("a", "a", HOUR);
+    CompletionStage<ProposalResult<String>> waiting =
+        at("n1").renewingSession().propose("a", "a", HOUR);
     cluster.down("n1");
     assertThat(done(waiting)).isInstanceOf(ProposalResult.Rejected.class);
   }

@@ -60,7 +60,7 @@ class FullTableBudgetTest {
                           found ->
                               found.code().equals("tables-full")
                                   && found.text().startsWith("n2 ")));
-      assertThat(done(client.session().propose("key", "a", NEVER)))
+      assertThat(done(client.renewingSession().propose("key", "a", NEVER)))
           .matches(FullTableBudgetTest::isRefused);
       assertThat(done(client.propose("key", "a", RequestId.of("first")))).isEqualTo(first);
       assertThat(done(client.propose("key", "a"))).isInstanceOf(ProposalResult.Committed.class);

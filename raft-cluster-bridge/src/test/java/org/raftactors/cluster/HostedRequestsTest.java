@@ -57,7 +57,7 @@ class HostedRequestsTest {
 
   @Test
   void session_appliesEqualCommandsEach() {
-    RaftSession<String, String> session = client.session();
+    RaftSession<String, String> session = client.renewingSession();
     CompletionStage<ProposalResult<String>> first = session.propose("account-7", "deposit");
     CompletionStage<ProposalResult<String>> second = session.propose("account-7", "deposit");
     assertThat(List.of(committed(first), committed(second))).containsExactly("1", "2");
@@ -83,13 +83,13 @@ class HostedRequestsTest {
   void typeNames_reachTheStateMachine() {
     RaftClient<String, String, String> typed = client.typed(command -> " of " + command);
     assertThat(committed(typed.propose("b", "b"))).isEqualTo("1 of b");
-    assertThat(committed(typed.session().proposeAll("b", List.of("b", "c", "b"))))
+    assertThat(committed(typed.renewingSession().proposeAll("b", List.of("b", "c", "b"))))
         .containsExactly("2 of b", "1 of c", "3 of b");
   }
 
   @Test
   void session_answersWhatIsInFlight_afterItIsClosed() {
-    RaftSession<String, String> session = client.session();
+    RaftSession<String, String> session = client.renewingSession();
     var tooLarge = session.propose("d", "d".repeat(9 << 20));
     var next = session.propose("d", "d");
     session.close();
@@ -126,7 +126,7 @@ class HostedRequestsTest {
     assertThatThrownBy(() -> client.prepare("g", "g", Duration.ZERO)).hasMessageContaining("PT0S");
     assertThatThrownBy(() -> client.setTimer("g", "t", Instant.MAX, "g"))
         .hasMessageContaining("9999");
-    assertThatThrownBy(() -> client.session().proposeAll("g", List.of()))
+    assertThatThrownBy(() -> client.renewingSession().proposeAll("g", List.of()))
         .hasMessageContaining("at least one");
   }
 
@@ -148,6 +148,7 @@ class HostedRequestsTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // released programs still call session()
   void expiry_isFinalOnlyForASessionThatDoesNotRenew(@TempDir Path other) {
     try (TestCluster brief = new TestCluster(other, "b").through(via())) {
       String settings =

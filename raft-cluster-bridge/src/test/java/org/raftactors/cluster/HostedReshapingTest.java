@@ -64,7 +64,7 @@ class HostedReshapingTest {
   @Test
   void requests_takeEffectOnce_overASplitAndAMerge() {
     List<RaftSession<String, String>> sessions =
-        cluster.all().stream().map(each -> each.client().session()).toList();
+        cluster.all().stream().map(each -> each.client().renewingSession()).toList();
     List<String> keys = keys("id");
     assertThat(committed(client.proposeAll(keys, keys, ID, LONG))).containsOnly("1");
     Runnable check = leaveOpen("split");
@@ -97,7 +97,7 @@ class HostedReshapingTest {
   void partitionByName_getsAllRequestsOfItsView_untilItIsRemoved() {
     RaftClient<String, String, String> jobs =
         client.forPartition(changed(partitions.create("jobs").thenCompose(partitions::whenDone)));
-    RaftSession<String, String> session = jobs.session();
+    RaftSession<String, String> session = jobs.renewingSession();
     assertThat(committed(session.propose("job", "job"))).isEqualTo("1");
     committed(jobs.commit(committed(jobs.prepare("job", "job", HOUR))));
     assertThat(done(jobs.read("job", "job", ReadLevel.LINEARIZABLE, LONG)))

@@ -46,7 +46,7 @@ class LaggingMapTest {
           .isInstanceOfSatisfying(
               ReadResult.Answered.class, read -> assertThat(read.result()).isEqualTo("before"));
       cluster.put("c", "key", "meanwhile");
-      try (RaftSession<String, String> session = cluster.get("c").client().session()) {
+      try (RaftSession<String, String> session = cluster.get("c").client().renewingSession()) {
         assertThat(done(session.propose("key", "key=after", LONG)))
             .isInstanceOf(ProposalResult.Committed.class);
       }

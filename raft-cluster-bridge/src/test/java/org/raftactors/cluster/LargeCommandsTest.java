@@ -48,7 +48,7 @@ class LargeCommandsTest {
             .isInstanceOfSatisfying(
                 ProposalResult.Rejected.class,
                 no -> assertThat(no.reason()).isEqualTo(RejectReason.TOO_LARGE));
-        try (RaftSession<String, String> session = client.session()) {
+        try (RaftSession<String, String> session = client.renewingSession()) {
           String mebibyte = value.substring(0, 1 << 20);
           assertThat(echoes(session.propose("k", "s=" + mebibyte, TestCluster.LONG), mebibyte))
               .isTrue();

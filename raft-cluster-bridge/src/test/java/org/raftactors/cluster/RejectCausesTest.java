@@ -170,7 +170,7 @@ class RejectCausesTest {
       for (int i = 0; i < 20; i++) {
         var unusedWrite = client.propose(bad, "a=1", LONG);
         var unusedWithId = client.propose(bad, "a=1", RequestId.of("id" + i), LONG);
-        var unusedInSession = client.session().propose(bad, "a=1", LONG);
+        var unusedInSession = client.renewingSession().propose(bad, "a=1", LONG);
         var unusedRead = client.read(bad, "a", ReadLevel.LINEARIZABLE, LONG);
       }
 

@@ -147,7 +147,8 @@ class RemoteClientTest {
             .findAny()
             .orElseThrow()
             .id();
-    assertThat(tokenOf(client.forPartition(jobs).session().propose("any", "job")).partition())
+    assertThat(
+            tokenOf(client.forPartition(jobs).renewingSession().propose("any", "job")).partition())
         .isEqualTo(jobs);
     var streams = remote.streams(Tally.APPLICATION.codecs());
     assertThat(done(streams.fromStart(jobs).runWith(Sink.head(), system)).commands())
@@ -161,7 +162,7 @@ class RemoteClientTest {
   private void namedApplicationsAreServed() {
     List<PartitionId> own =
         done(remote.partitions(NOTES, LONG)).stream().map(ClusterPartition::id).toList();
-    RaftSession<String, String> session = remote.client(NOTES).session();
+    RaftSession<String, String> session = remote.client(NOTES).renewingSession();
     var onNode = cluster.get("n3").node().client(NOTES);
     for (String key : KEYS) {
       assertThat(tokenOf(session.propose(key, key + "=note")).partition()).isIn(own);
@@ -172,7 +173,7 @@ class RemoteClientTest {
 
   private void aSessionFollowsASplitAndAMerge() {
     PartitionId first = new PartitionId(1);
-    RaftSession<String, String> session = client.session();
+    RaftSession<String, String> session = client.renewingSession();
     List<String> counts = new ArrayList<>();
     var split = CompletableFuture.runAsync(() -> complete(partitions -> partitions.split(first)));
     do {

@@ -147,7 +147,7 @@ final class ReshapedCluster implements AutoCloseable {
             .filter(key -> (isFirst || key.hashCode() % 2 == 0) && partitions.test(owner(key).id()))
             .toList();
     assertThat(keys).isNotEmpty();
-    try (RaftSession<String, String> session = nodes.all().get(0).client().session()) {
+    try (RaftSession<String, String> session = nodes.all().get(0).client().renewingSession()) {
       keys.stream()
           .map(key -> session.propose(key, key + "=" + text))
           .toList()

@@ -95,7 +95,7 @@ class ReshapedDataTest {
       old.join("n2", "", "n1");
       change(partitions, all -> all.split(p(3)));
       change(partitions, all -> all.create("ledger"));
-      done(ledger(old, "n1").session().propose("sum", "sum=7", LONG));
+      done(ledger(old, "n1").renewingSession().propose("sum", "sum=7", LONG));
       change(partitions, all -> all.move(p(3), new NodeId("n1"), new NodeId("n2")));
       try (InputStream stream = old.get("n1").node().backup(LONG)) {
         InputStream intoFirstSnapshot = new ByteArrayInputStream(stream.readNBytes(128));

@@ -147,7 +147,7 @@ class StreamsAndLeadersTest {
     var typed = client.typed(command -> command.substring(2));
     result(typed.proposeAll("k", List.of("k=1", "k=2"), RequestId.of("twice")));
     result(typed.proposeAll("k", List.of("k=1", "k=2"), RequestId.of("twice")));
-    try (RaftSession<String, String> session = client.session()) {
+    try (RaftSession<String, String> session = client.renewingSession()) {
       result(client.setTimer("k", "t", Instant.now().plus(hour), "k=replaced"));
       result(session.propose("k", "k=session"));
       result(client.rollBack(dropped));

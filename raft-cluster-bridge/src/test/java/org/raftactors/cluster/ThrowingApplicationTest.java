@@ -87,7 +87,7 @@ class ThrowingApplicationTest {
   @AfterEach
   void partitionServes() {
     PLANTED.clear();
-    assertThat(committed(client.session().propose("a", "next", LONG))).isEqualTo("next");
+    assertThat(committed(client.renewingSession().propose("a", "next", LONG))).isEqualTo("next");
   }
 
   @ParameterizedTest

@@ -145,7 +145,7 @@ class DiskMachineMistakesTest {
     assertRefused(client.commit(ticket), foreign);
     assertThat(cluster.await(client.rollBack(ticket)).resultOrThrow())
         .isInstanceOf(TicketOutcome.RolledBack.class);
-    try (RaftSession<String, String> session = client.session()) {
+    try (RaftSession<String, String> session = client.renewingSession()) {
       assertRefused(session.propose(key, both), foreign);
       cluster.await(session.propose(key, key)).resultOrThrow();
     }

@@ -185,7 +185,7 @@ class StockTest {
   private static void addOne(
       RaftClient<Stock.Add, String, Long> client, List<String> articles, long sum)
       throws Exception {
-    try (RaftSession<Stock.Add, Long> session = client.session()) {
+    try (RaftSession<Stock.Add, Long> session = client.renewingSession()) {
       for (var added :
           articles.stream()
               .map(each -> session.propose(each, new Stock.Add(each, 1), CEILING))

@@ -184,7 +184,7 @@ class DiskServiceTest {
   }
 
   private static void fill(Run run) {
-    try (var session = run.client().session()) {
+    try (var session = run.client().renewingSession()) {
       KEYS.stream()
           .map(key -> session.propose(key, new KvCommand.Put(key, valueOf(key))))
           .toList()

@@ -75,7 +75,7 @@ final class BenchmarkServer {
     this.firstCommits = new FirstCommits(system, node);
     this.partitionWriter = new PartitionWriter(node, client);
     this.openLoad =
-        new OpenLoad(mode == Mode.SESSION ? client.session()::propose : client::propose);
+        new OpenLoad(mode == Mode.SESSION ? client.renewingSession()::propose : client::propose);
   }
 
   /**
@@ -243,7 +243,7 @@ final class BenchmarkServer {
       return;
     }
     Function<String, ReadLevel> levels = levelOfKey(load.reads());
-    try (RaftSession<Sample, Long> session = client.session()) {
+    try (RaftSession<Sample, Long> session = client.renewingSession()) {
       ClientTarget.Writer writer = load.mode() == Mode.SESSION ? session::propose : client::propose;
       ClientTarget target = new ClientTarget(client, writer, levels);
       // A follower's client is compared with its actor reference, so both get the same generator.

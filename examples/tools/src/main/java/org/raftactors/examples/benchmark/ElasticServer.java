@@ -61,7 +61,7 @@ final class ElasticServer {
     node.start(application).toCompletableFuture().join();
     partitions = node.cluster().partitions();
     client = node.client(application);
-    session = client.session();
+    session = client.renewingSession();
     firstRange = partitions.list().get(0).range().orElseThrow();
   }
 

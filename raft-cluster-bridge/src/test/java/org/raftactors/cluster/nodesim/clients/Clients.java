@@ -364,6 +364,7 @@ public final class Clients {
         (name, known) -> known == null || known.isExpired() ? newSession(at, key) : known);
   }
 
+  @SuppressWarnings("deprecation") // released programs still call session()
   private RaftSession<String, String> newSession(Caller at, String key) {
     return sessions.size() % 2 == 0 ? at.client(key).renewingSession() : at.client(key).session();
   }

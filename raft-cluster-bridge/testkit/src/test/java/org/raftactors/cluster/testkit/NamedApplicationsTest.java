@@ -158,7 +158,7 @@ class NamedApplicationsTest {
     try (TestCluster cluster = builder().nodes(1).named(COUNTERS).start()) {
       RaftNode node = cluster.node(N1);
       var counters = cluster.client(N1, COUNTERS);
-      var session = counters.session();
+      var session = counters.renewingSession();
       for (String key : KEYS) {
         Add one = new Add(key, 1);
         assertThat(committed(cluster, session.propose(key, one))).isEqualTo(1);
