@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The answer to {@link ReadLog}.
+ * The answer to the deprecated {@link ReadLog}. New programs use {@link RaftStreams}.
  *
  * @param outcome kind of answer; only {@link Outcome#READ} brings commands
  * @param commands applied ones, in the order of the log, without gaps: entries between two of them

@@ -4,9 +4,9 @@ import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Reads one page of the commands that a replica has applied; {@link RaftStreams} follows a log
- * without further code. Entries without effect are left out. Any replica can be asked, each is at
- * another index; what one gives for an index, every other gives too.
+ * Reads one page of the commands that a replica has applied. Entries without effect are left out.
+ * Any replica can be asked, each is at another index; what one gives for an index, every other
+ * gives too.
  *
  * <p>A request also holds the log: until {@code holdFor} has passed, or the same reader asks again,
  * this replica keeps its log from {@code fromIndex} on, whatever snapshots it takes, up to {@code
@@ -17,14 +17,17 @@ import org.apache.pekko.actor.typed.ActorRef;
  * <p>To keep the hold, ask again within {@code holdFor}, from the {@link LogPage#nextIndex} of the
  * last page, even if that page was empty.
  *
- * @param reader name of who reads; one hold and one open request for each, up to {@code
- *     raft-actors.partition.log-readers} names
+ * @param reader name of who reads, of at most 200 characters; one hold and one open request for
+ *     each, up to {@code raft-actors.partition.log-readers} names
  * @param fromIndex the first index that is wanted, from 1
  * @param maxBytes maximum size of the commands, from 1; the replica may give less, but always one
  *     command or batch if there is one
- * @param holdFor time for which the log is held; zero ends this reader's hold
+ * @param holdFor time for which the log is held, at most 365 days; zero ends this reader's hold
  * @param replyTo gets the answer
+ * @deprecated Use {@link RaftStreams}, which fetches the pages, holds the log, and changes to
+ *     another replica after a failure. Replicas keep answering this message.
  */
+@Deprecated(since = "0.4.0")
 public record ReadLog(
     String reader, long fromIndex, int maxBytes, Duration holdFor, ActorRef<LogPage> replyTo)
     implements RaftPartition.Command, CborMessage {

@@ -32,6 +32,7 @@ import org.raftactors.stream.LogFeed;
  * incarnation, and who waits then is told so. Memory is bounded by the number of readers, each with
  * one request of bounded size.
  */
+@SuppressWarnings("deprecation") // released programs still send ReadLog
 final class LogReaders {
   private record Hold(long fromIndex, long since, long nanos) {
     boolean isInForce(long now) {

@@ -143,6 +143,7 @@ final class ReplicaLog implements FollowedLog {
     large.answerRead(request.replyTo(), page, bytes, later, later);
   }
 
+  @SuppressWarnings("deprecation") // released programs still send ReadLog
   void send(ReadLog request, LogPage page) {
     long bytes = 0;
     for (LoggedCommand command : page.commands()) {

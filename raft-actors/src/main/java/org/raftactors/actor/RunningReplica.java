@@ -239,6 +239,7 @@ final class RunningReplica<C, Q, R> {
     }
   }
 
+  @SuppressWarnings("deprecation") // released programs still send ReadLog
   private boolean fromClient(RaftPartition.Command message, long now) {
     if (message instanceof Propose propose) {
       proposalIntake.propose(core, propose, now);

@@ -105,6 +105,7 @@ final class StartGate {
   }
 
   /** A replica that has not started leads nothing, so a transfer does not need it. */
+  @SuppressWarnings("deprecation") // released programs still send ReadLog
   private static boolean needsReplica(RaftPartition.Command message) {
     return CoreAnswers.requestsIn(message) > 0
         || message instanceof ReadLog

@@ -309,6 +309,7 @@ class FencedRequestsTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation") // released programs still send ReadLog
   void readLog_givesEachChangeAPageOfItsOwn() {
     long end = history().get(2).index();
 

@@ -41,6 +41,7 @@ class LogReadersTest {
     return read(partition, at, reader, from, 500, holdFor);
   }
 
+  @SuppressWarnings("deprecation") // released programs still send ReadLog
   private static LogPage read(
       TestPartition partition,
       ReplicaId at,

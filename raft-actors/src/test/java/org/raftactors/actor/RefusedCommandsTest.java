@@ -102,6 +102,7 @@ class RefusedCommandsTest {
             });
   }
 
+  @SuppressWarnings("deprecation") // released programs still send ReadLog
   private List<String> streamed() {
     TestProbe<LogPage> probe = kit.createTestProbe();
     partition.ref(ONE).tell(new ReadLog("test", 1, 100_000, Duration.ZERO, probe.ref()));

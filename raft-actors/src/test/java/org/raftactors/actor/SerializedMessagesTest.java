@@ -32,6 +32,7 @@ class SerializedMessagesTest {
           """);
 
   @Test
+  @SuppressWarnings("deprecation") // released programs still send ReadLog
   void partition_works_whenEveryMessageIsSerialized() {
     TestPartition partition = TestPartition.started(kit, 3);
     for (int i = 0; i < 20; i++) {

@@ -28,6 +28,7 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 
 /** Which bytes become messages, and which do not. Damaged ones are the fuzz tests' matter. */
+@SuppressWarnings("deprecation") // released programs still send ReadLog
 class CborSerializerTest {
 
   private static ActorTestKit kit;

@@ -79,6 +79,7 @@ class ReleasedMessagesTest {
         Samples.fenced(ref()));
   }
 
+  @SuppressWarnings("deprecation") // released programs still send ReadLog
   private static List<Object> rare() {
     SnapshotResult.Stored stored = new SnapshotResult.Stored("s", 7, 3, 4096, "ab");
     LoggedCommand command = new LoggedCommand(9, 2, 77, new byte[] {1, 0, -1});

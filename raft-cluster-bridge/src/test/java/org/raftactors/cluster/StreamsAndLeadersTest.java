@@ -172,6 +172,7 @@ class StreamsAndLeadersTest {
   }
 
   /** Reads the smallest page. */
+  @SuppressWarnings("deprecation") // released programs still send ReadLog
   private static LogPage readLog(TestCluster.Running at, PartitionId partition, long from) {
     return done(
         AskPattern.<RaftPartition.Command, LogPage>ask(

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -38,14 +41,18 @@ class TicketOfficeTest {
         .isInstanceOfSatisfying(
             ReadResult.Answered.class, answer -> assertThat(answer.result()).isEqualTo(3L));
 
-    get(again.last("cheese")); // from here on its partition knows what is committed
-    List<String> desks = new ArrayList<>();
-    for (int partition = 1; partition <= 4; partition++) {
-      long next = get(again.audit(new PartitionId(partition), 1, take -> desks.add(take.desk())));
-      assertThat(get(again.audit(new PartitionId(partition), next, take -> desks.clear())))
-          .isEqualTo(next);
+    ActorSystem<Void> auditor =
+        ActorSystem.create(Behaviors.empty(), "auditor", ConfigFactory.defaultReference());
+    try {
+      Source<String, NotUsed> desks =
+          Source.range(1, 4)
+              .flatMapMerge(4, partition -> again.audit(new PartitionId(partition)))
+              .map(Tickets.Take::desk);
+      assertThat(get(desks.take(4).runWith(Sink.seq(), auditor)))
+          .containsExactlyInAnyOrder("meat", "meat", "cheese", "meat");
+    } finally {
+      auditor.terminate();
     }
-    assertThat(desks).containsExactlyInAnyOrder("meat", "meat", "cheese", "meat");
     get(again.stop());
   }
 

@@ -78,8 +78,6 @@ class LimitsPageTest {
       |---|---|
       | Readers of one replica's log | {raft-actors.partition.log-readers} (`log-readers`) |
       | Log that is kept for lagging readers | {raft-actors.partition.log-kept-for-readers-bytes} (`log-kept-for-readers-bytes`) |
-      | Time for which a reader can hold the log | {ReadLog#LONGEST_HOLD} |
-      | Name of a reader | {ReadLog#LONGEST_NAME} characters |
 
       ## Nodes and partitions
 

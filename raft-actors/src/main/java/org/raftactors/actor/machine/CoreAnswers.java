@@ -87,6 +87,7 @@ public final class CoreAnswers {
    * @param retryAfter when to try again
    * @param detail the same in words
    */
+  @SuppressWarnings("deprecation") // released programs still send ReadLog
   public static void refuse(
       RaftPartition.Command message,
       RejectCause cause,

@@ -267,6 +267,7 @@ class PurgeScenariosTest {
     return in(at, () -> at.client().propose("k", command));
   }
 
+  @SuppressWarnings("deprecation") // released programs still send ReadLog
   private ReadLog hold() {
     var nobody = cluster.first().process().system().<LogPage>ignoreRef();
     return new ReadLog("slow", 1, 100, Duration.ofMinutes(10), nobody);
