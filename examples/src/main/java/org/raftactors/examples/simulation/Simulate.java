@@ -8,6 +8,7 @@ import org.raftactors.testkit.simulation.Simulation;
 import org.raftactors.testkit.simulation.SimulationResult;
 
 /** Plays schedules until there are enough, the time is over, or one fails. */
+@SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
 public final class Simulate {
 
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);

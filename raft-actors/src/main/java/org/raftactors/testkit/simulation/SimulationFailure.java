@@ -5,7 +5,13 @@ import java.util.Objects;
 import org.raftactors.testkit.simulation.check.Violation;
 import org.raftactors.testkit.simulation.plan.Plan;
 
-/** A schedule that failed, and the smallest one that was found to fail alike. */
+/**
+ * A schedule that failed, and the smallest one that was found to fail alike.
+ *
+ * @deprecated This type belongs to the project's own tests of the protocol, and runs no code of an
+ *     application. Test a state machine with {@link org.raftactors.testkit.StateMachineSimulation}.
+ */
+@Deprecated(since = "0.4.0")
 public final class SimulationFailure {
 
   private static final int SHOWN_LINES = 400;

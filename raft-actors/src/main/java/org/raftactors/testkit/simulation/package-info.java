@@ -3,7 +3,8 @@
  * time, with every fault that the core must survive, from one seed.
  *
  * <p>{@link org.raftactors.testkit.simulation.Simulation} plays one schedule after the other; what
- * it finds, it makes small and explains.
+ * it finds, it makes small and explains. The types of this package are deprecated for applications,
+ * which use {@link org.raftactors.testkit.StateMachineSimulation}.
  */
 @NullMarked
 package org.raftactors.testkit.simulation;

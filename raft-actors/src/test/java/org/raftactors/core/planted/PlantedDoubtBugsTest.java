@@ -10,6 +10,7 @@ import org.raftactors.testkit.simulation.Simulation;
 import org.raftactors.testkit.simulation.check.Violation;
 
 /** Random schedules find the bugs in the handling of a journal with an unreadable end. */
+@SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
 class PlantedDoubtBugsTest {
 
   private static final Path FOLDER = Path.of("src", "test", "resources", "planted-doubt-bugs");

@@ -25,6 +25,7 @@ import org.raftactors.testkit.simulation.world.Trace;
  * Some thousand schedules of the core. A failure prints its seed and the smallest schedule that was
  * found to fail alike; {@code examples/bin/simulate} plays as many as one likes.
  */
+@SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
 class SimulationTest {
 
   private static final long SERIES = Long.getLong("simulation.series", 20261121);

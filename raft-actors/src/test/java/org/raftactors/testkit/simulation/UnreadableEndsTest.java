@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Counts the schedules that combine the unreadable end of a journal with other faults. */
+@SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
 class UnreadableEndsTest {
 
   private static final int SCHEDULES = 1_000;
