@@ -43,6 +43,10 @@ import org.raftactors.cluster.system.SystemCommand;
  *       such nodes out, and stops while they are the majority, because the system partition then
  *       has no leader.
  * </ul>
+ *
+ * <p>A node of 0.1.0 is served instead of being refused, because a refusal could not keep it out.
+ * It starts its replicas before it hears any other node, and their requests for votes and their
+ * appends look like those of 0.2.0. So it could lead partitions while the other nodes ignore it.
  */
 public final class Releases {
 
