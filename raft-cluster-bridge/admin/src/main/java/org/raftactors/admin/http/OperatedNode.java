@@ -19,7 +19,13 @@ import org.raftactors.cluster.StorageStatus;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 
-/** The node behind the routes. A stage that fails means the same as no answer at all. */
+/**
+ * The node behind the routes. A stage that fails means the same as no answer at all.
+ *
+ * <p>Tests replace the node to get answers that a real cluster hardly gives, such as an unknown
+ * outcome, and to compare the answers with those of release 0.1.0 value by value. A new route that
+ * needs neither can use {@link org.raftactors.cluster.RaftNode} directly.
+ */
 interface OperatedNode {
 
   /** The id of this node. */
