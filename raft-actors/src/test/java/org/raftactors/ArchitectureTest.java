@@ -83,6 +83,7 @@ class ArchitectureTest {
               "org.raftactors.actor..",
               "org.raftactors.codec..",
               "org.raftactors.link..",
+              "org.raftactors.loop..",
               "org.raftactors.snapshot..",
               "org.raftactors.backup..")
           .should()

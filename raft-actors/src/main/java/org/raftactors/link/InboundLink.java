@@ -3,21 +3,26 @@ package org.raftactors.link;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.channels.ClosedChannelException;
+import java.nio.channels.Channel;
+import java.nio.channels.Selector;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.DecodeException;
 import org.raftactors.codec.PeerFrames;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.UnknownTypeException;
+import org.raftactors.loop.Loops;
+import org.raftactors.loop.SocketReader;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The receiving side of a link: a thread of its own that reads, decodes, and passes on. It ends
- * with the connection, or when something comes that is no frame; the sender then opens another.
+ * The receiving side of a link. In each round, a loop lets it read one buffer, decode the frames,
+ * and pass them on. It ends with the connection, or when something comes that is no frame; the
+ * sender then opens another. The loop owns its buffers, but any thread may close it.
  */
-final class InboundLink implements Runnable {
+final class InboundLink implements SocketReader, Channel {
 
   private static final Logger logger = LoggerFactory.getLogger(InboundLink.class);
   private static final ThrottledLog throttled = new ThrottledLog(logger);
@@ -31,15 +36,22 @@ final class InboundLink implements Runnable {
   private final Consumer<InboundLink> onEnd;
   private final ByteBuffer in;
   private final ByteBuffer pong = ByteBuffer.allocateDirect(1);
+  private volatile @Nullable Selector selector;
+
+  /** A frame that does not fit into {@link #in}, and of which {@link #filled} bytes have come. */
+  private byte @Nullable [] unfinished;
+
+  private int filled;
+  private boolean pinged;
 
   /**
    * A link whose greeting was right.
    *
-   * @param wire blocking
+   * @param wire non-blocking
    * @param maxFrameBytes a longer frame ends the link
    * @param longFrames the budget of all links for frames that exceed their buffers
-   * @param receiver gets the messages, on the thread that runs this
-   * @param onEnd told at the end
+   * @param receiver gets the messages on the loop, so it must not block
+   * @param onEnd told at the end, perhaps more than once
    */
   InboundLink(
       Wire wire,
@@ -55,64 +67,98 @@ final class InboundLink implements Runnable {
     this.onEnd = onEnd;
   }
 
+  /** Lets one of the loops read this link from now on. */
+  void start(Loops loops) throws IOException {
+    selector = loops.watch(wire.channel(), this);
+  }
+
   @Override
-  public void run() {
+  public Next read() {
     try {
-      while (wire.read(in) >= 0) {
+      if (wire.read(in) >= 0) {
+        boolean wasFull = !in.hasRemaining();
         in.flip();
-        takeFrames();
+        boolean hasRoom = takeFrames();
         in.compact();
+        answerPing();
+        return !hasRoom ? Next.LATER : wasFull ? Next.AT_ONCE : Next.WHEN_READABLE;
       }
     } catch (DecodeException e) {
       throttled.error("a replication link brought what is no message, and is closed", e);
-    } catch (ClosedChannelException e) {
-      logger.debug("a replication link was closed");
     } catch (IOException e) {
       logger.debug("a replication link broke", e);
-    } finally {
-      close();
-      onEnd.accept(this);
     }
+    close();
+    return Next.WHEN_READABLE;
   }
 
-  void close() {
+  @Override
+  public boolean isOpen() {
+    return wire.channel().isOpen();
+  }
+
+  @Override
+  public void close() {
     try {
       wire.channel().close();
     } catch (IOException e) {
       logger.debug("a replication link could not be closed", e);
     }
+    Selector watching = selector;
+    if (watching != null) {
+      watching.wakeup(); // The other side learns of the closing only when the selector has.
+    }
+    longFrames.release(this);
+    onEnd.accept(this);
   }
 
-  private void takeFrames() throws IOException {
-    while (in.remaining() >= PeerFrames.LENGTH_BYTES) {
+  /** Returns false if the next frame is long, and there is no room for it yet. */
+  private boolean takeFrames() throws IOException {
+    while (fillUnfinished() && in.remaining() >= PeerFrames.LENGTH_BYTES) {
       int length = in.getInt(in.position());
       if (length < 0 || length > maxFrameBytes) {
         throw new DecodeException(
             "a frame of %d bytes, but the limit is %d (a higher pekko.remote.artery.advanced.maximum-frame-size raises it)"
                 .formatted(length, maxFrameBytes));
       }
-      if (in.remaining() - PeerFrames.LENGTH_BYTES < length
-          && length <= BUFFER_BYTES - PeerFrames.LENGTH_BYTES) {
-        return; // the rest comes with the next read
+      boolean isLong = length > BUFFER_BYTES - PeerFrames.LENGTH_BYTES;
+      if (!isLong && in.remaining() - PeerFrames.LENGTH_BYTES < length) {
+        return true; // the rest comes with the next read
+      }
+      if (isLong && !longFrames.claim(this, length, System.nanoTime())) {
+        return false;
       }
       in.position(in.position() + PeerFrames.LENGTH_BYTES);
       if (length == 0) {
-        answerPing();
-      } else if (length <= BUFFER_BYTES) {
-        takeMessage(frame(length));
+        pinged = true;
+      } else if (isLong) {
+        unfinished = new byte[length];
+        filled = 0;
       } else {
-        takeLongMessage(length);
+        byte[] frame = new byte[length]; // The entries in a frame keep its array.
+        in.get(frame);
+        takeMessage(frame);
       }
     }
+    return true;
   }
 
-  private void takeLongMessage(int length) throws IOException {
-    longFrames.claim(wire.channel(), length);
-    try {
-      takeMessage(frame(length));
-    } finally {
-      longFrames.release(wire.channel());
+  /** Returns false if a long frame still lacks bytes. */
+  private boolean fillUnfinished() throws IOException {
+    byte[] frame = unfinished;
+    if (frame == null) {
+      return true;
     }
+    int part = Math.min(frame.length - filled, in.remaining());
+    in.get(frame, filled, part);
+    filled += part;
+    if (filled < frame.length) {
+      return false;
+    }
+    unfinished = null;
+    longFrames.release(this);
+    takeMessage(frame);
+    return true;
   }
 
   /** A replica of a later release may say more than this one understands. */
@@ -130,29 +176,17 @@ final class InboundLink implements Runnable {
     receiver.accept(message);
   }
 
-  /** Each frame has an array of its own, which the entries in it keep. */
-  private byte[] frame(int length) throws IOException {
-    byte[] bytes = new byte[length];
-    int there = Math.min(length, in.remaining());
-    in.get(bytes, 0, there);
-    ByteBuffer rest = ByteBuffer.wrap(bytes).position(there);
-    while (rest.position() < length) {
-      // The JDK reads through a direct buffer of the size that is asked for, and keeps that.
-      rest.limit(Math.min(bytes.length, rest.position() + BUFFER_BYTES));
-      if (wire.read(rest) < 0) {
-        throw new ClosedChannelException();
-      }
-    }
-    return bytes;
-  }
-
+  /** A sender awaits each answer before its next ping, so the socket always has room for it. */
   private void answerPing() throws IOException {
+    if (!pinged) {
+      return;
+    }
+    pinged = false;
     if (wire.isOutdated()) {
       throw new IOException("this node has a new certificate");
     }
-    pong.clear();
-    while (pong.hasRemaining()) {
-      wire.write(pong);
+    if (wire.write(pong.clear()) == 0 || !wire.flush()) {
+      throw new IOException("the other side does not read the answers to its pings");
     }
   }
 }

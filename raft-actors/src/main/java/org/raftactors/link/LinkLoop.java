@@ -50,7 +50,7 @@ final class LinkLoop implements Runnable {
     /**
      * A link from elsewhere.
      *
-     * @param wire blocking, after the greeting
+     * @param wire non-blocking, after the greeting
      */
     void accepted(Wire wire);
   }
@@ -77,7 +77,6 @@ final class LinkLoop implements Runnable {
   private static final String CHANNEL = "link";
   static final int MAX_GUESTS = 256;
   private static final long GREETING_NANOS = 5_000_000_000L;
-  private static final Duration LINGER = Duration.ofMillis(2);
 
   private final Selector selector;
   private final ServerSocketChannel server;
@@ -92,8 +91,6 @@ final class LinkLoop implements Runnable {
   private final Set<OutboundLink> connected = new HashSet<>();
   private final Set<Guest> guests = new LinkedHashSet<>();
   private final ByteBuffer pongs = ByteBuffer.allocateDirect(64);
-  private final List<Runnable> lingering = new ArrayList<>();
-  private long lingerEnd;
 
   /** Set when a connection could not be taken: the next one is tried a while later. */
   private boolean acceptsLater;
@@ -155,17 +152,6 @@ final class LinkLoop implements Runnable {
         });
   }
 
-  /** Runs a task after a few milliseconds at most. Called by anybody. */
-  void afterLinger(Runnable task) {
-    submit(
-        () -> {
-          if (lingering.isEmpty()) {
-            lingerEnd = System.nanoTime() + LINGER.toNanos();
-          }
-          lingering.add(task);
-        });
-  }
-
   /** A socket failed. Called by anybody. */
   void close(OutboundLink link, Connection connection, Throwable cause) {
     submit(() -> end(link, connection, cause));
@@ -191,17 +177,9 @@ final class LinkLoop implements Runnable {
   public void run() {
     try {
       while (!stopped) {
-        if (tasks.isEmpty()) {
-          selector.select(!lingering.isEmpty() ? LINGER.toMillis() : isIdle() ? 0 : beat);
-        } else { // taking a guest in may have used up their wake-up call
-          selector.selectNow();
-        }
+        selector.select(isIdle() ? 0 : beat);
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
           task.run();
-        }
-        if (!lingering.isEmpty() && System.nanoTime() - lingerEnd >= 0) {
-          lingering.forEach(Runnable::run);
-          lingering.clear();
         }
         List<SelectionKey> ready = List.copyOf(selector.selectedKeys());
         selector.selectedKeys().clear();
@@ -416,9 +394,6 @@ final class LinkLoop implements Runnable {
       }
       guests.remove(guest);
       key.cancel();
-      selector.selectNow(); // else the channel cannot be made a blocking one
-      selector.selectedKeys().clear(); // they are still being handled, and come again if need be
-      guest.channel.configureBlocking(true);
       acceptor.accepted(guest.wire);
     } catch (IOException e) {
       turnAway(guest, e);

@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.raftactors.loop.Loops;
 import org.raftactors.security.NodeTls;
 import org.raftactors.security.Security;
 import org.slf4j.Logger;
@@ -73,7 +74,13 @@ public final class LinksOfSystem implements Extension {
     }
     Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     try {
-      TcpLinks made = new TcpLinks(own.host().get(), settings, tls, blocking);
+      TcpLinks made =
+          new TcpLinks(
+              own.host().get(),
+              settings,
+              tls,
+              blocking,
+              () -> Loops.offeredToLinks(system.classicSystem().settings()));
       system.getWhenTerminated().thenRun(made::close);
       return made;
     } catch (IOException | UnresolvedAddressException e) {

@@ -1,18 +1,18 @@
 package org.raftactors.link;
 
-import java.io.Closeable;
 import java.io.IOException;
-import java.io.InterruptedIOException;
+import java.nio.channels.Channel;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Set;
 
 /**
  * Bounds the memory of the long frames that are arriving on all incoming links. A link that finds
- * no room stops reading until there is some. It closes a link whose frame has taken so long that
- * its sender has given up, since the socket of a host that lost power stays open for hours.
- * Thread-safe.
+ * no room stops reading and retries, and the link that has waited longest gets room first. It
+ * closes a link whose frame has taken so long that its sender has given up, since the socket of a
+ * host that lost power stays open for hours. Thread-safe.
  */
 final class LongFrames {
 
@@ -22,8 +22,9 @@ final class LongFrames {
   private final long timeoutNanos;
 
   /** By link, the oldest first. */
-  private final Map<Closeable, Claim> claims = new LinkedHashMap<>();
+  private final Map<Channel, Claim> claims = new LinkedHashMap<>();
 
+  private final Set<Channel> waiting = new LinkedHashSet<>();
   private long claimedBytes;
 
   /**
@@ -37,31 +38,36 @@ final class LongFrames {
     this.timeoutNanos = timeout.toNanos();
   }
 
-  /** Waits for room for the next frame of a link. The caller must {@link #release} it. */
-  synchronized void claim(Closeable link, int bytes) throws IOException {
-    while (!claims.isEmpty() && claimedBytes + bytes > maxBytes) {
-      Map.Entry<Closeable, Claim> oldest = claims.entrySet().iterator().next();
-      long left = timeoutNanos - (System.nanoTime() - oldest.getValue().since());
-      if (left <= 0) {
-        oldest.getKey().close(); // its reader then releases the claim
-      }
-      try {
-        TimeUnit.NANOSECONDS.timedWait(this, left > 0 ? left : timeoutNanos);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("no room for a frame of " + bytes + " bytes");
-      }
+  /**
+   * Claims room for the next frame of a link. The caller must {@link #release} it.
+   *
+   * @return false if there is no room yet; the caller must then retry, or close its link
+   */
+  synchronized boolean claim(Channel link, int bytes, long now) throws IOException {
+    waiting.add(link);
+    waiting.removeIf(each -> !each.isOpen());
+    if (waiting.isEmpty() || !waiting.iterator().next().equals(link)) {
+      return false;
     }
-    claims.put(link, new Claim(bytes, System.nanoTime()));
+    while (!claims.isEmpty() && claimedBytes + bytes > maxBytes) {
+      Map.Entry<Channel, Claim> oldest = claims.entrySet().iterator().next();
+      if (now - oldest.getValue().since() < timeoutNanos) {
+        return false;
+      }
+      release(oldest.getKey());
+      oldest.getKey().close();
+    }
+    waiting.remove(link);
+    claims.put(link, new Claim(bytes, now));
     claimedBytes += bytes;
+    return true;
   }
 
   /** Frees the room of a link whose frame has arrived, or never will. */
-  synchronized void release(Closeable link) {
+  synchronized void release(Channel link) {
     Claim claim = claims.remove(link);
     if (claim != null) {
       claimedBytes -= claim.bytes();
-      notifyAll();
     }
   }
 }

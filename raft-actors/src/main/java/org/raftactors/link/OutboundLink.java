@@ -6,26 +6,25 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerFrames;
 import org.raftactors.codec.PeerMessage;
+import org.raftactors.loop.Loops;
 import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sending side of a link. Whoever sends writes to the socket itself, with all that others have
- * put behind meanwhile; only what the socket does not take at once is left to the {@link LinkLoop}.
- * A sender on a dispatcher with a backlog leaves its message to a later sender, or to the loop.
+ * The sending side of a link. The sender's thread writes to the socket itself, with all that others
+ * have added meanwhile. If it is one of the {@link Loops}, it writes once at the end of its round.
+ * Only what the socket does not take at once is left to the {@link LinkLoop}.
  *
- * <p>States: closed, opening, open. The loop alone changes them. Who holds {@code writing} owns the
- * connection's buffers; a connection that failed is never given back. Nothing is durable: what is
- * lost with a connection, replicas send again.
+ * <p>States: closed, opening, open. Only the {@link LinkLoop} changes them. Who holds {@code
+ * writing} owns the connection's buffers; a connection that failed is never given back. Nothing is
+ * durable: what is lost with a connection, replicas send again.
  */
 final class OutboundLink implements ReplicaLinks.Link {
 
@@ -36,7 +35,6 @@ final class OutboundLink implements ReplicaLinks.Link {
     private final Queue<ByteBuffer> pending = new ConcurrentLinkedQueue<>();
     private final AtomicLong pendingBytes = new AtomicLong();
     private final AtomicBoolean writing = new AtomicBoolean();
-    private final AtomicBoolean lingers = new AtomicBoolean();
     private volatile boolean used;
 
     /** Rest of a frame that did not fit into the buffer; of the one who writes. */
@@ -70,10 +68,8 @@ final class OutboundLink implements ReplicaLinks.Link {
   private static final int BUFFER_BYTES = 256 << 10;
   private static final int MAX_ROUNDS = 8;
 
-  /** Waiting tasks of a dispatcher from which its senders share writes. */
-  static final int BACKLOG = 16;
-
-  private static final int BATCH_BYTES = 32 << 10;
+  /** With so many waiting bytes, a write does not wait for the end of the round. */
+  private static final int BATCH_BYTES = 128 << 10;
 
   /** Most bytes that may wait before an urgent message: about 2 ms at 1 Gbit/s. */
   private static final long PROMPT_BYTES = 256 << 10;
@@ -89,6 +85,7 @@ final class OutboundLink implements ReplicaLinks.Link {
   private final AtomicLong remotingAskedAt = new AtomicLong(ReplicaLinks.NEVER);
   private volatile long remotingHeardAt = ReplicaLinks.NEVER;
   private volatile @Nullable Connection open;
+  private final Runnable writeIfOpen = this::writeIfOpen;
 
   // Of the loop.
   private @Nullable Connection current;
@@ -149,23 +146,19 @@ final class OutboundLink implements ReplicaLinks.Link {
       return true; // lost: the receiver is too slow, and would be with remoting
     }
     connection.pending.add(frame);
-    if (waiting >= BATCH_BYTES || !hasBacklog()) {
+    if (waiting >= BATCH_BYTES) {
       write(connection);
-    } else if (!connection.lingers.get() && connection.lingers.compareAndSet(false, true)) {
-      loop.afterLinger(
-          () -> {
-            connection.lingers.set(false);
-            write(connection);
-          });
+    } else {
+      Loops.writeAfterRound(writeIfOpen);
     }
     return true;
   }
 
-  /** Tells whether many actors wait for the caller's dispatcher: they are about to send, too. */
-  private static boolean hasBacklog() {
-    ForkJoinPool pool = ForkJoinTask.getPool();
-    return pool != null
-        && ForkJoinTask.getQueuedTaskCount() + pool.getQueuedSubmissionCount() >= BACKLOG;
+  private void writeIfOpen() {
+    Connection connection = open;
+    if (connection != null) {
+      write(connection);
+    }
   }
 
   @Override

@@ -8,19 +8,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.loop.Loops;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.security.NodeTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Links over TCP: listens for those of others, and makes its own. */
+/**
+ * Links over TCP: listens for those of others, and makes its own. The loops of the node's
+ * dispatcher read the incoming links. Without such loops, it starts one loop for all of them.
+ */
 final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
 
   private record Attachment(long group, ReplicaId replica) {}
@@ -34,8 +38,8 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
   /**
-   * Limit for incoming links, each of which has a thread and up to 600 KiB of buffers. Each other
-   * node opens one.
+   * Limit for incoming links, each of which has up to 600 KiB of buffers. Each other node opens
+   * one.
    */
   private static final long MAX_INBOUND = Math.min(1024, HEAP_BYTES / (2 << 20));
 
@@ -47,8 +51,17 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
       new ConcurrentHashMap<>();
   private final Map<LinkAddress, OutboundLink> links = new ConcurrentHashMap<>();
   private final Set<InboundLink> inbound = ConcurrentHashMap.newKeySet();
-  private final AtomicInteger inboundNumber = new AtomicInteger();
-  private volatile boolean closed;
+  private final Supplier<@Nullable Loops> offeredLoops;
+
+  // Guarded by this object.
+  private @Nullable Loops ownLoop;
+  private boolean closed;
+
+  /** Listens, and reads the incoming links with a loop of its own. */
+  TcpLinks(String host, LinkSettings settings, @Nullable NodeTls tls, Executor blocking)
+      throws IOException {
+    this(host, settings, tls, blocking, () -> null);
+  }
 
   /**
    * Listens.
@@ -57,10 +70,17 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
    * @param settings of the links
    * @param tls null for plain text
    * @param blocking runs what may block
+   * @param offeredLoops returns the loops that are to read a new incoming link, or null
    * @throws IOException if it cannot listen
    */
-  TcpLinks(String host, LinkSettings settings, @Nullable NodeTls tls, Executor blocking)
+  TcpLinks(
+      String host,
+      LinkSettings settings,
+      @Nullable NodeTls tls,
+      Executor blocking,
+      Supplier<@Nullable Loops> offeredLoops)
       throws IOException {
+    this.offeredLoops = offeredLoops;
     this.settings = settings;
     this.longFrames = new LongFrames(HEAP_BYTES / 8, settings.timeout());
     ServerSocketChannel server = ServerSocketChannel.open();
@@ -74,13 +94,13 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
       server.close();
       throw e;
     }
-    start(loop, "raft-links-" + address.port());
+    daemon(loop, "raft-links-" + address.port()).start();
   }
 
-  private static void start(Runnable body, String name) {
+  private static Thread daemon(Runnable body, String name) {
     Thread thread = new Thread(body, name);
     thread.setDaemon(true);
-    thread.start();
+    return thread;
   }
 
   @Override
@@ -116,7 +136,7 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   }
 
   @Override
-  public void accepted(Wire wire) {
+  public synchronized void accepted(Wire wire) {
     InboundLink link =
         new InboundLink(wire, settings.maxFrameBytes(), longFrames, this::deliver, inbound::remove);
     if (inbound.size() >= MAX_INBOUND) {
@@ -126,15 +146,26 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
     }
     inbound.add(link);
     try {
-      start(link, "raft-link-in-" + address.port() + "-" + inboundNumber.incrementAndGet());
-    } catch (OutOfMemoryError e) { // no more threads: this link is not taken
-      inbound.remove(link);
+      if (closed) {
+        link.close();
+      } else {
+        link.start(readingLoops());
+      }
+    } catch (IOException | OutOfMemoryError e) { // The process may have no further thread.
       link.close();
-      logger.error("no thread for a replication link", e);
+      throttled.warn("no loop can read a replication link", e);
     }
-    if (closed) {
-      link.close();
+  }
+
+  private Loops readingLoops() throws IOException {
+    Loops offered = offeredLoops.get();
+    if (offered != null) {
+      return offered;
     }
+    if (ownLoop == null) {
+      ownLoop = new Loops(1, body -> daemon(body, "raft-links-in-" + address.port()));
+    }
+    return ownLoop;
   }
 
   private void deliver(PeerMessage message) {
@@ -154,9 +185,12 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     closed = true;
     loop.stop();
+    if (ownLoop != null) {
+      ownLoop.stop();
+    }
     closeInbound();
   }
 

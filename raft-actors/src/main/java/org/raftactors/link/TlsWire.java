@@ -13,9 +13,9 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.security.PeerEngine;
 
 /**
- * TLS on a socket, blocking or not. The thread that reads owns the incoming buffers. The outgoing
- * one is guarded by this object, since the reader has to answer updates of keys. Links end without
- * a closing alert: a frame that is cut off is never delivered.
+ * TLS on a non-blocking socket. The thread that reads owns the incoming buffers. The outgoing one
+ * is guarded by this object, since the reader has to answer updates of keys. Links end without a
+ * closing alert: a frame that is cut off is never delivered.
  */
 final class TlsWire implements Wire {
 
@@ -88,15 +88,17 @@ final class TlsWire implements Wire {
   @Override
   public int read(ByteBuffer target) throws IOException {
     int start = target.position();
+    boolean hasReceived = false; // only once, so that records without data cannot keep a loop here
     while (target.hasRemaining()) {
       if (decrypted.hasRemaining()) {
         int fits = Math.min(decrypted.remaining(), target.remaining());
         target.put(decrypted.array(), decrypted.position(), fits);
         decrypted.position(decrypted.position() + fits);
       } else if (!serveEngine() && !decrypt()) {
-        if (target.position() > start) {
+        if (hasReceived || target.position() > start) {
           break;
         }
+        hasReceived = true;
         int read = receive();
         if (read <= 0) {
           return read;

@@ -14,7 +14,10 @@ interface Wire {
   /** Makes a buffer of the kind that this wire is fastest with. */
   ByteBuffer allocate(int bytes);
 
-  /** Reads as {@link SocketChannel#read} does. More may be there without the socket telling. */
+  /**
+   * Reads as {@link SocketChannel#read} does. If that fills the target, more may be there that the
+   * socket does not report.
+   */
   int read(ByteBuffer target) throws IOException;
 
   /** Takes bytes as {@link SocketChannel#write} does, but may keep some for {@link #flush}. */

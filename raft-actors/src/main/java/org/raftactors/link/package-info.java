@@ -1,8 +1,9 @@
 /**
  * Replication links: one TCP connection from actor system to actor system and direction, beside
  * Pekko's remoting, for what replicas say to each other most: appends, their answers, and read
- * indexes. A message crosses two threads instead of six. Whatever has no link goes by remoting;
- * what is lost with a link, replicas send again as they would after any loss.
+ * indexes. On a node, the loops that run the replicas also read and write the sockets, so a message
+ * changes no thread on either side. Whatever has no link goes by remoting; what is lost with a
+ * link, replicas send again as they would after any loss.
  */
 @InternalApi
 @NullMarked

@@ -1,69 +1,66 @@
 package org.raftactors.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import java.io.Closeable;
 import java.io.IOException;
+import java.nio.channels.Channel;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 class LongFramesTest {
 
-  private static final Duration CEILING = Duration.ofSeconds(60);
+  private static final long TIMEOUT = 1000;
 
-  private static final class Link implements Closeable {
-    final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+  static final class Link implements Channel {
+    private boolean open = true;
+
+    @Override
+    public boolean isOpen() {
+      return open;
+    }
 
     @Override
     public void close() {
-      closed.complete(true);
+      open = false;
     }
   }
 
+  private final LongFrames frames = new LongFrames(100, Duration.ofNanos(TIMEOUT));
   private final Link first = new Link();
   private final Link second = new Link();
-
-  private static FutureTask<Boolean> blockedClaim(LongFrames frames, int bytes) {
-    FutureTask<Boolean> claim =
-        new FutureTask<>(
-            () -> {
-              frames.claim(new Link(), bytes);
-              return true;
-            });
-    Thread reader = new Thread(claim);
-    reader.setDaemon(true);
-    reader.start();
-    await().atMost(CEILING).until(() -> reader.getState() == Thread.State.TIMED_WAITING);
-    return claim;
-  }
+  private final Link third = new Link();
 
   @Test
   void frame_waitsForRoom_whileTheOtherFramesAreInTime() throws IOException {
-    LongFrames frames = new LongFrames(100, Duration.ofHours(1));
-    frames.claim(first, 500); // alone, any frame fits
-    FutureTask<Boolean> waiting = blockedClaim(frames, 1);
+    assertThat(frames.claim(first, 500, 0)).as("alone, any frame fits").isTrue();
+    assertThat(frames.claim(second, 1, TIMEOUT - 1)).isFalse();
 
     frames.release(first);
 
-    assertThat(waiting).succeedsWithin(CEILING);
-    assertThat(first.closed).isNotDone();
+    assertThat(frames.claim(second, 1, TIMEOUT - 1)).isTrue();
+    assertThat(first.isOpen()).isTrue();
   }
 
   @Test
   void oldestStalledFrame_givesWay_afterTheTimeout() throws IOException {
-    LongFrames frames = new LongFrames(100, Duration.ofMillis(20));
-    frames.claim(first, 60);
-    frames.claim(second, 40);
-    FutureTask<Boolean> waiting = blockedClaim(frames, 60);
+    frames.claim(first, 60, 0);
+    frames.claim(second, 40, 0);
 
-    assertThat(first.closed).succeedsWithin(CEILING);
-    assertThat(waiting).isNotDone();
+    assertThat(frames.claim(third, 60, TIMEOUT)).isTrue();
+
+    assertThat(first.isOpen()).isFalse();
+    assertThat(second.isOpen()).isTrue();
+  }
+
+  @Test
+  void longestWaitingLink_getsRoomFirst_unlessItIsClosed() throws IOException {
+    frames.claim(first, 60, 0);
+    assertThat(frames.claim(second, 60, 0)).isFalse();
     frames.release(first);
+    assertThat(frames.claim(first, 60, 0)).isFalse();
 
-    assertThat(waiting).succeedsWithin(CEILING);
-    assertThat(second.closed).isNotDone();
+    second.close();
+
+    assertThat(frames.claim(first, 60, 0)).isTrue();
   }
 }

@@ -5,10 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,9 +19,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.AfterEach;
@@ -34,6 +36,8 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.AppendAccepted;
 import org.raftactors.core.message.AppendRequest;
+import org.raftactors.loop.Loops;
+import org.raftactors.loop.SocketReader.Next;
 
 class TcpLinksTest {
 
@@ -102,30 +106,55 @@ class TcpLinksTest {
   }
 
   @Test
-  void messages_arrive_whileTheSendersDispatcherStandsWithABacklog() throws Exception {
+  void messagesFromALoop_arrive_whenTheirSenderHangs() throws Exception {
     TcpLinks to = links(Duration.ofHours(1));
     to.attach(GROUP, TWO, inbox.getRef());
     ReplicaLinks.Link link = links(Duration.ofHours(1)).to(to.address());
     awaitOpen(() -> link.send(small(0)));
     received(inbox, 1);
-    ForkJoinPool dispatcher = new ForkJoinPool(1);
-    resources.add(dispatcher::shutdownNow);
+    Loops loops = new Loops(1, Thread::new);
+    CompletableFuture<Boolean> gate = new CompletableFuture<>();
+    resources.add(loops::stop);
+    resources.add(() -> gate.complete(true));
 
-    Supplier<List<RaftPartition.Command>> sender =
+    loops.execute(
+        0,
         () -> {
-          for (int i = 0; i < OutboundLink.BACKLOG; i++) {
-            dispatcher.execute(() -> {});
-          }
-          List<RaftPartition.Command> arrived = new ArrayList<>();
-          for (int i = 1; i <= 5; i++) {
-            link.send(small(i));
-            arrived.addAll(received(inbox, 1));
-          }
-          return arrived;
-        };
+          link.send(small(1));
+          link.send(small(2));
+          gate.join();
+        });
 
-    assertThat(CompletableFuture.supplyAsync(sender, dispatcher).get())
-        .containsExactly(small(1), small(2), small(3), small(4), small(5));
+    await().atMost(CEILING).until(loops::rescue);
+    assertThat(received(inbox, 2)).containsExactly(small(1), small(2));
+  }
+
+  @Test
+  void longFrame_holdsUpItsLinkButNoThread_untilThereIsRoom() throws Exception {
+    LongFrames room = new LongFrames(1, Duration.ofHours(1));
+    LongFramesTest.Link other = new LongFramesTest.Link();
+    room.claim(other, 1, System.nanoTime());
+    List<PeerMessage> arrived = new CopyOnWriteArrayList<>();
+    List<PeerMessage> sent = List.of(small(1), large(2, 300 << 10), small(3));
+    try (ServerSocketChannel server =
+            ServerSocketChannel.open().bind(new InetSocketAddress(LOCAL, 0));
+        SocketChannel out = SocketChannel.open(server.getLocalAddress());
+        SocketChannel in = server.accept()) {
+      in.configureBlocking(false);
+      InboundLink link =
+          new InboundLink(new Wire.Plain(in), 1 << 20, room, arrived::add, any -> {});
+      ByteBuffer[] frames = sent.stream().map(TcpLinksTest::bytes).toArray(ByteBuffer[]::new);
+      new Thread(new FutureTask<>(() -> out.write(frames))).start();
+
+      await().atMost(CEILING).until(() -> link.read() == Next.LATER);
+      assertThat(arrived).containsExactly(small(1));
+      room.release(other);
+      await().atMost(CEILING).until(() -> link.read() != Next.LATER && arrived.size() == 3);
+    }
+    assertThat(arrived)
+        .map(TcpLinksTest::bytes)
+        .isEqualTo(sent.stream().map(TcpLinksTest::bytes).toList());
+    assertThat(room.claim(other, 1, System.nanoTime())).as("the room is free again").isTrue();
   }
 
   @Test

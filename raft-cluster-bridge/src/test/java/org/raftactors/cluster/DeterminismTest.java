@@ -43,6 +43,7 @@ class DeterminismTest {
           "state.store.StateSettings",
           "state.store.Stores", // chooses between the production side of that seam and the map
           "link", // a model replaces the TCP links
+          "loop", // only the links and the dispatchers use it
           "security", // TLS is switched off
           "cluster.dispatcher", // lanes of the event loop replace the dispatchers
           "backup.PeriodicBackups", // the simulated operator takes the backups itself

@@ -114,7 +114,7 @@ class ConfigurationPageTest {
           new Job(
               "Threads",
               "A *dispatcher* is a thread pool of Pekko.",
-              "node\\.dispatcher|partition\\.state-machine-d|snapshots\\.(blocking-)?dispatcher|persistence\\.rocksdb\\.read-d"),
+              "node\\.(loops|dispatcher)|partition\\.state-machine-d|snapshots\\.(blocking-)?dispatcher|persistence\\.rocksdb\\.read-d"),
           new Job(
               "Ending the process",
               "See [exit codes](limits.md#exit-codes-of-a-node).",

@@ -7,6 +7,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.dispatch.Mailbox;
+import org.raftactors.loop.Loops;
 
 /**
  * Runs the tasks of one actor that never blocks on the thread that submits them. A replica then
@@ -37,7 +38,8 @@ final class CallerRunsPool extends ThreadPoolExecutor {
   @Override
   public void execute(Runnable task) {
     AtomicBoolean inTask = IN_TASK.get();
-    boolean callerMayRun = !(task instanceof Mailbox) || ForkJoinTask.getPool() instanceof Workers;
+    boolean callerMayRun =
+        !(task instanceof Mailbox) || Loops.isOnLoop() || ForkJoinTask.getPool() instanceof Workers;
     if (inTask.getPlain() || !callerMayRun) {
       super.execute(task);
       return;

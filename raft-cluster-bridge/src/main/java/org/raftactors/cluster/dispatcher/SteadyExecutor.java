@@ -1,21 +1,28 @@
 package org.raftactors.cluster.dispatcher;
 
 import com.typesafe.config.Config;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadFactory;
+import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
 import org.apache.pekko.dispatch.ThreadPoolConfig;
+import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.loop.Loops;
 
 /**
  * The executor of a dispatcher whose other actors go on while some hang in a call. Named in the
- * configuration, and configured by {@code fork-join-executor} as Pekko's executor of that name.
+ * configuration, and configured by {@code fork-join-executor} as Pekko's executor of that name. The
+ * node's dispatcher gets a {@link LoopPool}, and any other dispatcher a {@link SteadyPool}.
  */
 public final class SteadyExecutor extends ExecutorServiceConfigurator {
 
   private final Config config;
+  private final ActorSystem.Settings system;
 
   /**
    * Made by Pekko.
@@ -26,6 +33,7 @@ public final class SteadyExecutor extends ExecutorServiceConfigurator {
   public SteadyExecutor(Config config, DispatcherPrerequisites prerequisites) {
     super(config, prerequisites);
     this.config = config.getConfig("fork-join-executor");
+    this.system = prerequisites.settings();
   }
 
   @Override
@@ -39,7 +47,26 @@ public final class SteadyExecutor extends ExecutorServiceConfigurator {
             config.getInt("parallelism-min"),
             config.getDouble("parallelism-factor"),
             config.getInt("parallelism-max"));
-    return () -> new SteadyPool(threads, () -> workers(threads, parallelism));
+    ExecutorServiceFactory pool =
+        () -> new SteadyPool(threads, () -> workers(threads, parallelism));
+    int loops =
+        id.equals(NodeSettings.DISPATCHER)
+            ? NodeSettings.loops(system.config()).orElse(Math.max(1, parallelism / 2))
+            : 0;
+    ThreadFactory loopThreads = threads.withName(threads.name() + "-loop");
+    return loops == 0
+        ? pool
+        : () -> new LoopPool(startLoops(loops, loopThreads), pool.createExecutorService(), threads);
+  }
+
+  private Loops startLoops(int count, ThreadFactory threads) {
+    try {
+      Loops loops = new Loops(count, threads);
+      loops.offerToLinks(system);
+      return loops;
+    } catch (IOException e) {
+      throw new UncheckedIOException("no selector for the loops of " + NodeSettings.DISPATCHER, e);
+    }
   }
 
   private Workers workers(ForkJoinPool.ForkJoinWorkerThreadFactory threads, int parallelism) {

@@ -2,6 +2,7 @@ package org.raftactors.cluster.settings;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.OptionalInt;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.settings.SettingsReader;
 
@@ -81,6 +82,7 @@ public record NodeSettings(
     "terminate-when-refused",
     "exit-grace",
     "split-grace",
+    "loops",
     "dispatcher",
     "journal-dispatcher",
     "journal",
@@ -115,6 +117,7 @@ public record NodeSettings(
             reader.duration("join-timeout", Duration.ofSeconds(1), Duration.ofDays(1)));
     checkRoster(reader, self, roster, join);
     foundingDelay(config);
+    loops(config);
     RefusalSettings.read(config);
     Duration minute = Duration.ofMinutes(1);
     return new NodeSettings(
@@ -149,6 +152,14 @@ public record NodeSettings(
     boolean isLocal =
         reader.texts("initial-nodes").stream().allMatch(node -> node.matches(ON_LOOPBACK));
     return isLocal ? Duration.ZERO : FOUNDING_DELAY;
+  }
+
+  /** Reads the number of loops of the node's dispatcher, which is empty for {@code auto}. */
+  public static OptionalInt loops(Config config) {
+    SettingsReader reader = SettingsReader.of(config, PATH);
+    return reader.is("loops", "auto")
+        ? OptionalInt.empty()
+        : OptionalInt.of(reader.number("loops", 0, 256));
   }
 
   static boolean isLabel(String text) {

@@ -87,6 +87,7 @@ class NodeSettingsTest {
         "partitions = 0                        | partitions = 0 | a number from 1 to 100000",
         "partitions = many                     | partitions = many | a number from 1 to 100000",
         "hello-interval = 1ms                  | hello-interval = 1ms | from 10 ms",
+        "loops = -1                            | loops = -1 | a number from 0 to 256",
         "form-cluster = maybe                  | form-cluster = maybe | on or off",
         "partition-count = 3                   | partition-count | is no setting",
         "client.max-in-flight = 0              | client.max-in-flight = 0 | from 1 to",

@@ -1,0 +1,111 @@
+package org.raftactors.examples.process;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.raftactors.ApplyContext;
+import org.raftactors.Codecs;
+import org.raftactors.PartitionStatus;
+import org.raftactors.PlainCodecs;
+import org.raftactors.ReadLevel;
+import org.raftactors.SnapshotReader;
+import org.raftactors.SnapshotView;
+import org.raftactors.StateMachine;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftNode;
+
+/**
+ * A process whose state machines never return from the command {@code hang}. It offers {@code
+ * /write/PARTITION}, {@code /hang/PARTITION} and {@code /read/PARTITION}, which answer with the
+ * result, and {@code /terms/PARTITION} with the terms of all later partitions.
+ */
+public final class HangingMember {
+
+  /** Longer than any election timeout of the test. */
+  private static final Duration DEADLINE = Duration.ofSeconds(8);
+
+  private static final class Machine implements StateMachine<String, String, String> {
+    @Override
+    public String apply(ApplyContext context, String command) {
+      return command.equals("hang") ? new CompletableFuture<String>().join() : command;
+    }
+
+    @Override
+    public String query(String query) {
+      return query;
+    }
+
+    @Override
+    public SnapshotView snapshot() {
+      return SnapshotView.of(new byte[0]);
+    }
+
+    @Override
+    public void restore(SnapshotReader in) {}
+  }
+
+  private HangingMember() {}
+
+  /** Takes its HTTP port, which opens when the node has started. */
+  public static void main(String[] arguments) throws IOException {
+    RaftApplication<String, String, String> application =
+        RaftApplication.of(
+            new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT),
+            any -> new Machine());
+    RaftNode node = RaftNode.get(ActorSystem.create(Behaviors.empty(), "hanging"));
+    node.start(application).toCompletableFuture().join();
+    var client = node.client(application);
+    HttpServer server =
+        HttpServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0])),
+            0);
+    server.setExecutor(Executors.newCachedThreadPool());
+    server.createContext("/", exchange -> serve(node, client, exchange));
+    server.start();
+  }
+
+  private static void serve(
+      RaftNode node, RaftClient<String, String, String> client, HttpExchange exchange)
+      throws IOException {
+    String[] path = exchange.getRequestURI().getPath().split("/", -1);
+    CompletionStage<?> answer =
+        switch (path[1]) {
+          case "terms" ->
+              node.partitions()
+                  .thenApply(
+                      all ->
+                          all.stream()
+                              .filter(each -> each.partition().value() > Long.parseLong(path[2]))
+                              .map(PartitionStatus::term)
+                              .toList());
+          case "read" ->
+              client.read(keyOf(node, path[2]), "read", ReadLevel.LINEARIZABLE, DEADLINE);
+          default -> client.propose(keyOf(node, path[2]), path[1], DEADLINE);
+        };
+    byte[] body =
+        String.valueOf(answer.toCompletableFuture().join()).getBytes(StandardCharsets.UTF_8);
+    try (exchange) {
+      exchange.sendResponseHeaders(200, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  private static String keyOf(RaftNode node, String partition) {
+    return IntStream.iterate(0, i -> i + 1)
+        .mapToObj(i -> "k" + i)
+        .filter(key -> node.partitionFor(key).value() == Long.parseLong(partition))
+        .findFirst()
+        .orElseThrow();
+  }
+}

@@ -1,0 +1,168 @@
+package org.raftactors.examples.process;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * First the disks and then the state machines of three processes hang, for longer than an election
+ * timeout. Each process has a single loop. All processes hang at once, so no healthy majority can
+ * hide a loop that has stopped.
+ */
+@Tag("long")
+@EnabledOnOs(OS.LINUX)
+class HangingNodesIT {
+
+  private static final int PARTITIONS = 6;
+  private static final Path LOGS = Path.of("target", "process-tests", "HangingNodesIT");
+
+  /** Lets each sync wait while a file exists. Unlike a frozen file system, it needs no rights. */
+  private static final String HANGING_SYNCS =
+      """
+      #include <stdlib.h>
+      #include <sys/syscall.h>
+      #include <unistd.h>
+      static int hang(long call, int fd) {
+        while (access(getenv("SYNCS_HANG_WHILE"), F_OK) == 0) usleep(10000);
+        return syscall(call, fd);
+      }
+      int fsync(int fd) { return hang(SYS_fsync, fd); }
+      int fdatasync(int fd) { return hang(SYS_fdatasync, fd); }
+      """;
+
+  @TempDir private Path directory = Path.of("");
+
+  /** The three ports for remoting, and then the three for HTTP. */
+  private final List<Integer> ports = FreePorts.find(6);
+
+  private final List<Process> nodes = new ArrayList<>();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  HangingNodesIT() throws IOException {}
+
+  @AfterEach
+  void killAll() {
+    nodes.forEach(Process::destroyForcibly);
+    nodes.forEach(node -> node.onExit().join());
+  }
+
+  @Test
+  void heartbeatsAndOtherPartitions_goOn_whileDisksOrStateMachinesHang() throws Exception {
+    Path disksHang = directory.resolve("disks-hang");
+    startAll(disksHang);
+    writeToAll();
+    // Partition 1 is left out, because a leader whose own write hangs hands over its leadership.
+    String terms = ask(0, "terms/1").join();
+
+    Files.createFile(disksHang);
+    assertThat(ask(0, "write/1").join()).startsWith("Unknown");
+    for (int node = 0; node < 3; node++) { // Such a read needs a round of heartbeats.
+      assertThat(ask(node, "read/2").join()).startsWith("Answered");
+    }
+    Files.delete(disksHang);
+    writeToAll();
+
+    List<CompletableFuture<String>> hung =
+        IntStream.range(1, PARTITIONS).mapToObj(partition -> ask(0, "hang/" + partition)).toList();
+    assertThat(hung).map(CompletableFuture::join).allMatch(result -> result.startsWith("Unknown"));
+    for (int node = 0; node < 3; node++) {
+      assertThat(ask(node, "write/" + PARTITIONS).join()).startsWith("Committed");
+      assertThat(ask(node, "terms/1").join()).isEqualTo(terms);
+    }
+  }
+
+  /** Ends when each node has applied a new write of each partition. */
+  private void writeToAll() {
+    for (int partition = 1; partition <= PARTITIONS; partition++) {
+      awaitResult(0, "write/" + partition, "Committed");
+      for (int node = 0; node < 3; node++) {
+        awaitResult(node, "read/" + partition, "Answered");
+      }
+    }
+  }
+
+  private void awaitResult(int node, String path, String kind) {
+    TestCluster.awaiting(path + "; the logs are in " + LOGS)
+        .atMost(Duration.ofMinutes(5))
+        .failFast("a node has ended", () -> !nodes.stream().allMatch(Process::isAlive))
+        .until(() -> ask(node, path).exceptionally(Throwable::toString).join().startsWith(kind));
+  }
+
+  private CompletableFuture<String> ask(int node, String path) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(3 + node) + "/" + path))
+            .timeout(TestCluster.CEILING)
+            .POST(HttpRequest.BodyPublishers.noBody())
+            .build();
+    return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+        .thenApply(HttpResponse::body);
+  }
+
+  private void startAll(Path disksHang) throws IOException, InterruptedException {
+    Programs.require("gcc");
+    String source = Files.writeString(directory.resolve("syncs.c"), HANGING_SYNCS).toString();
+    String library = directory.resolve("syncs.so").toString();
+    Programs.Result compiled = Programs.run("gcc", "-shared", "-fPIC", "-o", library, source);
+    assertThat(compiled.status()).as(compiled.output()).isZero();
+    for (int node = 0; node < 3; node++) {
+      Path own = Files.createDirectories(directory.resolve("process-" + node));
+      List<String> line = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
+      line.addAll(List.of(NodeProcess.SHORT_LIVED.split(" ", -1)));
+      line.add("-Dconfig.file=" + Files.writeString(own.resolve("node.conf"), settings(node, own)));
+      line.addAll(List.of("-Xmx256m", "-Dsun.net.httpserver.nodelay=true"));
+      line.addAll(List.of("-cp", System.getProperty("java.class.path")));
+      line.addAll(List.of(HangingMember.class.getName(), ports.get(3 + node).toString()));
+      Path log = Files.createDirectories(LOGS).resolve("n" + node + ".log");
+      ProcessBuilder builder =
+          new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log.toFile());
+      builder.environment().put("LD_PRELOAD", library);
+      builder.environment().put("SYNCS_HANG_WHILE", disksHang.toString());
+      // A killed process would leave RocksDB's library among the temporary files.
+      builder.environment().put("ROCKSDB_SHAREDLIB_DIR", own.toString());
+      nodes.add(builder.start());
+    }
+  }
+
+  /** Only missing heartbeats can cause an election with these settings, even on a busy machine. */
+  private String settings(int node, Path own) {
+    return """
+    include required(classpath("application.conf"))
+    pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
+    raft-actors {
+      node { node-id = n%d, initial-nodes = [%s], partitions = %d, bootstrap = on, loops = 1 }
+      persistence.rocksdb.store.directory = "%s"
+      partition { election-timeout-min = 4s, election-timeout-max = 5s }
+      partition { write-stall-timeout = 5m, apply-stall-timeout = 5m }
+      leader-balancing.enabled = off
+      sleep.after = off
+    }
+    """
+        .formatted(
+            ports.get(node),
+            node,
+            IntStream.range(0, 3)
+                .mapToObj(i -> "\"n%d@127.0.0.1:%d\"".formatted(i, ports.get(i)))
+                .collect(joining(", ")),
+            PARTITIONS,
+            own.resolve("data"));
+  }
+}

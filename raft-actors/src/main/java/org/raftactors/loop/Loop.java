@@ -1,0 +1,302 @@
+package org.raftactors.loop;
+
+import java.io.IOException;
+import java.nio.channels.CancelledKeyException;
+import java.nio.channels.SelectableChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.loop.SocketReader.Next;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Works in rounds. A round reads each ready socket once, runs waiting tasks in their order for
+ * about a millisecond, and then makes the writes that these steps have asked for. Without work, the
+ * loop sleeps in its selector.
+ *
+ * <p>One thread owns the loop. The run of one task is a <i>turn</i>, and the owner can change only
+ * during a turn. The thread whose task returns and a thread that {@link #rescue} has started both
+ * try to count the turn as ended. The winner owns the loop, and the loser ends. So two threads are
+ * never in the same reader. A replaced thread may still add tasks and writes, as any thread may.
+ */
+final class Loop {
+
+  /** The time after which a round begins no further turn. */
+  private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  private static final long LATER_MILLIS = 5;
+
+  /** The most threads that a loop has besides its owner. */
+  static final int MAX_HANGING = 128;
+
+  private static final Logger logger = LoggerFactory.getLogger(Loop.class);
+  private static final ThreadLocal<@Nullable Loop> CURRENT = new ThreadLocal<>();
+
+  private final List<Loop> group;
+  private final CountDownLatch running;
+  private final ThreadFactory threads;
+  private final Selector selector;
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final Set<Runnable> writes = ConcurrentHashMap.newKeySet();
+
+  /** The sockets that the next round reads, whatever the selector says. */
+  private final Set<SelectionKey> due = ConcurrentHashMap.newKeySet();
+
+  /** Set before the owner's last look for work. Whoever adds work and clears it wakes the owner. */
+  private final AtomicBoolean sleeps = new AtomicBoolean();
+
+  /** Counts the beginnings and ends of turns, so it is odd during a turn. */
+  private final AtomicLong turns = new AtomicLong();
+
+  private final AtomicInteger extraThreads = new AtomicInteger();
+  private volatile boolean stopped;
+
+  /** Of the owner: true if a reader wants the next round at once. */
+  private boolean readsAgain;
+
+  // Of the caller of rescue.
+  private long seenTurn;
+  private long rescuedTurn;
+
+  /**
+   * Starts a loop.
+   *
+   * @param group the loops that share their work; the caller adds this loop
+   * @param running counted down when this loop ends
+   */
+  Loop(List<Loop> group, CountDownLatch running, ThreadFactory threads) throws IOException {
+    this.group = group;
+    this.running = running;
+    this.threads = threads;
+    this.selector = Selector.open();
+    try {
+      threads.newThread(this::run).start();
+    } catch (RuntimeException | Error e) {
+      selector.close();
+      throw e;
+    }
+  }
+
+  /** Returns the loop that the calling thread owns or has owned, or null. */
+  static @Nullable Loop current() {
+    return CURRENT.get();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // equals would compare the loops, for each task
+  boolean isIn(List<Loop> loops) {
+    return group == loops;
+  }
+
+  /** Adds a task. Returns false if the task will not run, because the loop was stopped. */
+  boolean offer(Runnable task) {
+    tasks.add(task);
+    wake();
+    return !stopped || !tasks.remove(task);
+  }
+
+  /** Adds a write to the end of the round, unless it is there. Returns as {@link #offer} does. */
+  boolean offerWrite(Runnable write) {
+    writes.add(write);
+    wake();
+    return !stopped;
+  }
+
+  private void wake() {
+    if (sleeps.get() && sleeps.compareAndSet(true, false)) {
+      selector.wakeup();
+    }
+  }
+
+  /** Reads a socket from the next round on. */
+  synchronized Selector watch(SelectableChannel channel, SocketReader reader) throws IOException {
+    if (!selector.isOpen()) {
+      throw new IOException("the loop has ended");
+    }
+    due.add(channel.register(selector, SelectionKey.OP_READ, reader));
+    return selector.wakeup();
+  }
+
+  synchronized int sockets() {
+    return selector.isOpen() ? selector.keys().size() : 0;
+  }
+
+  /**
+   * Gives the loop to a new thread if it is in the same turn as at the last call.
+   *
+   * @return true if a thread was started
+   */
+  boolean rescue() {
+    long turn = turns.get();
+    boolean hangs = turn == seenTurn && turn % 2 != 0;
+    seenTurn = turn;
+    if (!hangs || turn == rescuedTurn || extraThreads.get() >= MAX_HANGING) {
+      return false;
+    }
+    try {
+      threads.newThread(() -> takeOver(turn)).start();
+    } catch (OutOfMemoryError e) { // The process may have no further thread now.
+      logger.debug("no thread for a loop whose task hangs", e);
+      return false;
+    }
+    extraThreads.incrementAndGet();
+    rescuedTurn = turn;
+    return true;
+  }
+
+  boolean hasExtraThreads() {
+    return extraThreads.get() > 0;
+  }
+
+  private void takeOver(long turn) {
+    if (endTurn(turn)) {
+      run();
+    }
+  }
+
+  /** Returns false if the other thread has ended the turn first. The caller must then end. */
+  private boolean endTurn(long turn) {
+    boolean owns = turns.compareAndSet(turn, turn + 1);
+    if (!owns) {
+      extraThreads.decrementAndGet();
+    }
+    return owns;
+  }
+
+  /** Lets the loop end when it has run the tasks that it has accepted. */
+  void stop() {
+    stopped = true;
+    selector.wakeup();
+  }
+
+  private void run() {
+    CURRENT.set(this);
+    while (!stopped || hasWork()) {
+      select();
+      readSockets();
+      if (!runTasks()) {
+        return;
+      }
+      for (Iterator<Runnable> each = writes.iterator(); each.hasNext(); ) {
+        Runnable write = each.next();
+        each.remove(); // first, so that a later request for the write is not lost
+        runAndReport(write);
+      }
+    }
+    end();
+  }
+
+  private boolean hasWork() {
+    return !tasks.isEmpty() || !writes.isEmpty();
+  }
+
+  private void select() {
+    var unused = Thread.interrupted(); // An interrupted thread would never sleep.
+    try {
+      if (!readsAgain && !hasWork()) {
+        sleeps.set(true);
+        if (!hasWork() && !stopped) {
+          selector.select(due::add, due.isEmpty() ? 0 : LATER_MILLIS);
+          return;
+        }
+      }
+      selector.selectNow(due::add);
+    } catch (IOException | RuntimeException | Error e) {
+      report(e);
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LATER_MILLIS));
+    } finally {
+      sleeps.set(false);
+    }
+  }
+
+  private void readSockets() {
+    readsAgain = false;
+    for (Iterator<SelectionKey> each = due.iterator(); each.hasNext(); ) {
+      SelectionKey key = each.next();
+      SocketReader reader = (SocketReader) key.attachment();
+      Next next = Next.WHEN_READABLE;
+      try {
+        if (key.isValid()) {
+          next = reader.read();
+          key.interestOps(next == Next.LATER ? 0 : SelectionKey.OP_READ);
+        }
+      } catch (CancelledKeyException e) {
+        logger.debug("a socket of a loop was closed");
+      } catch (RuntimeException | Error e) {
+        reader.close();
+        logger.error("a socket could not be read, and is closed", e);
+      }
+      readsAgain |= next == Next.AT_ONCE;
+      if (next == Next.WHEN_READABLE) {
+        each.remove();
+      }
+    }
+  }
+
+  /** Returns false if another thread has taken the loop over. */
+  private boolean runTasks() {
+    long began = System.nanoTime();
+    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+      long turn = turns.incrementAndGet();
+      runAndReport(task);
+      if (!endTurn(turn)) {
+        return false;
+      }
+      if (System.nanoTime() - began >= ROUND_NANOS) {
+        shareTasks();
+        break;
+      }
+    }
+    return true;
+  }
+
+  /** Gives each sleeping loop of the group as many of the waiting tasks as this loop keeps. */
+  private void shareTasks() {
+    List<Loop> idle = group.stream().filter(loop -> loop.sleeps.get()).toList();
+    int given = idle.isEmpty() ? 0 : (int) ((long) tasks.size() * idle.size() / (idle.size() + 1));
+    for (int i = 0; i < given; i++) {
+      Runnable task = tasks.poll();
+      if (task != null && !idle.get(i % idle.size()).offer(task)) {
+        tasks.add(task);
+      }
+    }
+  }
+
+  private static void runAndReport(Runnable task) {
+    try {
+      task.run();
+    } catch (Throwable e) { // A mailbox also throws an InterruptedException.
+      report(e);
+    }
+    var unused = Thread.interrupted(); // It was not meant for the next task.
+  }
+
+  /** Pekko's handler logs a failure, and ends the actor system if the failure is fatal. */
+  private static void report(Throwable failure) {
+    Thread thread = Thread.currentThread();
+    thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+  }
+
+  private synchronized void end() {
+    try (selector) {
+      selector.keys().forEach(key -> ((SocketReader) key.attachment()).close());
+    } catch (IOException e) {
+      logger.debug("the selector of a loop could not be closed", e);
+    } finally {
+      running.countDown();
+    }
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package org.raftactors.loop;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,105 @@
+package org.raftactors.cluster.dispatcher;
+
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import org.raftactors.loop.Loops;
+
+/**
+ * The executor of the node's dispatcher. It runs tasks on {@link Loops}, and protects the loops
+ * from tasks that take long. A watcher gives a loop to a new thread if two looks in a row find it
+ * in the same turn. {@link SlowTasks} are passed on to a pool.
+ *
+ * <p>A hanging disk stops the state machines of many partitions at once, and each of them stops a
+ * loop again. So after a rescue, the watcher looks every millisecond at first.
+ */
+final class LoopPool extends AbstractExecutorService {
+
+  private static final long LOOK_EVERY = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long LOOK_AFTER_RESCUE = TimeUnit.MILLISECONDS.toNanos(1);
+
+  private final Loops loops;
+  private final ExecutorService pool;
+  private final SlowTasks slow = new SlowTasks();
+  private volatile boolean shutdown;
+
+  /** Starts the watcher. The loops and the pool end with this executor. */
+  LoopPool(Loops loops, ExecutorService pool, ThreadFactory threads) {
+    this.loops = loops;
+    this.pool = pool;
+    threads.newThread(this::watch).start();
+  }
+
+  private void watch() {
+    long pause = LOOK_EVERY;
+    while (!awaitEndOfLoops(pause)) {
+      if (loops.rescue()) {
+        pause = LOOK_AFTER_RESCUE;
+      } else {
+        pause = loops.hasHangingTurns() ? Math.min(2 * pause, LOOK_EVERY) : LOOK_EVERY;
+        slow.forgetIdle(System.nanoTime());
+      }
+    }
+    pool.shutdown(); // last, because the loops pass tasks to it
+  }
+
+  private boolean awaitEndOfLoops(long nanos) {
+    try {
+      return loops.awaitEnd(nanos);
+    } catch (InterruptedException e) {
+      return false; // The loops need their watcher for as long as they run.
+    }
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    loops.execute(System.identityHashCode(task), () -> turn(task));
+  }
+
+  /** Chooses the place only now, because a mailbox submits itself before its turn is counted. */
+  private void turn(Runnable task) {
+    if (slow.isSlow(task)) {
+      long passedAt = System.nanoTime();
+      pool.execute(() -> runAndCount(task, System.nanoTime() - passedAt));
+    } else {
+      runAndCount(task, 0);
+    }
+  }
+
+  private void runAndCount(Runnable task, long waitedNanos) {
+    long began = System.nanoTime();
+    task.run();
+    long now = System.nanoTime();
+    slow.ran(task, waitedNanos, now - began, now);
+  }
+
+  @Override
+  public void shutdown() {
+    shutdown = true;
+    loops.stop();
+  }
+
+  /** Drops and interrupts nothing. Pekko shuts an executor down only when it has no tasks. */
+  @Override
+  public List<Runnable> shutdownNow() {
+    shutdown();
+    return List.of();
+  }
+
+  @Override
+  public boolean isShutdown() {
+    return shutdown;
+  }
+
+  @Override
+  public boolean isTerminated() {
+    return pool.isTerminated();
+  }
+
+  @Override
+  public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
+    return pool.awaitTermination(timeout, unit);
+  }
+}
