@@ -18,6 +18,7 @@ import org.raftactors.codec.cbor.CborMissingFields;
 import org.raftactors.codec.cbor.CborRemedies;
 import org.raftactors.codec.cbor.CborText;
 import org.raftactors.codec.cbor.CborVersion;
+import org.raftactors.pekko.Versions;
 
 /**
  * A codec for records, and for anything else that Jackson can handle, as CBOR. Sealed interfaces
@@ -107,6 +108,7 @@ public final class CborCodec<T> implements Codec<T> {
    * @return the codec, to be made once and kept
    */
   public static <T> CborCodec<T> of(Class<T> type) {
+    Versions.requireForCodec();
     return new CborCodec<>(type, CborMappers.inUtc(), null, null);
   }
 
@@ -123,6 +125,7 @@ public final class CborCodec<T> implements Codec<T> {
    * @return the codec, to be made once and kept
    */
   public static <T> CborCodec<T> evolving(Class<T> type) {
+    Versions.requireForCodec();
     return new CborCodec<>(type, CborMappers.withOffsets(), null, null);
   }
 
@@ -140,6 +143,7 @@ public final class CborCodec<T> implements Codec<T> {
    */
   public static <T> CborCodec<T> evolving(Class<T> type, JacksonMigration migration) {
     CborVersion.check(migration.currentVersion());
+    Versions.requireForCodec();
     return new CborCodec<>(type, CborMappers.withOffsets(), migration, null);
   }
 
@@ -229,6 +233,7 @@ public final class CborCodec<T> implements Codec<T> {
 
   private static <T> CborCodec<T> forLanguage(
       CborLanguage language, Class<T> type, @Nullable JacksonMigration migration) {
+    Versions.requireForCodec();
     CBORMapper mapper = CborMappers.of(language);
     CborErasedTypes.checkRoot(mapper.constructType(type));
     return new CborCodec<>(type, mapper, migration, language).strict();

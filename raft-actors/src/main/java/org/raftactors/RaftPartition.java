@@ -19,6 +19,7 @@ import org.raftactors.actor.UndeliveredRequests;
 import org.raftactors.actor.machine.ReplicaBlueprint;
 import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.pekko.Versions;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.Snapshots;
 
@@ -115,6 +116,7 @@ public final class RaftPartition {
       LogStore logStore,
       ReplicaLookup lookup,
       Map<ReplicaId, ActorRef<Command>> peers) {
+    Versions.require();
     return Behaviors.setup(
         context -> {
           ReplicaEnvironment environment = ReplicaEnvironment.of(context.getSystem()).with(lookup);

@@ -7,7 +7,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.japi.JavaPartialFunction;
-import org.apache.pekko.persistence.typed.JournalPersistFailed;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.RecoveryFailed;
@@ -28,6 +27,7 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
+import org.raftactors.pekko.PersistFailures;
 import scala.Tuple2;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.runtime.BoxedUnit;
@@ -262,8 +262,8 @@ final class DurableLog {
           }
         } else if (signal instanceof RecoveryFailed failed) {
           listener.failing(failed.getFailure());
-        } else if (signal instanceof JournalPersistFailed failed) {
-          listener.failing(failed.failure());
+        } else if (PersistFailures.causeIn(signal).isPresent()) {
+          PersistFailures.causeIn(signal).ifPresent(listener::failing);
         } else {
           throw noMatch(); // Pekko then does what it does by default
         }

@@ -7,9 +7,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.persistence.typed.JournalPersistFailed;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.RecoveryFailed;
@@ -20,6 +20,7 @@ import org.apache.pekko.persistence.typed.javadsl.Recovery;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.raftactors.PartitionSettings;
 import org.raftactors.core.write.Written;
+import org.raftactors.pekko.PersistFailures;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -114,13 +115,14 @@ public final class EndOfJournal extends EventSourcedBehavior<EndOfJournal.Write,
             RecoveryFailed.class,
             (state, failed) -> written.completeExceptionally(failed.getFailure()))
         .onSignal(
-            JournalPersistFailed.class,
-            (state, failed) -> written.completeExceptionally(failed.failure()))
-        .onSignal(
             PostStop.class,
             (state, stopped) ->
                 written.completeExceptionally(
                     new IllegalStateException("stopped before the end was written")))
+        .onSignal(
+            Signal.class,
+            (state, other) ->
+                PersistFailures.causeIn(other).ifPresent(written::completeExceptionally))
         .build();
   }
 }

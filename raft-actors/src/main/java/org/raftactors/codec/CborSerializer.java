@@ -7,6 +7,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.pekko.Versions;
 
 /**
  * Writes the rare messages as CBOR, by the names of their fields: fields that a later version adds
@@ -35,7 +36,7 @@ public final class CborSerializer extends SerializerWithStringManifest {
    * @param system actor system that the serialization belongs to
    */
   public CborSerializer(ExtendedActorSystem system) {
-    this.system = system;
+    this.system = Versions.requireForSerializer(system);
     this.identifier = system.settings().config().getInt(IDENTIFIER_PATH);
     this.names = new MessageNames(system.settings().config(), system.dynamicAccess().classLoader());
   }

@@ -8,6 +8,7 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
 import org.apache.pekko.serialization.jackson.JacksonSerializer;
+import org.raftactors.pekko.Versions;
 
 /**
  * Pekko's serializers with Jackson, except that the first message makes the mapper. Pekko makes
@@ -24,7 +25,7 @@ import org.apache.pekko.serialization.jackson.JacksonSerializer;
 public abstract class LazyJackson extends JacksonSerializer {
 
   private LazyJackson(ExtendedActorSystem system, String bindingName) {
-    super(system, bindingName, null);
+    super(Versions.requireForSerializer(system), bindingName, null);
   }
 
   abstract Optional<JsonFactory> format();

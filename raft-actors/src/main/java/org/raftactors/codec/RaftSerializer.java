@@ -25,6 +25,7 @@ import org.raftactors.Token;
 import org.raftactors.WrongGeneration;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
+import org.raftactors.pekko.Versions;
 
 /**
  * Gives Pekko the binary formats of this package: what replicas and clients say to each other while
@@ -70,7 +71,7 @@ public final class RaftSerializer extends SerializerWithStringManifest
    * @param system actor system that the serialization belongs to
    */
   public RaftSerializer(ExtendedActorSystem system) {
-    this.system = system;
+    this.system = Versions.requireForSerializer(system);
     this.refs = new SystemRefs(system);
     this.decoders = decoders();
     this.identifier = system.settings().config().getInt(IDENTIFIER_PATH);

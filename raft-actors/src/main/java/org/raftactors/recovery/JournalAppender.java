@@ -7,9 +7,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.persistence.typed.JournalPersistFailed;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.RecoveryFailed;
@@ -20,6 +20,7 @@ import org.apache.pekko.persistence.typed.javadsl.Recovery;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.raftactors.PartitionSettings;
 import org.raftactors.core.Effect;
+import org.raftactors.pekko.PersistFailures;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -147,13 +148,14 @@ public final class JournalAppender implements AutoCloseable {
               RecoveryFailed.class,
               (count, signal) -> failed.completeExceptionally(signal.getFailure()))
           .onSignal(
-              JournalPersistFailed.class,
-              (count, signal) -> failed.completeExceptionally(signal.failure()))
-          .onSignal(
               PostStop.class,
               (count, signal) ->
                   failed.completeExceptionally(
                       new IllegalStateException("its writer has stopped, see the log")))
+          .onSignal(
+              Signal.class,
+              (count, other) ->
+                  PersistFailures.causeIn(other).ifPresent(failed::completeExceptionally))
           .build();
     }
   }

@@ -15,6 +15,7 @@ import org.raftactors.cluster.group.GroupDirectory;
 import org.raftactors.cluster.group.GroupSize;
 import org.raftactors.cluster.group.Groups;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.pekko.Versions;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -88,6 +89,7 @@ public final class RaftGroup<C, Q, R> {
    */
   public static <C, Q, R> RaftGroup<C, Q, R> of(
       ActorSystem<?> system, String name, int replicas, RaftApplication<C, Q, R> application) {
+    Versions.require(system);
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException(
           "name = \"%s\": must be 1 to 64 letters, digits, dots, dashes and underscores, and begin with a letter or digit"

@@ -46,6 +46,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.pekko.Versions;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingNames;
@@ -166,6 +167,7 @@ public final class RaftNode implements Extension {
 
   private RaftNode(ActorSystem<?> system) {
     RefusedStart.nodeIsMade();
+    Versions.require(system);
     this.system = system;
     Config config = system.settings().config();
     Config bound = HostCluster.withChosenPort(config, system.address().getPort());
@@ -212,6 +214,8 @@ public final class RaftNode implements Extension {
    * @throws IllegalArgumentException naming the key, its value and the rule, if a setting is wrong;
    *     the actor system is shut down then, unless it has neither a node id nor initial nodes; such
    *     a process uses {@link RaftRemote}
+   * @throws IllegalStateException if the versions of Pekko, Scala or Jackson are not supported; the
+   *     actor system is shut down as for a wrong setting
    */
   public static RaftNode get(ActorSystem<?> system) {
     return system.registerExtension(Id.INSTANCE);

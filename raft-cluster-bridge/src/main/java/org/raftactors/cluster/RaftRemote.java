@@ -26,6 +26,7 @@ import org.raftactors.cluster.remote.RemoteCluster;
 import org.raftactors.cluster.remote.RemoteHost;
 import org.raftactors.cluster.settings.RemoteSettings;
 import org.raftactors.cluster.state.NodeApplications;
+import org.raftactors.pekko.Versions;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingNames;
 import org.slf4j.Logger;
@@ -90,6 +91,7 @@ public final class RaftRemote implements Extension {
 
     @Override
     public RaftRemote createExtension(ActorSystem<?> system) {
+      Versions.require(system);
       RaftRemote remote = new RaftRemote(system);
       try {
         // A client runs as long as its actor system.

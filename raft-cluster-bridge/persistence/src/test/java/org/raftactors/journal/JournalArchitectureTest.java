@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.pekko.Versions;
 
 @AnalyzeClasses(
     packages = "org.raftactors.journal",
@@ -65,13 +66,14 @@ class JournalArchitectureTest {
     return name.startsWith("org.raftactors.") && !name.startsWith(MODULE + ".");
   }
 
-  /** A {@link StepBound} is only a constant, so it gives no access to the other modules. */
+  /** Neither a {@link StepBound} nor the check of {@link Versions} gives access to a module. */
   private static boolean isInternal(JavaClass used) {
     JavaClass type = used.getBaseComponentType();
     String file = type.getName().replaceAll("\\$.*", "").replace('.', '/');
     String folder = type.getPackageName().replace('.', '/');
     return isOfAnotherModule(type)
         && !type.isEquivalentTo(StepBound.class)
+        && !type.isEquivalentTo(Versions.class)
         && (type.isAnnotatedWith(InternalApi.class)
             || !(API.contains(file + ".java") || API.contains(folder + "/*.java")));
   }

@@ -78,9 +78,7 @@ final class BalanceCommand {
   private static boolean isAtRest(JsonNode placement) {
     return placement.path("plans").isEmpty()
         && placement.path("steps").isEmpty()
-        && placement
-            .path("waits")
-            .valueStream()
+        && JsonArrays.stream(placement.path("waits"))
             .noneMatch(each -> each.path("passing").asBoolean());
   }
 }

@@ -126,9 +126,7 @@ final class ExplainCommand {
   }
 
   private static List<String> reached(JsonNode explanation) {
-    return explanation
-        .path("nodes")
-        .valueStream()
+    return JsonArrays.stream(explanation.path("nodes"))
         .filter(node -> !node.path("condition").asText().equals("unreachable"))
         .map(node -> node.path("id").asText())
         .toList();
@@ -169,9 +167,7 @@ final class ExplainCommand {
 
   private static boolean isComplete(JsonNode explanation) {
     return hasCurrentMap(explanation)
-        && explanation
-            .path("nodes")
-            .valueStream()
+        && JsonArrays.stream(explanation.path("nodes"))
             .allMatch(node -> node.path("condition").asText().equals("running"));
   }
 

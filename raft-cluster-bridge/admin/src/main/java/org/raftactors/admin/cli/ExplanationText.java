@@ -63,8 +63,7 @@ final class ExplanationText {
         "%s is not down: it has answered this command, but %s does not reach it. Its own view:"
             .formatted(view.path("node").asText(), asked));
     paragraph(view.path("summary").asText());
-    view.path("findings")
-        .valueStream()
+    JsonArrays.stream(view.path("findings"))
         .filter(each -> CAUSES_OF_A_CUT.contains(each.path("code").asText()))
         .forEach(this::finding);
   }
@@ -83,8 +82,7 @@ final class ExplanationText {
 
   private void replicas(JsonNode replicas) {
     int width =
-        replicas
-            .valueStream()
+        JsonArrays.stream(replicas)
             .mapToInt(each -> each.path("node").asText().length())
             .reduce("NODE".length(), Math::max);
     String row = "%-" + width + "s  %-10s %6s %12s %12s %12s %9s";

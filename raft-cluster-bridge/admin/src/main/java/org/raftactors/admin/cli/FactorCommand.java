@@ -96,9 +96,7 @@ final class FactorCommand {
   }
 
   private static Stream<JsonNode> selected(JsonNode report, Optional<Long> only) {
-    return report
-        .path("partitions")
-        .valueStream()
+    return JsonArrays.stream(report.path("partitions"))
         .filter(each -> only.isEmpty() || only.get() == each.path("id").asLong());
   }
 

@@ -52,9 +52,7 @@ final class PartitionText {
         partition.path("requestsPerSecond").asText("?"),
         partition.path("replicationFactor").asText(),
         partition.path("leader").asText("-"),
-        partition
-            .path("replicas")
-            .valueStream()
+        JsonArrays.stream(partition.path("replicas"))
             .map(PartitionText::replica)
             .sorted()
             .collect(Collectors.joining(" ")));

@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.journal.pekko.JournalVersions;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ public final class Connection implements Extension {
 
     @Override
     public Connection createExtension(ActorSystem<?> system) {
+      JournalVersions.require(system);
       JournalSettings settings = JournalSettings.read(system.settings().config());
       return new Connection(system, settings, Modes.connect(system, settings));
     }

@@ -32,6 +32,7 @@ import org.raftactors.journal.lease.LeaseKeeper;
 import org.raftactors.journal.lease.LeaseMachine;
 import org.raftactors.journal.lease.LeasePort;
 import org.raftactors.journal.lease.LeaseTimes;
+import org.raftactors.journal.pekko.JournalVersions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContextExecutor;
@@ -50,6 +51,7 @@ public final class Leases implements Extension, LeasePort {
 
     @Override
     public Leases createExtension(ActorSystem<?> system) {
+      JournalVersions.require(system);
       return new Leases(system);
     }
   }

@@ -5,12 +5,15 @@ import java.util.Optional;
 import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
+import org.raftactors.journal.pekko.JournalVersions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Connects to the journal when the actor system starts. The other nodes need this node for their
- * majority, even if no entity ever runs here. A wrong setting fails the start of the actor system.
+ * majority, even if no entity ever runs here. A wrong setting or an unsupported version fails the
+ * start of the actor system. The plugins start too late for that, since Pekko makes them when the
+ * first entity needs them.
  */
 public final class Starter extends AbstractExtensionId<Starter> implements Extension {
 
@@ -22,6 +25,8 @@ public final class Starter extends AbstractExtensionId<Starter> implements Exten
 
   @Override
   public Starter createExtension(ExtendedActorSystem system) {
+    JournalVersions.require(system);
+    JournalVersions.warnIfTooOld(system);
     Config config = system.settings().config();
     SettingMistakes.in(config).forEach(LOG::warn);
     if (system.settings().HasCluster()) {

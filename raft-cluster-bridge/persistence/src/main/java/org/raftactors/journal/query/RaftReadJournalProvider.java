@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.query.ReadJournalProvider;
+import org.raftactors.journal.pekko.JournalVersions;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
 import org.raftactors.journal.streams.EventQueries;
 import org.raftactors.journal.streams.Queries;
@@ -16,6 +17,7 @@ public final class RaftReadJournalProvider implements ReadJournalProvider {
 
   /** Pekko makes the plugin with its section of the settings. */
   public RaftReadJournalProvider(ExtendedActorSystem system, Config config) {
+    JournalVersions.requireAll(system);
     Queries queries = Queries.of(system);
     persistence = Persistence.get(system);
     var adapters = persistence.adaptersFor(config.getString("write-plugin"));

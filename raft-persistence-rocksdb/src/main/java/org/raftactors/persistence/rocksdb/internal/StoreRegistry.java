@@ -8,6 +8,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.raftactors.persistence.rocksdb.pekko.PluginStart;
 
 /**
  * The stores of an actor system, one per data directory. They are closed when the system has
@@ -69,6 +70,7 @@ public final class StoreRegistry implements Extension {
   private static final class ExtensionKey extends AbstractExtensionId<StoreRegistry> {
     @Override
     public StoreRegistry createExtension(ExtendedActorSystem system) {
+      PluginStart.requireVersions();
       return new StoreRegistry(system);
     }
   }

@@ -3,11 +3,13 @@ package org.raftactors.persistence.rocksdb.journal;
 import com.typesafe.config.Config;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.raftactors.persistence.rocksdb.internal.JournalOperations;
+import org.raftactors.persistence.rocksdb.pekko.PluginStart;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.Future;
@@ -46,7 +48,7 @@ public final class RocksDbJournal extends AsyncWriteJournal {
 
   private static final Logger LOG = LoggerFactory.getLogger(RocksDbJournal.class);
 
-  private final JournalOperations store;
+  private final Supplier<JournalOperations> store;
 
   private boolean warned;
 
@@ -56,18 +58,19 @@ public final class RocksDbJournal extends AsyncWriteJournal {
    * @param config the plugin's section
    */
   public RocksDbJournal(Config config) {
-    this.store = new JournalOperations(context().system(), config.getString("store"));
+    String path = config.getString("store");
+    this.store = PluginStart.open(context(), () -> new JournalOperations(context().system(), path));
   }
 
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
-    return store.write(messages);
+    return store.get().write(messages);
   }
 
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
-    return store.deleteTo(persistenceId, toSequenceNr);
+    return store.get().deleteTo(persistenceId, toSequenceNr);
   }
 
   @Override
@@ -79,7 +82,7 @@ public final class RocksDbJournal extends AsyncWriteJournal {
               + " the actor begins empty.",
           sender().path());
     }
-    return store.highestSequenceNr(persistenceId);
+    return store.get().highestSequenceNr(persistenceId);
   }
 
   /** Tells whether an actor is an entity of Cluster Sharding or a typed cluster singleton. */
@@ -95,6 +98,6 @@ public final class RocksDbJournal extends AsyncWriteJournal {
       long toSequenceNr,
       long max,
       Consumer<PersistentRepr> replayCallback) {
-    return store.replay(persistenceId, fromSequenceNr, toSequenceNr, max, replayCallback);
+    return store.get().replay(persistenceId, fromSequenceNr, toSequenceNr, max, replayCallback);
   }
 }

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.query.ReadJournalProvider;
 import org.raftactors.persistence.rocksdb.internal.QueryOperations;
+import org.raftactors.persistence.rocksdb.pekko.PluginStart;
 
 /** The read journal plugin, {@code raft-actors.persistence.rocksdb.query}; created by Pekko. */
 public final class RocksDbReadJournalProvider implements ReadJournalProvider {
@@ -17,6 +18,7 @@ public final class RocksDbReadJournalProvider implements ReadJournalProvider {
    * @param config the plugin's section
    */
   public RocksDbReadJournalProvider(ExtendedActorSystem system, Config config) {
+    PluginStart.requireVersions();
     this.javadsl =
         new org.raftactors.persistence.rocksdb.query.javadsl.RocksDbReadJournal(
             new QueryOperations(system, config));

@@ -2,6 +2,7 @@ package org.raftactors.persistence.rocksdb.snapshot;
 
 import com.typesafe.config.Config;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.japi.pf.ReceiveBuilder;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
@@ -12,6 +13,7 @@ import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.internal.SnapshotOperations;
 import org.raftactors.persistence.rocksdb.internal.SnapshotSelection;
+import org.raftactors.persistence.rocksdb.pekko.PluginStart;
 import scala.PartialFunction;
 import scala.concurrent.Future;
 import scala.runtime.BoxedUnit;
@@ -31,7 +33,7 @@ import scala.runtime.BoxedUnit;
  */
 public final class RocksDbSnapshotStore extends SnapshotStore {
 
-  private final SnapshotOperations store;
+  private final Supplier<SnapshotOperations> store;
 
   private final PartialFunction<Object, BoxedUnit> saveFailures =
       ReceiveBuilder.create()
@@ -48,7 +50,9 @@ public final class RocksDbSnapshotStore extends SnapshotStore {
    * @param config the plugin's section
    */
   public RocksDbSnapshotStore(Config config) {
-    this.store = new SnapshotOperations(context().system(), config.getString("store"));
+    String path = config.getString("store");
+    this.store =
+        PluginStart.open(context(), () -> new SnapshotOperations(context().system(), path));
   }
 
   @Override
@@ -59,12 +63,12 @@ public final class RocksDbSnapshotStore extends SnapshotStore {
   @Override
   public Future<Optional<SelectedSnapshot>> doLoadAsync(
       String persistenceId, SnapshotSelectionCriteria criteria) {
-    return store.load(persistenceId, SnapshotSelection.of(criteria));
+    return store.get().load(persistenceId, SnapshotSelection.of(criteria));
   }
 
   @Override
   public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-    return store.save(metadata, snapshot);
+    return store.get().save(metadata, snapshot);
   }
 
   @Override
@@ -76,11 +80,11 @@ public final class RocksDbSnapshotStore extends SnapshotStore {
     if (afterFailedSave) {
       return Futures.successful(null);
     }
-    return store.delete(metadata.persistenceId(), SnapshotSelection.of(metadata));
+    return store.get().delete(metadata.persistenceId(), SnapshotSelection.of(metadata));
   }
 
   @Override
   public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
-    return store.delete(persistenceId, SnapshotSelection.of(criteria));
+    return store.get().delete(persistenceId, SnapshotSelection.of(criteria));
   }
 }
