@@ -108,6 +108,11 @@ public final class EndOfJournal extends EventSourcedBehavior<EndOfJournal.Write,
   @Override
   public SignalHandler<Long> signalHandler() {
     return newSignalHandlerBuilder()
+        // Pekko tries the handlers in reverse order, so the most general must come first.
+        .onSignal(
+            Signal.class,
+            (state, other) ->
+                PersistFailures.causeIn(other).ifPresent(written::completeExceptionally))
         // Not before: the first command that waits for that would be told the number before its
         // own.
         .onSignal(RecoveryCompleted.instance(), state -> context.getSelf().tell(Write.NOW))
@@ -119,10 +124,6 @@ public final class EndOfJournal extends EventSourcedBehavior<EndOfJournal.Write,
             (state, stopped) ->
                 written.completeExceptionally(
                     new IllegalStateException("stopped before the end was written")))
-        .onSignal(
-            Signal.class,
-            (state, other) ->
-                PersistFailures.causeIn(other).ifPresent(written::completeExceptionally))
         .build();
   }
 }

@@ -142,6 +142,11 @@ public final class JournalAppender implements AutoCloseable {
     @Override
     public SignalHandler<Long> signalHandler() {
       return newSignalHandlerBuilder()
+          // Pekko tries the handlers in reverse order, so the most general must come first.
+          .onSignal(
+              Signal.class,
+              (count, other) ->
+                  PersistFailures.causeIn(other).ifPresent(failed::completeExceptionally))
           .onSignal(
               RecoveryCompleted.instance(), count -> opened.complete(lastSequenceNumber(context)))
           .onSignal(
@@ -152,10 +157,6 @@ public final class JournalAppender implements AutoCloseable {
               (count, signal) ->
                   failed.completeExceptionally(
                       new IllegalStateException("its writer has stopped, see the log")))
-          .onSignal(
-              Signal.class,
-              (count, other) ->
-                  PersistFailures.causeIn(other).ifPresent(failed::completeExceptionally))
           .build();
     }
   }
