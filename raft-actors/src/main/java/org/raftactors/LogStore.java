@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.actor.EndOfJournal;
-import org.raftactors.actor.PluginDeletion;
+import org.raftactors.pekko.PluginDeletion;
 
 /**
  * Gives a replica the operations on its log that a Pekko journal does not offer. A lambda

@@ -1,14 +1,11 @@
 package org.raftactors.codec;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
-import org.apache.pekko.serialization.jackson.JacksonSerializer;
-import org.raftactors.pekko.Versions;
+import org.raftactors.pekko.LazyMapperSerializer;
 
 /**
  * Pekko's serializers with Jackson, except that the first message makes the mapper. Pekko makes
@@ -22,18 +19,10 @@ import org.raftactors.pekko.Versions;
  * include, and the order of the class path decides. Pekko's own serializers need all Jackson
  * modules in the same minor version.
  */
-public abstract class LazyJackson extends JacksonSerializer {
+public abstract class LazyJackson extends LazyMapperSerializer {
 
   private LazyJackson(ExtendedActorSystem system, String bindingName) {
-    super(Versions.requireForSerializer(system), bindingName, null);
-  }
-
-  abstract Optional<JsonFactory> format();
-
-  /** The mapper, which Pekko keeps by the name of the serializer. */
-  @Override
-  public ObjectMapper objectMapper() {
-    return JacksonObjectMapperProvider.get(system()).getOrCreate(bindingName(), format());
+    super(system, bindingName);
   }
 
   /** CBOR. */
@@ -50,7 +39,7 @@ public abstract class LazyJackson extends JacksonSerializer {
     }
 
     @Override
-    Optional<JsonFactory> format() {
+    protected Optional<JsonFactory> format() {
       return Optional.of(new CBORFactory());
     }
   }
@@ -107,7 +96,7 @@ public abstract class LazyJackson extends JacksonSerializer {
     }
 
     @Override
-    Optional<JsonFactory> format() {
+    protected Optional<JsonFactory> format() {
       return Optional.empty();
     }
   }

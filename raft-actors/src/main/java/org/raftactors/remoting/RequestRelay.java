@@ -2,22 +2,15 @@ package org.raftactors.remoting;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.ActorPath;
-import org.apache.pekko.actor.ActorRefProvider;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.InternalActorRef;
-import org.apache.pekko.actor.VirtualPathContainer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.event.NoMarkerLogging$;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.BatchResults;
 import org.raftactors.Describe;
@@ -35,7 +28,7 @@ import org.raftactors.WakeUp;
 import org.raftactors.WrongGeneration;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.log.Payload;
-import scala.collection.Iterator;
+import org.raftactors.pekko.VirtualPaths;
 
 /**
  * Passes a client's requests on to a replica that the client does not reach, and passes the answers
@@ -75,54 +68,31 @@ public final class RequestRelay {
   /** So many rejections fit the smallest frame of remoting. */
   private static final int REJECTIONS_IN_A_MESSAGE = 256;
 
-  private final ActorRefProvider provider;
+  private final ActorPath deadLetters;
   private final ActorRefResolver resolver;
   private final LargeMessages large;
-  private final ActorPath root;
+  private final VirtualPaths paths;
   private final Targets targets;
 
   private RequestRelay(ActorSystem<?> system, String name, Targets targets) {
-    this.provider = ((ExtendedActorSystem) system.classicSystem()).provider();
+    this.deadLetters = system.classicSystem().deadLetters().path();
     this.resolver = ActorRefResolver.get(system);
     this.large = LargeMessages.get(system);
-    this.root = provider.tempContainer().path().child(name);
     this.targets = targets;
+    this.paths = new VirtualPaths(system, name, this::receive);
   }
 
   /** Opens a relay at {@code /temp/NAME}, which lasts as long as the actor system. */
   public static void open(ActorSystem<?> system, String name, Targets targets) {
-    RequestRelay relay = new RequestRelay(system, name, targets);
-    relay.provider.registerTempActor(relay.new Entrance(List.of()), relay.root);
+    new RequestRelay(system, name, targets).paths.register();
   }
 
-  /** One of the relay's paths. Remoting resolves a path by asking the root for its descendant. */
-  private final class Entrance extends VirtualPathContainer {
-    private static final long serialVersionUID = 1L;
-
-    private final transient List<String> names;
-
-    Entrance(List<String> names) {
-      super(provider, root.descendant(names), provider.tempContainer(), NoMarkerLogging$.MODULE$);
-      this.names = names;
-    }
-
-    @Override
-    public InternalActorRef getChild(Iterator<String> below) {
-      List<String> all = new ArrayList<>(names);
-      while (below.hasNext()) {
-        all.add(below.next());
-      }
-      return new Entrance(all);
-    }
-
-    @Override
-    public void $bang(Object message, org.apache.pekko.actor.@Nullable ActorRef sender) {
-      if (names.size() == 1) {
-        passBack(names.get(0), message);
-      } else if (names.size() == 2) {
-        Object whole = message instanceof MessagePart part ? large.join(part) : message;
-        targets.find(names.get(0), names.get(1)).ifPresent(replica -> passOn(replica, whole));
-      }
+  private void receive(List<String> names, Object message) {
+    if (names.size() == 1) {
+      passBack(names.get(0), message);
+    } else if (names.size() == 2) {
+      Object whole = message instanceof MessagePart part ? large.join(part) : message;
+      targets.find(names.get(0), names.get(1)).ifPresent(replica -> passOn(replica, whole));
     }
   }
 
@@ -172,8 +142,7 @@ public final class RequestRelay {
 
   private <T> ActorRef<T> back(ActorRef<?> client) {
     byte[] address = resolver.toSerializationFormat(client).getBytes(StandardCharsets.UTF_8);
-    return Adapter.toTyped(
-        new Entrance(List.of(Base64.getUrlEncoder().withoutPadding().encodeToString(address))));
+    return paths.at(List.of(Base64.getUrlEncoder().withoutPadding().encodeToString(address)));
   }
 
   private void passBack(String encoded, Object answer) {
@@ -202,7 +171,7 @@ public final class RequestRelay {
     try {
       return new String(Base64.getUrlDecoder().decode(encoded), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException noAddress) {
-      return provider.deadLetters().path().toSerializationFormat();
+      return deadLetters.toSerializationFormat();
     }
   }
 

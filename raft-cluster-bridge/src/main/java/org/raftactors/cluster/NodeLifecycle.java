@@ -16,7 +16,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -51,6 +50,7 @@ import org.raftactors.cluster.node.NodeSetup;
 import org.raftactors.cluster.node.OperatorServer;
 import org.raftactors.cluster.node.Preconditions;
 import org.raftactors.cluster.node.RemotingGate;
+import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.cluster.reshape.Reshaping;
 import org.raftactors.cluster.settings.ArchiveSettings;
 import org.raftactors.cluster.settings.BalanceSettings;
@@ -273,7 +273,7 @@ final class NodeLifecycle {
 
   /** An actor system can also terminate without the coordinated shutdown that stops the node. */
   private synchronized boolean isStopping() {
-    return stopping || ((ExtendedActorSystem) system.classicSystem()).isTerminating();
+    return stopping || Internals.isTerminating(system);
   }
 
   /** The applications that the node was started with; null before that. */

@@ -4,12 +4,8 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.ActorRefProvider;
-import org.apache.pekko.actor.ExtendedActorSystem;
-import org.apache.pekko.actor.FunctionRef;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadResult;
@@ -17,12 +13,12 @@ import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.client.RequestKeys;
+import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.Stages;
 import org.slf4j.LoggerFactory;
-import scala.runtime.BoxedUnit;
 
 /**
  * Passes each {@link RaftRequest} to a client on the sender's thread, and tells the outcome.
@@ -49,23 +45,19 @@ final class RequestRef<C, Q, R> {
   static <C, Q, R> ActorRef<RaftRequest<C, Q, R>> of(
       ActorSystem<?> system, RaftClient<C, Q, R> client, @Nullable Duration within) {
     RequestRef<C, Q, R> receiver = new RequestRef<>(client, within);
-    ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
-    ActorRefProvider provider = classic.provider();
-    return Adapter.toTyped(
-        new FunctionRef(
-            provider.tempPath("raft-client"),
-            provider,
-            classic,
-            (sender, message) -> {
-              if (message instanceof RaftRequest.Write<?, ?, ?> write) {
-                receiver.write((RaftRequest.Write<C, Q, R>) write);
-              } else if (message instanceof RaftRequest.Read<?, ?, ?> read) {
-                receiver.read((RaftRequest.Read<C, Q, R>) read);
-              } else {
-                classic.deadLetters().tell(message, sender);
-              }
-              return BoxedUnit.UNIT;
-            }));
+    return Internals.functionRef(
+        system,
+        "raft-client",
+        message -> {
+          if (message instanceof RaftRequest.Write<?, ?, ?> write) {
+            receiver.write((RaftRequest.Write<C, Q, R>) write);
+          } else if (message instanceof RaftRequest.Read<?, ?, ?> read) {
+            receiver.read((RaftRequest.Read<C, Q, R>) read);
+          } else {
+            return false;
+          }
+          return true;
+        });
   }
 
   private void write(RaftRequest.Write<C, Q, R> write) {

@@ -4,13 +4,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
-import org.apache.pekko.actor.ActorRefProvider;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
+import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
 import scala.concurrent.ExecutionContext;
@@ -24,39 +22,6 @@ import scala.jdk.javaapi.FutureConverters;
  */
 public final class DirectAsk {
 
-  /**
-   * Gives an ask a reply address that no other ask has. Pekko numbers these addresses from zero in
-   * each actor system, so a late answer to a node that has restarted could otherwise be taken for
-   * the answer to another read.
-   */
-  private record Uniquely<M>(ActorRef<M> actor, RandomGenerator random)
-      implements InternalRecipientRef<M> {
-    @Override
-    public void tell(M message) {
-      actor.tell(message);
-    }
-
-    @Override
-    public ActorRefProvider provider() {
-      return ((InternalRecipientRef<?>) actor).provider();
-    }
-
-    @Override
-    public boolean isTerminated() {
-      return ((InternalRecipientRef<?>) actor).isTerminated();
-    }
-
-    @Override
-    public String refPrefix() {
-      return Long.toHexString(random.nextLong());
-    }
-
-    @Override
-    public String toString() {
-      return actor.toString();
-    }
-  }
-
   private DirectAsk() {}
 
   /** The same as a stage. All that depends on it directly must be quick. */
@@ -69,7 +34,7 @@ public final class DirectAsk {
     Future<A> answer =
         FutureConverters.asScala(
             AskPattern.ask(
-                new Uniquely<>(actor, ProcessEnvironment.of(system).random()),
+                Internals.uniquely(actor, ProcessEnvironment.of(system).random()),
                 message,
                 timeout,
                 system.scheduler()));
@@ -112,7 +77,7 @@ public final class DirectAsk {
     Future<A> answer =
         FutureConverters.asScala(
             AskPattern.ask(
-                new Uniquely<>(actor, environment.random()),
+                Internals.uniquely(actor, environment.random()),
                 message,
                 timeout,
                 environment.scheduler()));

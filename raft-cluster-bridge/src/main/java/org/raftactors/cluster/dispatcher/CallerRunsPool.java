@@ -6,7 +6,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.pekko.dispatch.Mailbox;
+import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.loop.Loops;
 
 /**
@@ -39,7 +39,7 @@ final class CallerRunsPool extends ThreadPoolExecutor {
   public void execute(Runnable task) {
     AtomicBoolean inTask = IN_TASK.get();
     boolean callerMayRun =
-        !(task instanceof Mailbox) || Loops.isOnLoop() || ForkJoinTask.getPool() instanceof Workers;
+        !Internals.isMailbox(task) || Loops.isOnLoop() || ForkJoinTask.getPool() instanceof Workers;
     if (inTask.getPlain() || !callerMayRun) {
       super.execute(task);
       return;

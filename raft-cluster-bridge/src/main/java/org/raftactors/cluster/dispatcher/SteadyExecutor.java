@@ -10,7 +10,7 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
-import org.apache.pekko.dispatch.ThreadPoolConfig;
+import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.loop.Loops;
 
@@ -43,7 +43,7 @@ public final class SteadyExecutor extends ExecutorServiceConfigurator {
     }
     MonitorableThreadFactory threads = named.withName(named.name() + "-" + id);
     int parallelism =
-        ThreadPoolConfig.scaledPoolSize(
+        Internals.poolSize(
             config.getInt("parallelism-min"),
             config.getDouble("parallelism-factor"),
             config.getInt("parallelism-max"));

@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.raftactors.cluster.pekko.ConnectionReset;
 import org.raftactors.cluster.settings.RosterNode;
 import org.slf4j.Logger;
 
@@ -114,7 +115,8 @@ public final class NameWatch extends AbstractBehavior<NameWatch.Command> {
           "host {} has moved from {} to {}: connecting again", host, before, result.addresses());
       nodes.get().stream()
           .filter(node -> node.host().equals(host))
-          .forEach(node -> getContext().spawnAnonymous(ConnectionReset.of(node)));
+          .forEach(
+              node -> getContext().spawnAnonymous(ConnectionReset.of(node.host(), node.port())));
     } else if (isBack) {
       log.info("host {} resolves to {}", host, result.addresses());
     }

@@ -4,6 +4,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import org.raftactors.cluster.pekko.HandshakeDeadline;
 import org.raftactors.security.NodeTls;
 import org.raftactors.security.PeerEngine;
 import org.raftactors.security.Security;

@@ -199,7 +199,8 @@ final class Prober extends AbstractBehavior<Object> {
    */
   private void identify(Place place) {
     getContext()
-        .classicActorContext()
+        .getSystem()
+        .classicSystem()
         .actorSelection(routes.address(place) + NODE)
         .tell(new Identify(Addresses.NODE), Adapter.toClassic(self));
   }

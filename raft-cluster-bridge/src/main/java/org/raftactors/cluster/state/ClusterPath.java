@@ -2,11 +2,9 @@ package org.raftactors.cluster.state;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import org.apache.pekko.actor.ActorPath;
-import org.apache.pekko.actor.ActorRefProvider;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.remoting.RequestRelay;
 
 /**
@@ -27,13 +25,8 @@ public final class ClusterPath {
   private ClusterPath() {}
 
   /** Makes the path lead to the actors of this process, unless it does already. */
-  static synchronized void open(ActorSystem<?> system, String cluster, NodeId self) {
-    ActorRefProvider provider = ((ExtendedActorSystem) system.classicSystem()).provider();
-    ActorPath path = provider.tempContainer().path().child(name(cluster, self));
-    // Pekko stops the actor that a registration replaces, which would end the actor system.
-    if (!provider.resolveActorRef(path).equals(provider.systemGuardian())) {
-      provider.registerTempActor(provider.systemGuardian(), path);
-    }
+  static void open(ActorSystem<?> system, String cluster, NodeId self) {
+    Internals.aliasSystemPath(system, name(cluster, self));
   }
 
   /** Returns the path that stands for {@code /system} on one node of one cluster. */

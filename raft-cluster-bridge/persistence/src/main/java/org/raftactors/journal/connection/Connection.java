@@ -12,6 +12,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.journal.pekko.Internals;
 import org.raftactors.journal.pekko.JournalVersions;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.Logger;
@@ -188,7 +189,7 @@ public final class Connection implements Extension {
   }
 
   private static boolean isOfSharding(String id) {
-    return id.startsWith("/sharding/");
+    return id.startsWith(Internals.IDS_OF_SHARDING);
   }
 
   private Object partitionOf(String id) {

@@ -32,6 +32,7 @@ import org.raftactors.journal.lease.LeaseKeeper;
 import org.raftactors.journal.lease.LeaseMachine;
 import org.raftactors.journal.lease.LeasePort;
 import org.raftactors.journal.lease.LeaseTimes;
+import org.raftactors.journal.pekko.Internals;
 import org.raftactors.journal.pekko.JournalVersions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,10 +69,7 @@ public final class Leases implements Extension, LeasePort {
     this.system = system;
     this.setup = JournalSetup.of(system);
     // Blocking entities on the default dispatcher must not delay the report of a loss.
-    this.timers =
-        system
-            .dispatchers()
-            .lookup(DispatcherSelector.fromConfig("pekko.actor.internal-dispatcher"));
+    this.timers = system.dispatchers().lookup(DispatcherSelector.fromConfig(Internals.DISPATCHER));
     this.isNode = !config.getString(NODE_ID).isEmpty();
     if (!isNode && config.getStringList(REMOTE_NODES).isEmpty()) {
       throw new IllegalArgumentException(

@@ -13,20 +13,15 @@ import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.dispatch.MessageQueue;
 import org.apache.pekko.dispatch.NodeMessageQueue;
 import org.apache.pekko.dispatch.ProducesMessageQueue;
-import org.apache.pekko.persistence.RecoveryPermitter;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.journal.pekko.Internals;
 import scala.Option;
 
 /**
  * The mailbox of Pekko's actor that grants the permits for recoveries. It diverts the requests to
- * {@link RecoveryPermits}, since Pekko has no other way to exempt an actor from its queue. Only
- * this class knows Pekko's three internal messages for permits.
+ * {@link RecoveryPermits}, since Pekko has no other way to exempt an actor from its queue.
  */
 public final class PermitMailbox implements MailboxType, ProducesMessageQueue<MessageQueue> {
-
-  private static final Object REQUEST = RecoveryPermitter.RequestRecoveryPermit$.MODULE$;
-  private static final Object GRANT = RecoveryPermitter.RecoveryPermitGranted$.MODULE$;
-  private static final Object RETURN = RecoveryPermitter.ReturnRecoveryPermit$.MODULE$;
 
   /** Pekko makes the mailbox, and demands these parameters. */
   public PermitMailbox(ActorSystem.Settings settings, Config config) {}
@@ -39,7 +34,7 @@ public final class PermitMailbox implements MailboxType, ProducesMessageQueue<Me
     }
     Props props =
         Props.create(Permitter.class, Permitter::new)
-            .withDispatcher("pekko.actor.internal-dispatcher")
+            .withDispatcher(Internals.DISPATCHER)
             .withMailbox("unbounded")
             .withDeploy(Deploy.local());
     return new Diversion(((ExtendedActorSystem) system.get()).systemActorOf(props, "raft-permits"));
@@ -51,7 +46,7 @@ public final class PermitMailbox implements MailboxType, ProducesMessageQueue<Me
    */
   private static boolean isExempt(ActorRef actor) {
     return actor.path().toStringWithoutAddress().startsWith("/system/raft-")
-        || actor.path().name().equals("RememberEntitiesStore");
+        || actor.path().name().equals(Internals.STORE_OF_A_SHARD);
   }
 
   private static final class Permitter extends AbstractActor {
@@ -60,14 +55,16 @@ public final class PermitMailbox implements MailboxType, ProducesMessageQueue<Me
     @Override
     public Receive createReceive() {
       return receiveBuilder()
-          .matchEquals(REQUEST, request -> onRequest(getSender()))
-          .matchEquals(RETURN, returned -> permits.release(getContext().unwatch(getSender())))
+          .matchEquals(Internals.REQUEST_PERMIT, request -> onRequest(getSender()))
+          .matchEquals(
+              Internals.RETURN_PERMIT,
+              returned -> permits.release(getContext().unwatch(getSender())))
           .match(Terminated.class, ended -> permits.release(ended.actor()))
           .build();
     }
 
     private void onRequest(ActorRef actor) {
-      Runnable grant = () -> actor.tell(GRANT, ActorRef.noSender());
+      Runnable grant = () -> actor.tell(Internals.GRANT_PERMIT, ActorRef.noSender());
       if (isExempt(actor)) {
         grant.run();
       } else {

@@ -14,6 +14,7 @@ import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.Member;
+import org.raftactors.journal.pekko.SingletonProxies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

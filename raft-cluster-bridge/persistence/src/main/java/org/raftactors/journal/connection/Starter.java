@@ -6,6 +6,7 @@ import org.apache.pekko.actor.AbstractExtensionId;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.raftactors.journal.pekko.JournalVersions;
+import org.raftactors.journal.pekko.SingletonProxies;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,7 +1,6 @@
 package org.raftactors.journal.moving;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -11,18 +10,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.persistence.AtomicWrite;
-import org.apache.pekko.persistence.DeleteMessagesFailure;
-import org.apache.pekko.persistence.DeleteSnapshotFailure;
-import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.Persistence;
-import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
-import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
-import org.apache.pekko.persistence.SnapshotProtocol;
-import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.persistence.journal.AsyncWriteJournal;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.snapshot.SnapshotStore;
@@ -33,12 +24,11 @@ import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
-import org.jspecify.annotations.Nullable;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.JournalException;
+import org.raftactors.journal.pekko.PluginProtocol;
 import org.raftactors.journal.plugin.RaftJournal;
 import scala.jdk.javaapi.CollectionConverters;
-import scala.jdk.javaapi.OptionConverters;
 
 /**
  * Any other plugins. It sends them the messages that persistent actors send, and that Pekko's test
@@ -161,15 +151,13 @@ sealed class PluginSide implements Side permits OtherCluster {
         ask(
             "a replay from event " + from + " of " + ids.journal(),
             journal(),
-            replyTo -> new JournalProtocol.ReplayMessages(from, to, limit, id, replyTo),
+            replyTo -> PluginProtocol.replay(id, from, to, limit, replyTo),
             answer -> {
-              if (answer instanceof JournalProtocol.ReplayedMessage event) {
-                consumer.accept(event.persistent());
-                return false;
-              }
-              return true;
+              Optional<PersistentRepr> event = PluginProtocol.replayedIn(answer);
+              event.ifPresent(consumer);
+              return event.isEmpty();
             });
-    return ((JournalProtocol.RecoverySuccess) end).highestSequenceNr();
+    return PluginProtocol.highestIn(end);
   }
 
   @Override
@@ -181,10 +169,7 @@ sealed class PluginSide implements Side permits OtherCluster {
 
   @Override
   public Optional<SelectedSnapshot> newestSnapshot(String id) {
-    var load =
-        new SnapshotProtocol.LoadSnapshot(id, SnapshotSelectionCriteria.latest(), Long.MAX_VALUE);
-    var result = (SnapshotProtocol.LoadSnapshotResult) askSnapshotStore("loading", load);
-    return OptionConverters.toJava(result.snapshot());
+    return PluginProtocol.snapshotIn(askSnapshotStore("loading", PluginProtocol.loadSnapshot(id)));
   }
 
   @Override
@@ -230,17 +215,13 @@ sealed class PluginSide implements Side permits OtherCluster {
   }
 
   private void write(List<PersistentRepr> events) {
-    PersistentEnvelope write = AtomicWrite.apply(CollectionConverters.asScala(events).toList());
-    var batch = CollectionConverters.asScala(List.of(write)).toList();
     long last = events.get(events.size() - 1).sequenceNr();
     ask(
         "a write from event " + events.get(0).sequenceNr() + " to " + ids.journal(),
         journal(),
-        replyTo -> new JournalProtocol.WriteMessages(batch, replyTo, 0),
+        replyTo -> PluginProtocol.write(events, replyTo),
         answer ->
-            answer instanceof JournalProtocol.WriteMessageSuccess success
-                ? success.persistent().sequenceNr() == last
-                : failureIn(answer) != null);
+            PluginProtocol.isWritten(answer, last) || PluginProtocol.failureIn(answer) != null);
   }
 
   // A journal remembers only numbers that it has stored. If the entity still has events here, its
@@ -258,19 +239,18 @@ sealed class PluginSide implements Side permits OtherCluster {
     ask(
         "a deletion in " + ids.journal(),
         journal(),
-        replyTo -> new JournalProtocol.DeleteMessagesTo(id, to, replyTo),
+        replyTo -> PluginProtocol.deleteEvents(id, to, replyTo),
         answer -> true);
   }
 
   @Override
   public void saveSnapshot(SelectedSnapshot snapshot) {
-    askSnapshotStore(
-        "saving", new SnapshotProtocol.SaveSnapshot(snapshot.metadata(), snapshot.snapshot()));
+    askSnapshotStore("saving", PluginProtocol.saveSnapshot(snapshot));
   }
 
   @Override
   public void deleteSnapshot(SnapshotMetadata snapshot) {
-    askSnapshotStore("deleting", new SnapshotProtocol.DeleteSnapshot(snapshot));
+    askSnapshotStore("deleting", PluginProtocol.deleteSnapshot(snapshot));
   }
 
   // Stores accept only the next revision. They disagree on the revision that a deletion must name.
@@ -295,7 +275,7 @@ sealed class PluginSide implements Side permits OtherCluster {
   }
 
   private ActorRef journal() {
-    return Persistence.get(system).journalFor(ids.journal(), ConfigFactory.empty());
+    return PluginProtocol.journal(system, ids.journal());
   }
 
   @SuppressWarnings("unchecked")
@@ -306,7 +286,7 @@ sealed class PluginSide implements Side permits OtherCluster {
 
   private Object askSnapshotStore(String verb, Object request) {
     String name = ids.snapshotStore();
-    ActorRef store = Persistence.get(system).snapshotStoreFor(name, ConfigFactory.empty());
+    ActorRef store = PluginProtocol.snapshotStore(system, name);
     return ask(verb + " a snapshot of " + name, store, replyTo -> request, answer -> true);
   }
 
@@ -328,28 +308,11 @@ sealed class PluginSide implements Side permits OtherCluster {
             .run(system);
     plugin.tell(request.apply(stream.first()), stream.first());
     Object last = Waiting.untilItEnds(what, stream.second());
-    Throwable failure = failureIn(last);
+    Throwable failure = PluginProtocol.failureIn(last);
     if (failure != null) {
       throw Waiting.failed(what, failure);
     }
     return last;
-  }
-
-  private static @Nullable Throwable failureIn(Object answer) {
-    if (answer instanceof JournalProtocol.ReplayMessagesFailure failure) {
-      return failure.cause();
-    } else if (answer instanceof JournalProtocol.WriteMessagesFailed failure) {
-      return failure.cause();
-    } else if (answer instanceof JournalProtocol.WriteMessageRejected failure) {
-      return failure.cause();
-    } else if (answer instanceof DeleteMessagesFailure failure) {
-      return failure.cause();
-    } else if (answer instanceof SnapshotProtocol.LoadSnapshotFailed failure) {
-      return failure.cause();
-    } else if (answer instanceof SaveSnapshotFailure failure) {
-      return failure.cause();
-    }
-    return answer instanceof DeleteSnapshotFailure failure ? failure.cause() : null;
   }
 
   @Override

@@ -5,23 +5,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.persistence.AtomicWrite;
-import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
-import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.raftactors.journal.connection.Connection;
-import scala.collection.immutable.Seq;
+import org.raftactors.journal.pekko.UnrejectingJournal;
 import scala.concurrent.Future;
-import scala.jdk.javaapi.CollectionConverters;
-import scala.util.control.NonFatal;
 
 /**
  * The journal plugin. It rejects nothing, and only fails. After a rejection, a classic actor would
  * go on with a gap in its numbers, and could pass the fence after the events of another writer.
  */
-public final class RaftJournal extends AsyncWriteJournal {
-
-  private static final AtomicWrite NO_EVENTS =
-      AtomicWrite.apply(PersistentRepr.apply("", 0, "", "", false, null, ""));
+public final class RaftJournal extends UnrejectingJournal {
 
   private final Connection connection = Connection.of(context().system());
   private final EventCalls calls = new EventCalls(connection);
@@ -31,25 +24,9 @@ public final class RaftJournal extends AsyncWriteJournal {
   /** Pekko makes the plugin. */
   public RaftJournal() {}
 
-  // Pekko would turn what an event adapter throws into a rejection. It would also answer a batch
-  // that has only deferred calls at once, even before the actor's earlier batch.
   @Override
-  public Seq<AtomicWrite> preparePersistentBatch(Seq<PersistentEnvelope> batch) {
-    try {
-      Seq<AtomicWrite> writes = super.preparePersistentBatch(batch);
-      return writes.isEmpty() ? only(NO_EVENTS) : writes;
-    } catch (Throwable e) {
-      if (!NonFatal.apply(e)) {
-        throw e;
-      }
-      AtomicWrite first = (AtomicWrite) batch.find(AtomicWrite.class::isInstance).get();
-      var marker = first.payload().head().withPayload(new EventCalls.NotAdapted(e));
-      return only(AtomicWrite.apply(marker));
-    }
-  }
-
-  private static Seq<AtomicWrite> only(AtomicWrite write) {
-    return CollectionConverters.asScala(List.of(write)).toList();
+  protected Object notAdapted(Throwable cause) {
+    return new EventCalls.NotAdapted(cause);
   }
 
   @Override

@@ -12,6 +12,7 @@ import org.apache.pekko.persistence.state.scaladsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.scaladsl.GetObjectResult;
 import org.apache.pekko.stream.scaladsl.Source;
 import org.raftactors.journal.machine.Slices;
+import org.raftactors.journal.pekko.Internals;
 import org.raftactors.journal.streams.Queries;
 import org.raftactors.journal.streams.StateQueries;
 import scala.collection.immutable.Range;
@@ -24,7 +25,6 @@ final class ScalaStateStore
         DurableStateStoreQuery<Object>,
         DurableStateStoreBySliceQuery<Object> {
 
-  private static final String PEKKOS_ENTITIES = "org.apache.pekko.persistence.typed.state.";
   private static final StackWalker STACK =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
@@ -39,7 +39,7 @@ final class ScalaStateStore
   @Override
   public Future<GetObjectResult<Object>> getObject(String id) {
     // Only a recovering entity has a permit to lend, and only the caller tells it from other code.
-    boolean isEntity = STACK.getCallerClass().getName().startsWith(PEKKOS_ENTITIES);
+    boolean isEntity = STACK.getCallerClass().getName().startsWith(Internals.DURABLE_STATE_PACKAGE);
     return Outcomes.of(
         () -> isEntity ? calls.get(id) : calls.getWithoutPermit(id), result -> result.toScala());
   }

@@ -1,4 +1,4 @@
-package org.raftactors.journal.connection;
+package org.raftactors.journal.pekko;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,16 +20,16 @@ import scala.jdk.javaapi.CollectionConverters;
  * Pekko's proxy looks for its singleton only when the oldest member changes. Pekko keeps no list of
  * proxies, so this actor searches the tree of actors, which is internal to Pekko.
  *
- * <p>It gets the new singleton from a {@link SingletonAnnouncer}, and answers with its own address.
+ * <p>It gets the new singleton from a {@code SingletonAnnouncer}, and answers with its own address.
  */
-final class SingletonProxies extends AbstractActor {
+public final class SingletonProxies extends AbstractActor {
 
-  static final String NAME = "raft-singleton-proxies";
+  public static final String NAME = "raft-singleton-proxies";
 
   private final ExtendedActorSystem system = (ExtendedActorSystem) getContext().getSystem();
 
   /** Starts the actor, which a member needs even if it has only proxies and takes no lease. */
-  static void start(ExtendedActorSystem system) {
+  public static void start(ExtendedActorSystem system) {
     Props props = Props.create(SingletonProxies.class, SingletonProxies::new);
     system.systemActorOf(props.withDeploy(Deploy.local()), NAME);
   }

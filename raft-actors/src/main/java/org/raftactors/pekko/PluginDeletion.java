@@ -1,4 +1,4 @@
-package org.raftactors.actor;
+package org.raftactors.pekko;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

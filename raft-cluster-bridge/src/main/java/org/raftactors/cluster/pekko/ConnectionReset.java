@@ -1,4 +1,4 @@
-package org.raftactors.cluster.formation;
+package org.raftactors.cluster.pekko;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -12,7 +12,6 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.io.Tcp;
 import org.apache.pekko.io.TcpMessage;
-import org.raftactors.cluster.settings.RosterNode;
 
 /**
  * Resets remoting's connections to one node. Remoting takes that for a fault of the network, looks
@@ -22,7 +21,7 @@ import org.raftactors.cluster.settings.RosterNode;
  * told apart by the request that made them. Neither is a promise of Pekko: {@code DnsNamesIT} fails
  * if a version changes them.
  */
-final class ConnectionReset {
+public final class ConnectionReset {
 
   private static final String CONNECTIONS = "/system/IO-TCP/selectors/*/*";
 
@@ -32,7 +31,8 @@ final class ConnectionReset {
   private ConnectionReset() {}
 
   /** An actor that does it once, and stops. */
-  static Behavior<Object> of(RosterNode node) {
+  public static Behavior<Object> of(String host, int port) {
+    InetSocketAddress address = InetSocketAddress.createUnresolved(host, port);
     return Behaviors.setup(
         context -> {
           ActorRef self = Adapter.toClassic(context.getSelf());
@@ -48,7 +48,7 @@ final class ConnectionReset {
                   found -> {
                     found
                         .getActorRef()
-                        .filter(connection -> leadsTo(connection, node))
+                        .filter(connection -> leadsTo(connection, address))
                         .ifPresent(connection -> connection.tell(TcpMessage.abort(), self));
                     return Behaviors.same();
                   })
@@ -58,8 +58,7 @@ final class ConnectionReset {
         });
   }
 
-  private static boolean leadsTo(ActorRef connection, RosterNode node) {
-    InetSocketAddress address = InetSocketAddress.createUnresolved(node.host(), node.port());
+  private static boolean leadsTo(ActorRef connection, InetSocketAddress address) {
     return connection instanceof ActorRefWithCell local
         && local
             .underlying()

@@ -1,4 +1,4 @@
-package org.raftactors.cluster.node;
+package org.raftactors.cluster.pekko;
 
 import java.time.Duration;
 import java.util.Objects;
@@ -23,7 +23,7 @@ import scala.Option;
  * its socket has failed. That is no promise of Pekko: {@code StalledHandshakeTest} fails if a
  * version changes it.
  */
-final class HandshakeDeadline {
+public final class HandshakeDeadline {
 
   private static final String UNSUPPORTED =
       "TLS handshakes of remoting have no time limit with this version or setting of Pekko";
@@ -33,14 +33,14 @@ final class HandshakeDeadline {
   private final ActorSystem system;
   private final Duration timeout;
 
-  HandshakeDeadline(ActorSystem system) {
+  public HandshakeDeadline(ActorSystem system) {
     this.system = system;
     this.timeout =
         system.settings().config().getDuration("pekko.remote.artery.advanced.handshake-timeout");
   }
 
   /** Called by the thread that has asked for the engine. */
-  void watch(PeerEngine engine) {
+  public void watch(PeerEngine engine) {
     try {
       Option<ActorContext> owner = ActorCell.contextStack().get().find(Objects::nonNull);
       if (owner.isDefined() && owner.get().props().actorClass() == TLSActor.class) {

@@ -1,0 +1,107 @@
+package org.raftactors.cluster.pekko;
+
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.ActorRefProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.FunctionRef;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.RecipientRef;
+import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.dispatch.Mailbox;
+import org.apache.pekko.dispatch.ThreadPoolConfig;
+import scala.runtime.BoxedUnit;
+
+/** Small things that Pekko can do, but does not offer in its API. */
+public final class Internals {
+
+  private Internals() {}
+
+  /** Tells whether the actor system has begun to terminate. */
+  public static boolean isTerminating(ActorSystem<?> system) {
+    return ((ExtendedActorSystem) system.classicSystem()).isTerminating();
+  }
+
+  /** Tells whether a task of a dispatcher runs an actor. */
+  public static boolean isMailbox(Runnable task) {
+    return task instanceof Mailbox;
+  }
+
+  /** Scales a pool with the number of processors, as Pekko's own executors do. */
+  public static int poolSize(int least, double factor, int most) {
+    return ThreadPoolConfig.scaledPoolSize(least, factor, most);
+  }
+
+  /**
+   * Makes a reference that passes each message to a function on the sender's thread. It is not
+   * registered anywhere.
+   *
+   * @param receiver returns false for a message that becomes a dead letter
+   */
+  public static <T> ActorRef<T> functionRef(
+      ActorSystem<?> system, String prefix, Predicate<Object> receiver) {
+    ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
+    ActorRefProvider provider = classic.provider();
+    return Adapter.toTyped(
+        new FunctionRef(
+            provider.tempPath(prefix),
+            provider,
+            classic,
+            (sender, message) -> {
+              if (!receiver.test(message)) {
+                classic.deadLetters().tell(message, sender);
+              }
+              return BoxedUnit.UNIT;
+            }));
+  }
+
+  /** Makes {@code /temp/NAME} stand for {@code /system}, unless it does already. */
+  public static synchronized void aliasSystemPath(ActorSystem<?> system, String name) {
+    ActorRefProvider provider = ((ExtendedActorSystem) system.classicSystem()).provider();
+    ActorPath path = provider.tempContainer().path().child(name);
+    // Pekko stops the actor that a registration replaces, which would end the actor system.
+    if (!provider.resolveActorRef(path).equals(provider.systemGuardian())) {
+      provider.registerTempActor(provider.systemGuardian(), path);
+    }
+  }
+
+  /**
+   * Gives an ask a reply address that no other ask has. Pekko numbers these addresses from zero in
+   * each actor system, so a late answer to a node that has restarted could otherwise be taken for
+   * the answer to another read.
+   */
+  public static <M> RecipientRef<M> uniquely(ActorRef<M> actor, RandomGenerator random) {
+    return new Uniquely<>(actor, random);
+  }
+
+  private record Uniquely<M>(ActorRef<M> actor, RandomGenerator random)
+      implements InternalRecipientRef<M> {
+    @Override
+    public void tell(M message) {
+      actor.tell(message);
+    }
+
+    @Override
+    public ActorRefProvider provider() {
+      return ((InternalRecipientRef<?>) actor).provider();
+    }
+
+    @Override
+    public boolean isTerminated() {
+      return ((InternalRecipientRef<?>) actor).isTerminated();
+    }
+
+    @Override
+    public String refPrefix() {
+      return Long.toHexString(random.nextLong());
+    }
+
+    @Override
+    public String toString() {
+      return actor.toString();
+    }
+  }
+}
