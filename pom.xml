@@ -26,6 +26,7 @@
     <module>raft-cluster-bridge/metrics</module>
     <module>raft-cluster-bridge/persistence</module>
     <module>raft-cluster-bridge/s3</module>
+    <module>publishing/bom</module>
     <module>examples</module>
     <module>examples/tools</module>
   </modules>
@@ -46,6 +47,9 @@
     <failsafe.excluded.tag>long</failsafe.excluded.tag>
     <errorprone.exclusion>-XepExcludedPaths:.*/src/test/java/.*</errorprone.exclusion>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+
+    <!-- The Automatic-Module-Name. Each published module sets the name that Java derives from its artifact's name. -->
+    <module.name>raft.actors.unpublished</module.name>
 
     <!-- Every version of a dependency or plugin stands here and nowhere else. -->
     <scala.version>2.13.18</scala.version>
@@ -75,6 +79,11 @@
     <logback.version>1.5.38</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
 
+    <!-- OutsideApplicationIT also runs an application with these versions. -->
+    <pekko.lowest.version>1.1.5</pekko.lowest.version>
+    <pekko.lowest-for-journal.version>1.2.1</pekko.lowest-for-journal.version>
+    <jackson.highest.version>2.23.0</jackson.highest.version>
+
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -101,6 +110,7 @@
     <maven-enforcer-plugin.version>3.6.2</maven-enforcer-plugin.version>
     <maven-dependency-plugin.version>3.9.0</maven-dependency-plugin.version>
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
+    <flatten-maven-plugin.version>1.8.0</flatten-maven-plugin.version>
     <pitest-maven.version>1.22.0</pitest-maven.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
     <maven-checkstyle-plugin.version>3.6.0</maven-checkstyle-plugin.version>
@@ -189,6 +199,11 @@
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-http_${scala.binary.version}</artifactId>
+        <version>${pekko-http.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-http-core_${scala.binary.version}</artifactId>
         <version>${pekko-http.version}</version>
       </dependency>
       <dependency>
@@ -325,6 +340,10 @@
     </dependencies>
   </dependencyManagement>
 
+  <!-- A published module declares every artifact that its main code uses (DeclaredDependenciesIT). All modules of Pekko
+       must have one version, and so must those of Jackson and of the AWS SDK. Maven takes the version that is declared
+       nearest to the application, so our declarations would mix our version into the application's. Therefore a module
+       marks such an artifact as optional if another of its dependencies brings it, and likewise Scala's library. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -343,6 +362,18 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+        <targetPath>META-INF</targetPath>
+      </resource>
+    </resources>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -356,6 +387,46 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${maven-jar-plugin.version}</version>
+          <executions>
+            <execution>
+              <id>default-jar</id>
+              <configuration>
+                <archive>
+                  <manifest>
+                    <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+                  </manifest>
+                  <manifestEntries>
+                    <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
+                  </manifestEntries>
+                </archive>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <!-- Writes the pom that the module "publishing" takes: without a parent, properties or the dependencies of tests. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>${flatten-maven-plugin.version}</version>
+          <executions>
+            <execution>
+              <id>standalone-pom</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>flatten</goal>
+              </goals>
+            </execution>
+          </executions>
+          <configuration>
+            <outputDirectory>${project.build.directory}</outputDirectory>
+            <flattenedPomFilename>standalone.pom</flattenedPomFilename>
+            <updatePomFile>false</updatePomFile>
+            <pomElements>
+              <name>expand</name>
+              <description>expand</description>
+              <inceptionYear>expand</inceptionYear>
+            </pomElements>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
@@ -487,6 +558,11 @@
           </executions>
           <configuration>
             <release>17</release>
+            <!-- The jars have module names, but the code is built on the class path. This mode passes no source path. -->
+            <legacyMode>true</legacyMode>
+            <additionalOptions>
+              <additionalOption>-sourcepath '${project.build.sourceDirectory}'</additionalOption>
+            </additionalOptions>
             <doclint>all</doclint>
             <failOnWarnings>true</failOnWarnings>
             <quiet>true</quiet>
@@ -628,12 +704,13 @@
     <profile>
       <!-- Adds the tests with the tag "long", Error Prone on the tests' sources, and the Javadoc jars. -->
       <id>long</id>
-      <!-- These examples have libraries that must stay off the class path of examples/bin. -->
+      <!-- These examples have libraries that must stay off the class path of examples/bin, and publishing needs the Javadoc. -->
       <modules>
         <module>examples/languages</module>
         <module>examples/sharding</module>
         <module>examples/shop</module>
         <module>examples/spring</module>
+        <module>publishing</module>
       </modules>
       <properties>
         <surefire.excluded.tag/>
@@ -641,6 +718,59 @@
         <errorprone.exclusion/>
         <maven.javadoc.skip>false</maven.javadoc.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- Builds what Maven Central demands into publishing/target. CONTRIBUTING.md has the command. -->
+      <id>publish</id>
+      <modules>
+        <module>publishing</module>
+      </modules>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <maven.javadoc.skip>false</maven.javadoc.skip>
+        <publish.private>false</publish.private>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>properties-of-the-owner</id>
+                <inherited>false</inherited>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <skip>${publish.private}</skip>
+                  <rules>
+                    <requireProperty>
+                      <property>publish.url</property>
+                      <message>Set the property publish.url to the address of the project's web page.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>publish.scm</property>
+                      <message>Set the property publish.scm to the public https address of the Git repository.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>publish.developer</property>
+                      <message>Set the property publish.developer to the name of the person or team that maintains the project.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>publish.email</property>
+                      <message>Set the property publish.email to the e-mail address of that person or team.</message>
+                    </requireProperty>
+                    <requireProperty>
+                      <property>publish.key</property>
+                      <message>Set the property publish.key to the fingerprint of the GnuPG key that signs the files.</message>
+                    </requireProperty>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <!-- A test that -Dtest or -Dit.test names runs whatever its tag is. -->
     <profile>

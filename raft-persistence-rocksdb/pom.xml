@@ -12,11 +12,11 @@
   <name>Raft Actors RocksDB persistence</name>
   <description>A Pekko Persistence journal, snapshot store and read journal on RocksDB.</description>
 
+  <properties>
+    <module.name>raft.persistence.rocksdb</module.name>
+  </properties>
+
   <dependencies>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-persistence_${scala.binary.version}</artifactId>
-    </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-query_${scala.binary.version}</artifactId>
@@ -29,6 +29,17 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.typesafe</groupId>
+      <artifactId>config</artifactId>
+    </dependency>
+
+    <!-- The dependencies above bring these. The root pom says why they are optional. -->
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor_${scala.binary.version}</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence_${scala.binary.version}</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_${scala.binary.version}</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId><optional>true</optional></dependency>
+
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-tck_${scala.binary.version}</artifactId>
@@ -73,6 +84,10 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+      </plugin>
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
       </plugin>

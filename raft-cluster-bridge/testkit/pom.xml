@@ -13,11 +13,30 @@
   <name>Raft Actors test cluster</name>
   <description>Real Raft Actors nodes in the JVM of a test.</description>
 
+  <properties>
+    <module.name>raft.cluster.testkit</module.name>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-bridge</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-actors</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe</groupId>
+      <artifactId>config</artifactId>
+    </dependency>
+
+    <!-- The dependencies above bring these. The root pom says why they are optional. -->
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor_${scala.binary.version}</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-typed_${scala.binary.version}</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-remote_${scala.binary.version}</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>org.scala-lang</groupId><artifactId>scala-library</artifactId><optional>true</optional></dependency>
+
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId>
@@ -32,6 +51,10 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+      </plugin>
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
       </plugin>

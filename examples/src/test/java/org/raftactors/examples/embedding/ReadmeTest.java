@@ -145,6 +145,29 @@ class ReadmeTest {
         .contains("<version>" + versionOf("jackson") + "</version>");
   }
 
+  /** The versions are those with which {@code OutsideApplicationIT} runs. */
+  @Test
+  void supportedVersions_equalTheTestedOnes() throws IOException {
+    String lowest = versionOf("pekko.lowest");
+    String journal = versionOf("pekko.lowest-for-journal");
+    String highest = versionOf("pekko");
+    assertThat(Files.readString(PROJECT.resolve("README.md")).replace('\n', ' '))
+        .contains("works with Pekko " + minor(lowest) + " or a later")
+        .contains("journal with Pekko " + minor(journal) + " or a later")
+        .contains("tested up to Pekko " + minor(highest) + ".");
+    assertThat(Files.readString(MANUAL.resolve("dependencies.md")))
+        .contains(artifact("pekko-bom_2.13", "pekko"), "pekko-bom_2.13:" + highest)
+        .contains("| Pekko | " + minor(lowest) + " or a later", "persistence` | " + minor(journal))
+        .contains("%s, %s and %s".formatted(lowest, journal, highest))
+        .contains(versionOf("jackson") + " and " + versionOf("jackson.highest"));
+    assertThat(Files.readString(MANUAL.resolve("journal.md")))
+        .contains(minor(journal) + " or a later 1.x");
+  }
+
+  private static String minor(String version) {
+    return version.substring(0, version.lastIndexOf('.'));
+  }
+
   private static String artifact(String name, String dependency) throws IOException {
     return "<artifactId>%s</artifactId><version>%s</version>"
         .formatted(name, versionOf(dependency));

@@ -68,12 +68,12 @@ public final class ApiList {
     return sources().stream().filter(source -> PUBLIC.matcher(source.text()).find()).toList();
   }
 
-  /** Returns the main sources of all modules but the examples. */
+  /** Returns the main sources of all modules of the library. */
   static List<Source> sources() {
     List<Source> sources = new ArrayList<>();
     for (String module : elements("module")) {
       Path root = PROJECT.resolve(module).resolve("src/main/java");
-      if (!module.startsWith("examples")) {
+      if (module.startsWith("raft-")) {
         try (Stream<Path> files = Files.walk(root)) {
           for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
             String name = root.relativize(file).toString().replaceFirst("\\.java$", "");

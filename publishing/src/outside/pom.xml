@@ -1,0 +1,56 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- An application that knows Raft Actors only from a repository. OutsideApplicationIT builds a copy of it, and sets the versions. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>com.example</groupId><artifactId>outside</artifactId><version>1</version>
+  <properties>
+    <maven.compiler.source>17</maven.compiler.source>
+    <maven.compiler.target>17</maven.compiler.target>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+  </properties>
+  <dependencyManagement>
+    <dependencies>
+      <dependency><groupId>org.raftactors</groupId><artifactId>raft-actors-bom</artifactId><version>${raft.version}</version><type>pom</type><scope>import</scope></dependency>
+    </dependencies>
+  </dependencyManagement>
+  <dependencies>
+    <dependency><groupId>org.raftactors</groupId><artifactId>raft-cluster-persistence</artifactId></dependency>
+    <dependency><groupId>org.raftactors</groupId><artifactId>raft-cluster-testkit</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
+  </dependencies>
+
+  <profiles>
+    <profile>
+      <id>pekko-bom</id>
+      <dependencyManagement>
+        <dependencies>
+          <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-bom_2.13</artifactId><version>${pekko.version}</version><type>pom</type><scope>import</scope></dependency>
+        </dependencies>
+      </dependencyManagement>
+    </profile>
+    <profile>
+      <id>pekko-modules</id>
+      <dependencies>
+        <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-cluster-typed_2.13</artifactId><version>${pekko.version}</version></dependency>
+        <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_2.13</artifactId><version>${pekko.version}</version></dependency>
+        <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-serialization-jackson_2.13</artifactId><version>${pekko.version}</version></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>jackson-bom</id>
+      <dependencyManagement>
+        <dependencies>
+          <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+        </dependencies>
+      </dependencyManagement>
+    </profile>
+    <profile>
+      <id>all-artifacts</id>
+      <dependencies>
+        <dependency><groupId>org.raftactors</groupId><artifactId>raft-cluster-admin</artifactId></dependency>
+        <dependency><groupId>org.raftactors</groupId><artifactId>raft-cluster-metrics</artifactId></dependency>
+        <dependency><groupId>org.raftactors</groupId><artifactId>raft-cluster-s3</artifactId></dependency>
+      </dependencies>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,217 @@
+package org.raftactors.publishing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.publishing.Programs.PROJECT;
+import static org.raftactors.publishing.Programs.property;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Builds and runs applications that know the library only from the published folder. Their local
+ * repository begins empty. It takes other libraries from the user's local repository, which is only
+ * read, and downloads the rest.
+ */
+@Tag("long")
+class OutsideApplicationIT {
+
+  private static final String LOWEST_PEKKO = property("pekko.lowest.version");
+  private static final String LOWEST_FOR_JOURNAL = property("pekko.lowest-for-journal.version");
+  private static final String HIGHEST_PEKKO = property("pekko.version");
+  private static final String HIGHEST_JACKSON = property("jackson.highest.version");
+
+  private static final String JACKSON = "jackson-[a-z0-9-]+(?:_2.13)?";
+  private static final String JOURNAL_WORKED = "Checked the lease";
+  private static final String MACHINE_WORKED = "Checked the balance after the second deposit";
+
+  private static final String SOURCES =
+      """
+      <repository><id>published</id><url>%1$s</url>
+        <releases><checksumPolicy>fail</checksumPolicy></releases>
+        <snapshots><checksumPolicy>fail</checksumPolicy></snapshots>
+      </repository>
+      <repository><id>downloaded-before</id><url>%2$s</url>
+        <releases><checksumPolicy>ignore</checksumPolicy></releases>
+        <snapshots><enabled>false</enabled></snapshots>
+      </repository>
+      """;
+
+  @TempDir private static Path shared;
+  @TempDir private Path application;
+
+  @BeforeAll
+  static void publish() throws Exception {
+    Publish.main("project=" + PROJECT, "output=" + shared, "private=true");
+    String sources =
+        SOURCES.formatted(
+            shared.resolve("repository").toUri(), Path.of(property("local.repository")).toUri());
+    Files.writeString(
+        shared.resolve("settings.xml"),
+        """
+        <settings>
+          <profiles><profile><id>sources</id>
+            <repositories>%s</repositories><pluginRepositories>%s</pluginRepositories>
+          </profile></profiles>
+          <activeProfiles><activeProfile>sources</activeProfile></activeProfiles>
+        </settings>
+        """
+            .formatted(sources, sources.replaceAll("(</?)repository>", "$1pluginRepository>")));
+  }
+
+  @Test
+  void firstService_passesItsTest_asTheManualPrintsIt() throws Exception {
+    String page = Files.readString(PROJECT.resolve("src-docs/first-service.md"));
+    for (String file :
+        List.of(
+            "pom.xml",
+            "src/main/resources/logback.xml",
+            "src/main/java/Wallet.java",
+            "src/test/java/WalletTest.java",
+            "src/main/resources/wallet.conf")) {
+      Matcher block =
+          Pattern.compile("`" + Pattern.quote(file) + "`.*?```\\w+\n(.*?)```", Pattern.DOTALL)
+              .matcher(page);
+      assertThat(block.find()).as("the page has the file %s", file).isTrue();
+      Files.createDirectories(application.resolve(file).getParent());
+      Files.writeString(application.resolve(file), block.group(1));
+    }
+
+    assertThat(maven("test", "dependency:copy-dependencies"))
+        .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+    String jar = "raft-cluster-state-" + property("raft.version") + ".jar";
+    assertThat(application.resolve("target/dependency").resolve(jar))
+        .hasSameBinaryContentAs(PROJECT.resolve("raft-cluster-bridge/state/target").resolve(jar));
+  }
+
+  @Test
+  void application_runsAStateMachineButIsRefusedTheJournal_withTheLowestPekko() throws Exception {
+    String classPath = build("-Ppekko-bom", "-Dpekko.version=" + LOWEST_PEKKO);
+
+    Programs.Result refused = run(Programs.JDK, classPath, "journal");
+    assertThat(refused.status()).isOne();
+    assertThat(refused.output())
+        .contains(
+            ("The replicated journal of Raft Actors supports Pekko %s or a later 1.x, but this"
+                    + " application has Pekko %s.")
+                .formatted(LOWEST_FOR_JOURNAL.replaceFirst("\\.\\d+$", ""), LOWEST_PEKKO));
+    assertThat(application.resolve("data")).doesNotExist();
+
+    // The journal's jar refuses this Pekko in every actor system.
+    String withoutJournal = classPath.replaceFirst("[^:]*raft-cluster-persistence[^:]*:", "");
+    assertThat(run(Programs.JDK, withoutJournal, "machine").succeeded())
+        .contains("Pekko " + LOWEST_PEKKO + " on", MACHINE_WORKED);
+  }
+
+  /** This BOM of Pekko also sets the versions of some, but not all, modules of Jackson. */
+  @Test
+  void application_runs_withTheLowestPekkoOfTheJournal() throws Exception {
+    String classPath = build("-Ppekko-bom", "-Dpekko.version=" + LOWEST_FOR_JOURNAL);
+
+    assertThat(versions(classPath, JACKSON)).hasSize(1);
+    assertThat(run(Programs.JDK, classPath, "journal", "machine").succeeded())
+        .contains("Pekko " + LOWEST_FOR_JOURNAL + " on", JOURNAL_WORKED, MACHINE_WORKED);
+    assertThat(application.resolve("data")).isNotEmptyDirectory();
+  }
+
+  @Test
+  void application_runs_withTheHighestPekkoAndJacksonOnJdk25() throws Exception {
+    Path jdk = Programs.jdk25();
+    String classPath = build("-Pjackson-bom,all-artifacts", "-Djackson.version=" + HIGHEST_JACKSON);
+
+    assertThat(versions(classPath, "jackson-databind")).containsExactly(HIGHEST_JACKSON);
+    assertThat(versions(classPath, "scala-library")).containsExactly(property("scala.version"));
+    assertThat(run(jdk, classPath, "journal", "machine").succeeded())
+        .contains("Pekko " + HIGHEST_PEKKO + " on JDK 25", JOURNAL_WORKED, MACHINE_WORKED)
+        .doesNotContain("is tested up to", "supports Jackson");
+  }
+
+  @Test
+  void application_keepsItsPekkoAndJackson_withoutTheirBoms() throws Exception {
+    String classPath = build("-Ppekko-modules", "-Dpekko.version=" + LOWEST_FOR_JOURNAL);
+
+    assertThat(versions(classPath, "pekko-[a-z0-9-]+_2.13")).containsExactly(LOWEST_FOR_JOURNAL);
+    assertThat(versions(classPath, JACKSON)).hasSize(1);
+  }
+
+  /** Compiles a copy of {@code src/outside}, and returns the class path of its libraries. */
+  private String build(String profiles, String version) throws Exception {
+    Path sources = Path.of("src/outside");
+    try (Stream<Path> files = Files.walk(sources)) {
+      for (Path file : files.skip(1).toList()) {
+        Files.copy(file, application.resolve(sources.relativize(file)));
+      }
+    }
+    maven(
+        "compile",
+        "dependency:build-classpath",
+        "-Dmdep.outputFile=class-path.txt",
+        "-Draft.version=" + property("raft.version"),
+        "-Dlogback.version=" + property("logback.version"),
+        profiles,
+        version);
+    return Files.readString(application.resolve("class-path.txt"));
+  }
+
+  private String maven(String... arguments) throws Exception {
+    List<String> all = new ArrayList<>(List.of(arguments));
+    // As global settings, so that the user's own settings with their proxies still apply.
+    all.addAll(List.of("--global-settings", shared.resolve("settings.xml").toString()));
+    all.add("-Dmaven.repo.local=" + shared.resolve("local"));
+    return Programs.maven(application, all).succeeded();
+  }
+
+  private Programs.Result run(Path jdk, String classPath, String... parts) throws Exception {
+    List<String> command = new ArrayList<>(List.of(jdk.resolve("bin/java").toString()));
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx1g"));
+    command.add("-Djava.io.tmpdir=" + application);
+    command.addAll(List.of("-cp", "target/classes" + File.pathSeparator + classPath));
+    command.addAll(List.of("com.example.Main", application.resolve("data").toString()));
+    command.add(String.valueOf(threeFreePorts()));
+    command.addAll(List.of(parts));
+    return Programs.run(application, Map.of(), command);
+  }
+
+  /** Returns the versions of the jars whose artifact's name matches a pattern. */
+  private static Set<String> versions(String classPath, String artifact) {
+    return Pattern.compile("/" + artifact + "/(\\d[^/]*)/")
+        .matcher(classPath)
+        .results()
+        .map(match -> match.group(1))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the first of three ports. The other tests take their ports from 10,000 upwards. */
+  private static int threeFreePorts() {
+    return ThreadLocalRandom.current()
+        .ints(100, 9_300, 9_990)
+        .filter(first -> IntStream.range(first, first + 3).allMatch(OutsideApplicationIT::isFree))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return socket.isBound();
+    } catch (IOException taken) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,101 @@
+package org.raftactors.publishing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Finds and runs the programs that the tests need. */
+final class Programs {
+
+  static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
+  static final Path JDK = Path.of(System.getProperty("java.home"));
+
+  /** The exit status of a program, and both its outputs. */
+  record Result(int status, String output) {
+
+    /** Returns the output, or fails the test if the program has failed. */
+    String succeeded() {
+      assertThat(status).as("the exit status after this output:%n%s", output).isZero();
+      return output;
+    }
+  }
+
+  private Programs() {}
+
+  /** Returns a system property that this module's pom sets. */
+  static String property(String name) {
+    return Objects.requireNonNull(System.getProperty(name), name);
+  }
+
+  static Result run(Path directory, Map<String, String> environment, List<String> command)
+      throws IOException, InterruptedException {
+    Path log = Files.createTempFile("raft-publishing", ".log");
+    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
+    builder.environment().putAll(environment);
+    Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      boolean ended = process.waitFor(10, TimeUnit.MINUTES);
+      String output = Files.readString(log);
+      assertThat(ended).as("%s has ended; its output:%n%s", command, output).isTrue();
+      return new Result(process.exitValue(), output);
+    } finally {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+      Files.delete(log);
+    }
+  }
+
+  /** Runs the Maven that runs this test. */
+  static Result maven(Path directory, List<String> arguments)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>();
+    command.addAll(List.of(Path.of(property("maven.home"), "bin", "mvn").toString(), "-B", "-ntp"));
+    command.addAll(arguments);
+    Map<String, String> environment =
+        Map.of("JAVA_HOME", JDK.toString(), "MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
+    return run(directory, environment, command);
+  }
+
+  /** Returns the JDK that {@code JAVA_25_HOME} names, or a JDK 25 beside the running JDK. */
+  static Path jdk25() throws IOException {
+    Optional<Path> found = Optional.ofNullable(System.getenv("JAVA_25_HOME")).map(Path::of);
+    if (found.isEmpty()) {
+      try (Stream<Path> homes = Files.list(JDK.resolve(".."))) {
+        for (Path home : homes.toList()) {
+          Path release = home.resolve("release");
+          if (Files.exists(release) && Files.readString(release).contains("JAVA_VERSION=\"25")) {
+            found = Optional.of(home);
+          }
+        }
+      }
+    }
+    require(found.isPresent(), "no JDK 25 was found: set JAVA_25_HOME");
+    return found.orElseThrow();
+  }
+
+  static void requireOnPath(String program) {
+    require(
+        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+            .anyMatch(directory -> Files.isExecutable(Path.of(directory, program))),
+        program + " is not on the PATH");
+  }
+
+  /** Skips the test if a program is missing; fails instead with {@code RAFT_REQUIRE_TOOLS=1}. */
+  private static void require(boolean found, String missing) {
+    if ("1".equals(System.getenv("RAFT_REQUIRE_TOOLS"))) {
+      assertThat(found).as(missing).isTrue();
+    }
+    assumeTrue(found, missing);
+  }
+}
