@@ -11,7 +11,8 @@ import org.raftactors.process.ProcessEnvironment;
  * The memory that the replicas of an actor system have for what their open batches have produced,
  * which are changed rows and the results for proposers. A short command may produce any amount, so
  * the bytes of its entry bound nothing. No replica waits for room, because a replica makes room by
- * ending its batch. Thread-safe; nothing is durable.
+ * ending its batch. The changes of ended batches that wait to be written ({@link WriteBehind}) may
+ * take a quarter of the same memory. Thread-safe; nothing is durable.
  */
 public final class BatchBudget implements Extension {
 
@@ -21,6 +22,10 @@ public final class BatchBudget implements Extension {
   /** Batches are counted in such steps, so that small batches share no variable between threads. */
   static final StepBound STEP_BYTES =
       new StepBound("bytes in which batches are counted", 128 << 10, 1);
+
+  /** Writing more at once would delay the replica's next batch by many milliseconds. */
+  static final StepBound WAITING_BYTES =
+      new StepBound("bytes of the waiting rows of a replica", 1 << 20, 1);
 
   private static final int PART_OF_HEAP = 8;
   private static final long MOST_BYTES = 256 << 20;
@@ -36,6 +41,9 @@ public final class BatchBudget implements Extension {
 
   private final long memory;
   private final AtomicLong used = new AtomicLong();
+
+  /** It is counted exactly, since thousands of replicas may have waiting changes at once. */
+  private final AtomicLong allWaiting = new AtomicLong();
 
   BatchBudget(long memory) {
     this.memory = memory;
@@ -54,11 +62,16 @@ public final class BatchBudget implements Extension {
     return new Share();
   }
 
-  /** The open batch of one replica. Belongs to the thread that applies its entries. */
+  private long held() {
+    return used.get() + allWaiting.get();
+  }
+
+  /** The memory of one replica. Belongs to the thread that applies its entries. */
   public final class Share {
     private long rows;
     private long results;
     private long counted;
+    private long waiting;
 
     /** Includes the rows that have left the heap before the end of the batch. */
     private long produced;
@@ -70,13 +83,34 @@ public final class BatchBudget implements Extension {
       produced += Math.max(0, bytes - rows);
       rows = bytes;
       count();
-      return rows < STEP_BYTES.get() || used.get() <= memory;
+      return rows < STEP_BYTES.get() || held() <= memory;
     }
 
     void addResult(long bytes) {
       produced += bytes;
       results += bytes;
       count();
+    }
+
+    /** Reserves the memory of all waiting changes, or changes nothing and returns false. */
+    boolean holdWaiting(long bytes) {
+      if (bytes > WAITING_BYTES.get()) {
+        return false;
+      }
+      long more = bytes - waiting;
+      if (allWaiting.addAndGet(more) > memory / 4) {
+        allWaiting.addAndGet(-more);
+        return false;
+      }
+      waiting = bytes;
+      return true;
+    }
+
+    void endWaiting() {
+      if (waiting > 0) {
+        allWaiting.addAndGet(-waiting);
+        waiting = 0;
+      }
     }
 
     private void count() {
@@ -92,8 +126,7 @@ public final class BatchBudget implements Extension {
      * entries that have begun.
      */
     public boolean isFull() {
-      return produced >= STEP_BYTES.get()
-          && (produced >= BATCH_BYTES.get() || used.get() > memory / 2);
+      return produced >= STEP_BYTES.get() && (produced >= BATCH_BYTES.get() || held() > memory / 2);
     }
 
     /** Gives the memory of the batch back, and returns the bytes that the batch has produced. */

@@ -1,6 +1,7 @@
 package org.raftactors.actor.machine;
 
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 
 /**
@@ -23,6 +24,14 @@ public interface BatchContext extends ApplyContext {
    *     off the heap before the next command of the same entry
    */
   boolean holds(long bytes);
+
+  /**
+   * Returns null if each batch must be written at its end. Unlike this context, the result stays
+   * valid after the call.
+   */
+  default @Nullable WriteBehind writeBehind() {
+    return null;
+  }
 
   /** Returns false if the command may send messages however many of them wait. */
   default boolean boundsMessages() {

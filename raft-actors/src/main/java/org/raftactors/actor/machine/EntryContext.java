@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
 import org.raftactors.core.hosted.Body;
@@ -19,6 +20,7 @@ public final class EntryContext implements BatchContext {
   private final long generation;
   private final Predicate<String> owned;
   private final BatchBudget.Share batch;
+  private @Nullable WriteBehind writeBehind;
   private LogEntry entry;
   private boolean reported;
   private long written;
@@ -58,6 +60,16 @@ public final class EntryContext implements BatchContext {
     this.generation = generation;
     this.partition = partition.value();
     this.entry = first;
+  }
+
+  EntryContext with(WriteBehind ofReplica) {
+    writeBehind = ofReplica;
+    return this;
+  }
+
+  @Override
+  public @Nullable WriteBehind writeBehind() {
+    return writeBehind;
   }
 
   EntryContext at(LogEntry next) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -99,7 +100,8 @@ final class HostTasks {
         });
   }
 
-  void after(Duration delay, Runnable next) {
-    actor.scheduleOnce(TimerLimit.cut(delay), actor.getSelf(), new HostMessage.Continue(next));
+  Cancellable after(Duration delay, Runnable next) {
+    return actor.scheduleOnce(
+        TimerLimit.cut(delay), actor.getSelf(), new HostMessage.Continue(next));
   }
 }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.LogEntry;
@@ -83,6 +84,11 @@ record HostedContext(
   @Override
   public boolean holds(long bytes) {
     return ofEntry.holds(bytes);
+  }
+
+  @Override
+  public @Nullable WriteBehind writeBehind() {
+    return ofEntry.writeBehind();
   }
 
   @Override

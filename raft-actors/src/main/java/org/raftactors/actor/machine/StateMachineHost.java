@@ -97,6 +97,7 @@ public final class StateMachineHost<C, Q, R> {
   private final Surroundings replica;
   private final MachineFacts facts;
   private final BatchBudget.Share produced;
+  private final HostWriteBehind behind;
   private final boolean divisible;
 
   /** Position of the last entry that is applied. */
@@ -139,6 +140,9 @@ public final class StateMachineHost<C, Q, R> {
     this.post = new HostPost(actor, shell, start, tasks, replica.leads());
     this.replica = replica;
     this.produced = BatchBudget.get(actor.getSystem()).join();
+    this.behind =
+        new HostWriteBehind(
+            label, produced, tasks, progress, blueprint.environment().clock()::nanos);
     this.facts = new MachineFacts(blueprint, replica.stored());
     if (start.traits().rebuildable()) {
       source.sparePeriodicSnapshots(blueprint.environment().clock()::wallClockMillis);
@@ -235,11 +239,13 @@ public final class StateMachineHost<C, Q, R> {
     List<LogEntry> entries = batch.entries();
     EntryContext context =
         new EntryContext(
-            blueprint.spec().partition(),
-            source.fence().generation(),
-            keys.watching(hosted.state().ownedKeys(blueprint.environment().lookup()::initialRange)),
-            entries.get(0),
-            produced);
+                blueprint.spec().partition(),
+                source.fence().generation(),
+                keys.watching(
+                    hosted.state().ownedKeys(blueprint.environment().lookup()::initialRange)),
+                entries.get(0),
+                produced)
+            .with(behind);
     ReplicaClock clock = blueprint.environment().clock();
     long began = clock.nanos();
     int count = 0;
@@ -470,6 +476,7 @@ public final class StateMachineHost<C, Q, R> {
 
   private void onStop() {
     produced.end();
+    behind.stop();
     hosted.stop();
     post.stop();
     try {
@@ -486,6 +493,7 @@ public final class StateMachineHost<C, Q, R> {
           label + " is at " + position + " and is to go back to " + install.position());
     }
     post.stop();
+    behind.writeNow();
     stateMachine = null; // its memory is needed for the other
     lacked = null;
     reshaper.installing();

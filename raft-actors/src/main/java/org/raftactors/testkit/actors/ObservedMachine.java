@@ -12,6 +12,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.actor.machine.BatchContext;
+import org.raftactors.actor.machine.WriteBehind;
 import org.raftactors.monitoring.ReturnedNull;
 
 /**
@@ -87,6 +88,11 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     @Override
     public boolean holds(long bytes) {
       return !(context instanceof BatchContext batch) || batch.holds(bytes);
+    }
+
+    @Override
+    public @Nullable WriteBehind writeBehind() {
+      return context instanceof BatchContext batch ? batch.writeBehind() : null;
     }
   }
 

@@ -39,6 +39,20 @@ class BatchBudgetTest {
   }
 
   @Test
+  void waitingRows_takeAQuarterOfTheSameMemory() {
+    List<BatchBudget.Share> replicas = Stream.generate(budget::join).limit(10_000).toList();
+    BatchBudget.Share batch = budget.join();
+    assertThat(batch.holdWaiting(MIB + 1)).isFalse();
+
+    assertThat(replicas.stream().filter(each -> each.holdWaiting(1024))).hasSize(8 * 1024);
+    assertThat(batch.holdRows(25 * MIB)).isFalse();
+
+    replicas.forEach(BatchBudget.Share::endWaiting);
+    assertThat(batch.holdRows(25 * MIB)).isTrue();
+    assertThat(batch.holdWaiting(MIB)).isTrue();
+  }
+
+  @Test
   void entry_hasNoRoom_whileOtherBatchesHoldTheMemory() {
     BatchBudget.Share other = budget.join();
     BatchBudget.Share batch = budget.join();

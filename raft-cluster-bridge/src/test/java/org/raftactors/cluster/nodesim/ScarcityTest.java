@@ -3,9 +3,8 @@ package org.raftactors.cluster.nodesim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.LongStream;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.nodesim.resources.Heaps;
@@ -22,27 +21,31 @@ import org.raftactors.cluster.nodesim.schedule.Trigger;
 @Tag("long")
 class ScarcityTest {
 
+  /** A change of the code gives each seed another course, so further seeds stand by. */
+  private static final long[] SEEDS = {11, 23, 107, 35, 47, 59, 71, 83, 95, 119, 131, 143};
+
   @Test
   void heavySchedules_pressOnTheBounds() {
-    List<Schedule> schedules =
-        LongStream.of(11, 23, 107).mapToObj(seed -> Scarcity.addTo(Run.draw(seed))).toList();
-    assertThat(schedules).allMatch(HeavySchedules::has);
-    Map<String, Long> reached = new TreeMap<>();
-    for (Schedule schedule : schedules) {
+    Set<String> missing =
+        new TreeSet<>(
+            List.of(
+                "request Rejected",
+                SmallSteps.DRAWN,
+                Storm.counterOf(LineFault.NARROW_LINE, Trigger.NONE),
+                Heaps.counterOf(Pool.OPEN_BATCH),
+                Heaps.counterOf(Pool.WAITING_ROWS),
+                Heaps.counterOf(Pool.REPLICA),
+                Heaps.counterOf(Pool.CLIENT),
+                Heaps.counterOf(Pool.KEPT_RESULTS),
+                Heaps.counterOf(Pool.QUEUED_RESULTS)));
+    for (int i = 0; i < SEEDS.length && !missing.isEmpty(); i++) {
+      Schedule schedule = Scarcity.addTo(Run.draw(SEEDS[i]));
+      assertThat(schedule).matches(HeavySchedules::has);
       Run.Outcome outcome = Run.of(schedule);
       assertThat(outcome.violation()).as("seed %d", schedule.seed()).isNull();
-      outcome.counters().forEach((event, count) -> reached.merge(event, count, Long::sum));
+      missing.removeAll(outcome.counters().keySet());
     }
 
-    assertThat(reached)
-        .containsKeys(
-            "request Rejected",
-            SmallSteps.DRAWN,
-            Storm.counterOf(LineFault.NARROW_LINE, Trigger.NONE),
-            Heaps.counterOf(Pool.OPEN_BATCH),
-            Heaps.counterOf(Pool.REPLICA),
-            Heaps.counterOf(Pool.CLIENT),
-            Heaps.counterOf(Pool.KEPT_RESULTS),
-            Heaps.counterOf(Pool.QUEUED_RESULTS));
+    assertThat(missing).isEmpty();
   }
 }

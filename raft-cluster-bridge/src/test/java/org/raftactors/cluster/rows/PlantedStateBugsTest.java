@@ -40,6 +40,16 @@ class PlantedStateBugsTest {
             "call.reader.cursor(",
             "call.access.catalog().database().cursor("),
         bug(
+            "snapshot-misses-the-waiting-rows",
+            "rows/RowsMachine.java",
+            "writeWaiting();\n    access.run(stored::catchUp);",
+            "access.run(stored::catchUp);"),
+        bug(
+            "record-does-not-wait-for-its-rows",
+            "rows/RowsMachine.java",
+            "ended.rows.settle();",
+            "access.run(() -> stored.advance(next, null, List.of()));"),
+        bug(
             "parent-deletes-the-rows-of-its-child",
             "rows/RowsMachine.java",
             "open.detached.add(detached);",

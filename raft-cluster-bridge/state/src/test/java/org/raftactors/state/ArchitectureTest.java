@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.actor.machine.BatchContext;
 import org.raftactors.actor.machine.FinalResults;
+import org.raftactors.actor.machine.WriteBehind;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.EndedIds;
 import org.raftactors.monitoring.StuckReplicas;
@@ -43,7 +44,8 @@ class ArchitectureTest {
           FullCompaction.class.getName(),
           StateStorePurges.class.getName(),
           StepBound.class.getName(),
-          StuckReplicas.class.getName());
+          StuckReplicas.class.getName(),
+          WriteBehind.class.getName());
 
   @ArchTest
   static final ArchRule theModuleUsesOnlyPublicTypes =

@@ -26,6 +26,14 @@ public final class Heaps implements Heap.Judge {
   /** A 32nd of the 4 MiB at which a batch ends. */
   private static final int BATCH_BYTES = 128 << 10;
 
+  /**
+   * The rows that may wait in a replica, and that its open batch takes over. Three replicas exceed
+   * the bound of their node.
+   */
+  private static final int WAITING_BYTES = 96 << 10;
+
+  private static final int SECONDS_FOR_WAITING_ROWS = 30;
+
   /** A 128th of the largest window of a client for one node. */
   private static final int WINDOW_BYTES = 256 << 10;
 
@@ -59,6 +67,7 @@ public final class Heaps implements Heap.Judge {
     SmallSteps steps = site.part(SmallSteps.class);
     steps.set("bytes that a batch produces", BATCH_BYTES);
     steps.set("bytes in which batches are counted", BATCH_BYTES / 32);
+    steps.set("bytes of the waiting rows of a replica", WAITING_BYTES);
     steps.set("bytes in a sample of answers", 8 << 10);
     steps.set("bytes in the window of a client", WINDOW_BYTES);
     steps.set("bytes in a page of a replay of requests", BATCH_BYTES);
@@ -81,6 +90,23 @@ public final class Heaps implements Heap.Judge {
   void sampleAtRest() {
     owed.clear();
     sampleAll();
+  }
+
+  /** Runs until no rows wait, which must be soon after the last command of a healed cluster. */
+  void demandNoWaitingRows() {
+    for (int seconds = 0;
+        site.network().endpoints().stream().anyMatch(this::hasWaitingRows);
+        seconds++) {
+      if (seconds == SECONDS_FOR_WAITING_ROWS) {
+        world.fail("heap", "an idle cluster has had WAITING_ROWS for " + seconds + " s");
+      }
+      world.runFor(Duration.ofSeconds(1));
+    }
+  }
+
+  private boolean hasWaitingRows(Endpoint endpoint) {
+    return endpoint.isServed()
+        && census.count(List.of(endpoint.system())).containsKey(Pool.WAITING_ROWS);
   }
 
   /** Samples all processes after some delays, at which a load is expected to have its peak. */
@@ -161,7 +187,8 @@ public final class Heaps implements Heap.Judge {
     return switch (pool) {
       case KEPT_RESULTS -> 2 * HEAP_BYTES / 8;
       case TABLES -> HEAP_BYTES / 4;
-      case OPEN_BATCH -> BATCH_BYTES * 3 / 2;
+      case OPEN_BATCH -> BATCH_BYTES * 3 / 2 + WAITING_BYTES;
+      case WAITING_ROWS -> HEAP_BYTES / 32;
       case REPLICA ->
           FIXED_BYTES
               + partition.getBytes("tail-bytes")

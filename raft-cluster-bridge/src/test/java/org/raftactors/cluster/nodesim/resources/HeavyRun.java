@@ -44,6 +44,7 @@ public final class HeavyRun {
       workload.demandService();
       heaps.sampleAtRest();
     }
+    heaps.demandNoWaitingRows();
     heaps.tracePeaks();
     world.runFor(Duration.ZERO);
   }

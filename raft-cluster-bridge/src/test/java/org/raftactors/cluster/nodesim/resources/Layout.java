@@ -21,6 +21,7 @@ import org.apache.pekko.actor.Extension;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.actor.machine.WriteBehind;
 
 /**
  * The size and the references of the objects of one class, in a JVM with compressed references. The
@@ -70,7 +71,8 @@ final class Layout {
           Extension.class,
           org.apache.pekko.actor.typed.Extension.class,
           org.apache.pekko.actor.typed.Scheduler.class,
-          Executor.class);
+          Executor.class,
+          WriteBehind.class); // The shared state store would lead through it to all other replicas.
 
   private static final MethodHandle OFFSET = unsafe("objectFieldOffset", long.class, Field.class);
   private static final MethodHandle READ =

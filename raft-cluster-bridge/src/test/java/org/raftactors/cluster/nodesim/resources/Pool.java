@@ -10,6 +10,7 @@ public enum Pool {
   KEPT_RESULTS("org.raftactors.core.hosted.KeptResults"),
   TABLES("org.raftactors.core.hosted.HostedTable"),
   OPEN_BATCH("org.raftactors.state.rows.OpenBatch", "org.raftactors.actor.machine.HostAnswers"),
+  WAITING_ROWS("org.raftactors.state.rows.WaitingRows"),
   /** This bound applies to each holder by itself. */
   REPLICA("org.raftactors.actor.RunningReplica"),
   CLIENT("org.raftactors.cluster.client."),

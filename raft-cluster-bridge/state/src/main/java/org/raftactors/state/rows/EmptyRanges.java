@@ -15,7 +15,7 @@ import org.raftactors.core.step.StepBound;
  * row. Locks, queues and retention would otherwise pass over all their deleted rows each time,
  * until RocksDB compacts them. Forgetting a range costs only time, but a range must be cut by every
  * row that is written into it. Nothing is durable. An {@link Overlay} has its own instance for the
- * rows that its batch has deleted.
+ * rows that it has deleted.
  */
 final class EmptyRanges {
 

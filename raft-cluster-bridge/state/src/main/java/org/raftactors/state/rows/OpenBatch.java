@@ -8,7 +8,8 @@ import org.raftactors.state.storage.Database;
 /** What a state machine has changed since the end of its last batch. No record includes it yet. */
 final class OpenBatch {
 
-  final Overlay rows = new Overlay();
+  /** Also has the changes of earlier batches that were waiting when this batch began. */
+  final Overlay rows;
 
   /** The rows that splits have given away, which are offered after the batch is written. */
   final List<Detached> detached = new ArrayList<>(0);
@@ -22,12 +23,20 @@ final class OpenBatch {
   Spaces spaces;
   long clock;
   private long clockBeforeEntry;
+  private long bytesOfEarlierBatches;
   private @Nullable SpilledEntry spilled;
 
-  OpenBatch(ReplicaRecord before) {
+  OpenBatch(ReplicaRecord before, Overlay waiting) {
+    rows = waiting;
+    bytesOfEarlierBatches = waiting.bytes();
     spaces = before.spaces();
     clock = before.clock();
     clockBeforeEntry = clock;
+  }
+
+  /** Estimates the memory of this batch's own changes. */
+  long bytes() {
+    return rows.bytes() - bytesOfEarlierBatches;
   }
 
   void beginCommand(boolean beginsEntry) {
@@ -47,6 +56,7 @@ final class OpenBatch {
 
   /** Moves all changes so far from the heap to the database. Call it between two commands. */
   void spill(Database database, StoredState stored) {
+    bytesOfEarlierBatches = 0;
     if (spilled != null) {
       spilled.write(rows);
       return;

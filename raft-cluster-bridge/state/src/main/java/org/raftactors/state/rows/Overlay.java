@@ -10,9 +10,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of a batch, which wait on the heap until the batch ends. A changed row hides the
- * deleted ranges, and a deleted range hides the database. The changes of the current entry can be
- * undone.
+ * The changes of one or more batches, which wait on the heap until they are written. A changed row
+ * hides the deleted ranges, and a deleted range hides the database. The changes of the current
+ * entry can be undone.
  */
 final class Overlay {
 
@@ -20,7 +20,7 @@ final class Overlay {
    * The newest change of a row.
    *
    * @param value null if the row is deleted
-   * @param command the number of the command that made the change, within this batch
+   * @param command the number of the command that made the change, within this overlay
    * @param hash of the change
    */
   @SuppressWarnings("ArrayRecordComponent") // never changed or compared
@@ -34,7 +34,7 @@ final class Overlay {
   /** The end of each deleted range by its start. The ranges neither overlap nor touch. */
   private final NavigableMap<byte[], byte[]> ranges = new TreeMap<>(Arrays::compareUnsigned);
 
-  private final List<Runnable> undo = new ArrayList<>();
+  private List<Runnable> undo = new ArrayList<>();
   private @Nullable EmptyRanges emptied;
   private int command;
   private long hash;
@@ -63,14 +63,19 @@ final class Overlay {
   }
 
   /**
-   * Gives the ranges in which scans have found only rows that this batch has deleted. Without them,
-   * emptying a queue would take quadratic time.
+   * Gives the ranges in which scans have found only rows that this overlay has deleted. Without
+   * them, emptying a queue would take quadratic time.
    */
   EmptyRanges emptied() {
     if (emptied == null) {
       emptied = new EmptyRanges();
     }
     return emptied;
+  }
+
+  /** Makes all changes final, and lets go of what undoing the last entry would need. */
+  void settle() {
+    undo = new ArrayList<>(0);
   }
 
   void undoEntry() {

@@ -12,6 +12,9 @@ import org.raftactors.state.storage.Reader;
 /** The results that one replica keeps for retries. Their changes are written with its record. */
 final class ResultRows implements ResultStore {
 
+  /** What a change takes on the heap in addition to its result. */
+  private static final int OVERHEAD = 80;
+
   private final Access access;
   private final byte[] prefix;
   private final Map<Long, byte[]> added = new TreeMap<>();
@@ -21,6 +24,9 @@ final class ResultRows implements ResultStore {
    * a restart loses them, the replica deletes these results again with its first batch.
    */
   private final Set<Long> deleted = new TreeSet<>();
+
+  /** The memory of the changes since the last write. */
+  private long bytes;
 
   ResultRows(Access access, String replica) {
     this.access = access;
@@ -38,7 +44,12 @@ final class ResultRows implements ResultStore {
               found.add(Layout.indexOfResult(results.key()));
             }
           }
-          return found.build().filter(index -> !deleted.contains(index)).toArray();
+          return LongStream.concat(
+                  found
+                      .build()
+                      .filter(index -> !deleted.contains(index) && !added.containsKey(index)),
+                  added.keySet().stream().mapToLong(Long::longValue))
+              .toArray();
         });
   }
 
@@ -46,8 +57,8 @@ final class ResultRows implements ResultStore {
   public byte @Nullable [] get(long index) {
     return access.<byte @Nullable []>get(
         () ->
-            deleted.contains(index)
-                ? null
+            deleted.contains(index) || added.containsKey(index)
+                ? added.get(index)
                 : access.catalog().database().get(Layout.result(prefix, index)));
   }
 
@@ -55,12 +66,18 @@ final class ResultRows implements ResultStore {
   public void put(long index, byte[] result) {
     deleted.remove(index);
     added.put(index, result);
+    bytes += (long) OVERHEAD + result.length;
   }
 
   @Override
   public void delete(long index) {
     added.remove(index);
     deleted.add(index);
+    bytes += OVERHEAD;
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   boolean hasChanges() {
@@ -74,6 +91,7 @@ final class ResultRows implements ResultStore {
     }
     added.forEach((index, result) -> write.put(Layout.result(prefix, index), result));
     added.clear();
+    bytes = 0;
   }
 
   private boolean mayDelete() {

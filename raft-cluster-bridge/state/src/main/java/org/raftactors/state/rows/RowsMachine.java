@@ -16,13 +16,18 @@ import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.actor.machine.BatchContext;
 import org.raftactors.actor.machine.FinalResults;
+import org.raftactors.actor.machine.WriteBehind;
 import org.raftactors.post.Post;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.storage.Reader;
 
 /**
- * Runs a {@link DiskMachine} for one replica. Between batches it holds only its record on the heap,
- * and no object of the database.
+ * Runs a {@link DiskMachine} for one replica. Between batches it holds no object of the database.
+ *
+ * <p>While the replica is busy, the changes of ended batches wait on the heap for as long as the
+ * replica's {@link WriteBehind} allows. Commands and queries read through them. They are written
+ * with their record before a snapshot, a split, a merge and the closing. A crash loses them
+ * together with their index, as it loses the batches that the database has not flushed.
  */
 final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults {
 
@@ -34,6 +39,11 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   private final StoredState stored;
   private final RowsPost post;
   private @Nullable OpenBatch batch;
+
+  /** Null while a batch is open, since that batch has taken the waiting rows over. */
+  private @Nullable WaitingRows waiting;
+
+  private @Nullable WriteBehind behind;
 
   /** The keys that queries may read. It is null until the replica has told them. */
   private @Nullable KeyRange owned;
@@ -63,6 +73,9 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   }
 
   private <T> T write(ApplyContext context, Function<Call, T> command) {
+    if (behind == null && context instanceof BatchContext host) {
+      behind = host.writeBehind();
+    }
     OpenBatch open = openBatch();
     open.beginCommand(context.placeInEntry() == 0);
     if (context.placeInEntry() == 0) {
@@ -79,7 +92,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
       throw e;
     }
     context.wrote(open.endCommand(call.finalClock()));
-    if (!mayHold(context, open.rows.bytes())) {
+    if (!mayHold(context, open.bytes())) {
       access.run(() -> open.spill(access.catalog().database(), stored));
       mayHold(context, 0);
     }
@@ -101,23 +114,32 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     return read(call -> machine.query(query, call));
   }
 
-  private <T> T read(Function<Call, T> query) {
+  /** It excludes {@link #writeWaiting}, whose timer bypasses any lock of a wrapper. */
+  private synchronized <T> T read(Function<Call, T> query) {
     KeyRange range = owned;
     Call call = call(key -> range == null || range.contains(key), null);
     return call.run(state -> query.apply(call));
   }
 
   private Call call(Predicate<String> owns, @Nullable Overlay writes) {
-    Reader reader =
-        new OverlayReader(access.catalog().reader(), batch == null ? new Overlay() : batch.rows);
+    Reader reader = new OverlayReader(access.catalog().reader(), unwritten());
     return new Call(access, reader, keySpace, spaces(), clock(), owns, writes);
   }
 
   private OpenBatch openBatch() {
     if (batch == null) {
-      batch = new OpenBatch(stored.record());
+      batch = new OpenBatch(lastEnded(), unwritten());
+      waiting = null;
     }
     return batch;
+  }
+
+  private Overlay unwritten() {
+    return batch != null ? batch.rows : waiting != null ? waiting.rows() : new Overlay();
+  }
+
+  private ReplicaRecord lastEnded() {
+    return waiting == null ? stored.record() : waiting.record();
   }
 
   private Spaces spaces() {
@@ -125,7 +147,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   }
 
   private long clock() {
-    return batch == null ? stored.record().clock() : batch.clock;
+    return batch == null ? lastEnded().clock() : batch.clock;
   }
 
   @Override
@@ -144,9 +166,37 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     ended.endEntry();
     ReplicaRecord next =
         new ReplicaRecord(keySpace.partitions(), index, ended.clock, digest, ended.spaces);
-    access.run(() -> stored.advance(next, ended.rows, ended.dropped));
+    access.check();
+    if (mayWait(next, ended.rows)) {
+      ended.rows.settle();
+      waiting = new WaitingRows(ended.rows, next);
+    } else {
+      store(next, ended.rows, ended.dropped);
+    }
     batch = null;
     ended.detached.forEach(access.catalog()::offer);
+  }
+
+  private boolean mayWait(ReplicaRecord next, Overlay rows) {
+    long bytes = rows.bytes() + stored.bytesOfResults();
+    return behind != null
+        && bytes > 0
+        && stored.couldWait(next)
+        && behind.mayWait(WaitingRows.OVERHEAD + bytes, this::writeWaiting);
+  }
+
+  private synchronized void writeWaiting() {
+    if (waiting != null) {
+      store(waiting.record(), waiting.rows(), List.of());
+      waiting = null;
+    }
+  }
+
+  private void store(ReplicaRecord next, Overlay rows, List<Extent> dropped) {
+    access.run(() -> stored.advance(next, rows, dropped));
+    if (behind != null) {
+      behind.written();
+    }
   }
 
   /**
@@ -155,6 +205,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
    */
   @Override
   public SnapshotView snapshot() {
+    writeWaiting();
     access.run(stored::catchUp);
     long lastWrite = stored.isTemporary() ? 0 : stored.lastWrite();
     FrozenRows rows = freeze(access, spaces());
@@ -183,6 +234,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     if (batch != null) {
       throw new IllegalStateException("a state machine cannot restore a snapshot within a batch");
     }
+    writeWaiting();
     post.rowsReplaced();
     Restore rows = Restore.read(access, keySpace, in.state());
     try {
@@ -207,6 +259,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   @Override
   public StateMachine<C, Q, R> split(KeyRange moving) {
     checkReshape(moving);
+    writeWaiting();
     post.rowsReplaced();
     Catalog catalog = access.catalog();
     OpenBatch open = openBatch();
@@ -240,6 +293,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
               + " replica, and whose last batch has ended. A wrapper must unwrap that instance");
     }
     source.access.check();
+    writeWaiting();
     post.rowsReplaced();
     OpenBatch open = openBatch();
     Spaces theirs = source.spaces();
@@ -303,7 +357,10 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     return true;
   }
 
-  /** Forgets an open batch. After a failure it writes nothing, and the next opening cleans up. */
+  /**
+   * Forgets an open batch, and with it the waiting rows that the batch has taken over. After a
+   * failure it writes nothing, and the next opening cleans up.
+   */
   @Override
   public void close() {
     if (access.isClosed()) {
@@ -314,9 +371,10 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
       batch.endEntry();
     }
     batch = null;
+    behind = null; // This may be another thread than the replica's.
     try (access) {
       try {
-        if (access.isUsable()) {
+        if (access.isUsable() && writesWaitingAtTheEnd()) {
           access.run(
               () -> {
                 access.catalog().drop(adopted);
@@ -326,6 +384,16 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
       } finally {
         stored.release();
       }
+    }
+  }
+
+  /** Many replicas close because the database has failed, and each would report that again. */
+  private boolean writesWaitingAtTheEnd() {
+    try {
+      writeWaiting();
+      return true;
+    } catch (StorageFailure e) {
+      return false; // The lease has been told, and the next start applies these batches again.
     }
   }
 }

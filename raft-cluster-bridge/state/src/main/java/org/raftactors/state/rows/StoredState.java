@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.core.step.StepBound;
 
 /**
- * A state as of the end of its last batch, and the writing of its record. A temporary state has no
- * record, so its rows do not outlive it.
+ * A state as of the last batch whose changes the database has, and the writing of its record. A
+ * temporary state has no record, so its rows do not outlive it.
  */
 final class StoredState {
 
@@ -68,7 +68,20 @@ final class StoredState {
     return replica == null;
   }
 
-  /** Ends a batch. Its rows and the record reach the database in one write. */
+  /**
+   * Tells whether the changes of a batch could wait. The first record cannot wait, and neither can
+   * the record that follows spilled rows, a split or a merge.
+   */
+  boolean couldWait(ReplicaRecord next) {
+    return writtenIndex != NO_RECORD && next.spaces().equals(record.spaces());
+  }
+
+  /** Estimates the memory of the changed results that the next write takes along. */
+  long bytesOfResults() {
+    return results == null ? 0 : results.bytes();
+  }
+
+  /** Takes over ended batches. Their rows and the record reach the database in one write. */
   void advance(ReplicaRecord next, @Nullable Overlay rows, List<Extent> dropped) {
     if ((rows != null && !rows.isEmpty())
         || (results != null && results.hasChanges())

@@ -67,6 +67,23 @@ class ResultRowsTest {
   }
 
   @Test
+  void waitingResults_areFoundAndAreWrittenWithTheirIndex() {
+    TestReplica replica = answer(start(1));
+    replica.roomToWait = Long.MAX_VALUE;
+    stores.get(0).delete(1);
+    answer(answer(replica));
+
+    assertThat(addresses()).hasSize(1);
+    assertThat(stores.get(0).indexes()).containsExactly(2, 3);
+    assertThat(stores.get(0).get(3)).containsExactly(3);
+
+    replica.timeOut();
+    node.crash(Integer.MAX_VALUE);
+    assertThat(start(1).index).isEqualTo(3);
+    assertThat(stores.get(0).indexes()).containsExactly(2, 3);
+  }
+
+  @Test
   void results_areDeleted_withTheirRecordOrAtTheNextOpening() {
     for (long partition = 1; partition <= 3; partition++) {
       answer(start(partition)).close();

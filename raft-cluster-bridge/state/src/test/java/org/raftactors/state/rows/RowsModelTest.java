@@ -28,8 +28,9 @@ import org.raftactors.state.rows.TestNode.Step;
 
 /**
  * Runs random commands on plain sorted maps and on two replicas. The first replica ends its batches
- * at random places, spills entries, restarts, splits and merges. The second replica keeps one batch
- * open. All three must give the same results, and the replicas the same hashes and snapshots.
+ * at random places, lets their rows wait, spills entries, restarts, splits and merges. The second
+ * replica keeps one batch open. All three must give the same results, and the replicas the same
+ * hashes and snapshots.
  */
 class RowsModelTest {
 
@@ -69,6 +70,7 @@ class RowsModelTest {
         expected = "refused";
       }
       batched.room = seed % 2 == 0 ? Long.MAX_VALUE : random.nextInt(2000);
+      batched.roomToWait = seed % 3 == 0 ? 0 : 50_000;
       node.database.pretendedDeletions = random.nextInt(3) * 1000L;
       String where = "seed " + seed + ", entry " + entry;
       assertThat(outcome(batched, commands)).as(where).isEqualTo(expected);
@@ -119,6 +121,8 @@ class RowsModelTest {
       source.close();
       replica.end();
       node.factory.discard(TestNode.context(2));
+    } else if (choice == 5) {
+      replica.timeOut();
     }
     return replica;
   }

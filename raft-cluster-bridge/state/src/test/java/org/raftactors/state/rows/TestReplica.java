@@ -20,6 +20,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.actor.machine.BatchContext;
+import org.raftactors.actor.machine.WriteBehind;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;
@@ -35,6 +36,12 @@ final class TestReplica {
 
   /** The bytes that an open batch may keep on the heap. */
   long room = Long.MAX_VALUE;
+
+  /** The bytes of ended batches that may wait on the heap. */
+  long roomToWait;
+
+  long waitingBytes;
+  private Runnable writeWaiting = () -> {};
 
   long mostHeld;
   long millis;
@@ -94,6 +101,12 @@ final class TestReplica {
     return this;
   }
 
+  /** Does what the timer of the replica does. */
+  TestReplica timeOut() {
+    writeWaiting.run();
+    return this;
+  }
+
   /** Gives all values by key and name. */
   Map<String, String> content() {
     Map<String, String> content = new TreeMap<>();
@@ -149,6 +162,22 @@ final class TestReplica {
 
   private record Stored(long index, long term, InputStream state) implements SnapshotReader {}
 
+  private final class Behind implements WriteBehind {
+    @Override
+    public boolean mayWait(long bytes, Runnable write) {
+      if (bytes <= roomToWait) {
+        waitingBytes = bytes;
+        writeWaiting = write;
+      }
+      return bytes <= roomToWait;
+    }
+
+    @Override
+    public void written() {
+      waitingBytes = 0;
+    }
+  }
+
   private final class Context implements BatchContext {
     private final int place;
     private final int commands;
@@ -197,6 +226,11 @@ final class TestReplica {
     public boolean holds(long bytes) {
       mostHeld = Math.max(mostHeld, bytes);
       return bytes <= room;
+    }
+
+    @Override
+    public WriteBehind writeBehind() {
+      return new Behind();
     }
 
     @Override
