@@ -49,7 +49,7 @@ final class ClosedLoop {
 
   /** Sends until the time is over. Answers that are missing some seconds later are errors. */
   LoadGenerator.Result run(int graceSeconds) throws InterruptedException {
-    Sample sample = Sample.random(plan.load().cell().payload());
+    Sample sample = Sample.over(new byte[plan.load().cell().payload()]);
     int readShare = 0;
     for (long number = 1; takePlace(); number++) {
       long start = System.nanoTime();
@@ -58,7 +58,7 @@ final class ClosedLoop {
         readShare -= 100;
         await(requests.read(number), number, start, reads);
       } else {
-        await(requests.write(sample.number(number)), number, start, writes);
+        await(requests.write(sample.next(number)), number, start, writes);
       }
     }
     int window = plan.load().cell().window();

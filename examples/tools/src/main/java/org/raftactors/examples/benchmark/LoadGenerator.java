@@ -97,7 +97,7 @@ final class LoadGenerator extends AbstractBehavior<Object> {
     this.plan = plan;
     this.result = result;
     this.target = destination.create(context.getSelf(), plan.load().reads());
-    this.sample = Sample.random(plan.load().cell().payload());
+    this.sample = Sample.over(new byte[plan.load().cell().payload()]);
     int slots = Math.max(1024, Integer.highestOneBit(plan.load().cell().window()) * 128);
     this.numbers = new long[slots];
     this.starts = new long[slots];
@@ -194,7 +194,7 @@ final class LoadGenerator extends AbstractBehavior<Object> {
     if (read) {
       target.read(number);
     } else {
-      target.write(sample.number(number));
+      target.write(sample.next(number));
     }
   }
 

@@ -39,9 +39,8 @@ final class LoadScenario {
   boolean run() throws Exception {
     electionMillis = cluster.awaitReady();
     boolean good = true;
-    if (options.prewarmSeconds() > 0) {
-      Cell first = new Cell(options.cells().get(0).payload(), options.prewarmWindow());
-      good = cell("prewarm", options.load(first, 0, options.prewarmSeconds()));
+    for (Load load : options.prewarming(1)) {
+      good &= cell("prewarm", load);
     }
     for (Cell cell : options.cells()) {
       good &= cell("bench", options.load(cell, options.warmSeconds(), options.measureSeconds()));
@@ -53,10 +52,8 @@ final class LoadScenario {
   boolean runEachRequest() throws Exception {
     electionMillis = cluster.awaitReady();
     boolean good = true;
-    if (options.prewarmSeconds() > 0) {
-      Cell first = new Cell(options.cells().get(0).payload(), options.prewarmWindow());
-      int seconds = Math.max(1, options.prewarmSeconds() / (2 + Reads.values().length));
-      for (Load load : eachRequest(first, 0, seconds)) {
+    for (Load part : options.prewarming(2 + Reads.values().length)) {
+      for (Load load : eachRequest(part.cell(), 0, part.measureSeconds())) {
         good &= cell("prewarm", load);
       }
     }
@@ -72,11 +69,10 @@ final class LoadScenario {
   boolean runEachClient() throws Exception {
     electionMillis = cluster.awaitReady();
     boolean good = true;
-    if (options.prewarmSeconds() > 0) {
-      Cell first = new Cell(options.cells().get(0).payload(), options.prewarmWindow());
-      int seconds = Math.max(1, options.prewarmSeconds() / CLIENTS.size());
+    for (Load part : options.prewarming(CLIENTS.size())) {
+      int seconds = part.measureSeconds();
       for (Mode mode : CLIENTS) {
-        good &= cell("prewarm", new Load(first, mode, 0, Reads.LINEARIZABLE, 0, 0, seconds));
+        good &= cell("prewarm", new Load(part.cell(), mode, 0, Reads.LINEARIZABLE, 0, 0, seconds));
       }
     }
     for (Cell cell : options.cells()) {

@@ -2,7 +2,6 @@ package org.raftactors.examples.benchmark;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
@@ -36,9 +35,7 @@ final class OpenLoad {
   /** Obeys {@code offer PAYLOAD RATE} until the next such command; rate 0 only ends the last. */
   void offer(List<String> words) {
     long offer = offers.incrementAndGet();
-    byte[] noise = new byte[Integer.parseInt(words.get(1))];
-    ThreadLocalRandom.current().nextBytes(noise);
-    Sample sample = Sample.over(noise);
+    Sample sample = Sample.over(new byte[Integer.parseInt(words.get(1))]);
     double rate = Double.parseDouble(words.get(2));
     long start = System.nanoTime();
     long now = start;
@@ -46,7 +43,7 @@ final class OpenLoad {
     while (rate > 0 && offers.get() == offer) {
       long due = start + (long) (number * 1e9 / rate);
       if (due <= now) {
-        propose(sample.number(++number), due);
+        propose(sample.next(++number), due);
       } else {
         LockSupport.parkNanos(BEAT_NANOS);
         now = System.nanoTime();

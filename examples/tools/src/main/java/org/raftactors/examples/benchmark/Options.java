@@ -2,6 +2,7 @@ package org.raftactors.examples.benchmark;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The command line of the benchmark.
@@ -25,7 +26,7 @@ import java.util.List;
  * @param tls true if the nodes talk to each other by mutual TLS
  * @param sync true if each commit is synced to disk
  * @param prewarmSeconds seconds of load before the first cell
- * @param prewarmWindow operations in flight meanwhile
+ * @param prewarmWindow operations in flight during the second half of that time
  * @param warmSeconds seconds of load before the measurement of each cell
  * @param measureSeconds seconds that each cell, or the idle cluster, is measured
  * @param rounds number of repetitions, each with a new cluster
@@ -64,6 +65,9 @@ record Options(
     boolean keep,
     List<String> jvm) {
 
+  /** So few operations in flight make many small batches. */
+  private static final int SMALL_WINDOW = 4;
+
   Options {
     cells = List.copyOf(cells);
     jvm = List.copyOf(jvm);
@@ -71,6 +75,22 @@ record Options(
 
   static Options parse(String... arguments) {
     return OptionsParser.parse(List.of(arguments));
+  }
+
+  /**
+   * Returns the loads before the first cell. Large batches alone would leave the code cold that
+   * runs once for each batch, so the first half of the time has small batches.
+   *
+   * @param kinds the number of kinds of requests that share the time, each with these loads
+   */
+  List<Load> prewarming(int kinds) {
+    int seconds = prewarmSeconds == 0 ? 0 : Math.max(1, prewarmSeconds / kinds);
+    int payload = cells.get(0).payload();
+    return Stream.of(
+            load(new Cell(payload, Math.min(SMALL_WINDOW, prewarmWindow)), 0, seconds / 2),
+            load(new Cell(payload, prewarmWindow), 0, seconds - seconds / 2))
+        .filter(load -> load.measureSeconds() > 0)
+        .toList();
   }
 
   Load load(Cell cell, int warm, int measure) {

@@ -22,6 +22,9 @@ final class OptionsParser {
     OFF
   }
 
+  /** The seconds of a measurement whose rate does not depend on whether a compaction ran in it. */
+  private static final int WITH_COMPACTIONS = 60;
+
   @Option(names = "--scenario", paramLabel = "NAME")
   Scenario scenario = Scenario.LOAD;
 
@@ -149,6 +152,8 @@ final class OptionsParser {
       stateDefaults();
     } else if (scenario == Scenario.TABLE) {
       tableDefaults();
+    } else if (scenario == Scenario.LOAD && !given.contains("--measure")) {
+      measure = WITH_COMPACTIONS;
     }
     Options options = build();
     OptionRules.check(options, given);
@@ -189,7 +194,8 @@ final class OptionsParser {
     rounds = given.contains("--rounds") ? rounds : 3;
     mebibytes = given.contains("--mebibytes") ? mebibytes : 100;
     warm = given.contains("--warm") ? warm : 3;
-    measure = given.contains("--measure") ? measure : 10;
+    prewarm = given.contains("--prewarm") ? prewarm : 60;
+    measure = given.contains("--measure") ? measure : WITH_COMPACTIONS;
     boolean hasCollector = jvm.stream().anyMatch(OptionsParser::isCollector);
     jvm.addAll(
         0,

@@ -98,7 +98,7 @@ final class PartitionWriter {
       long since = System.nanoTime();
       var unused =
           client
-              .propose(chosen.get((int) (sent % chosen.size())), sample.number(sent), DEADLINE)
+              .propose(chosen.get((int) (sent % chosen.size())), sample.next(sent), DEADLINE)
               .whenComplete(
                   (result, failure) -> {
                     if (result instanceof ProposalResult.Committed) {

@@ -1,6 +1,9 @@
 package org.raftactors.examples.benchmark;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.CRC32C;
@@ -33,6 +36,9 @@ final class Sample {
         }
       };
 
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
   private final byte[] bytes;
   private final int offset;
   private final int length;
@@ -43,16 +49,21 @@ final class Sample {
     this.length = length;
   }
 
-  /** Uses the array itself; each {@link #number(long)} changes it, each encoding copies it. */
+  /** Uses the array itself; each {@link #next} changes it, each encoding copies it. */
   static Sample over(byte[] bytes) {
     return new Sample(bytes, 0, bytes.length);
   }
 
-  /** Has random bytes, which cannot be compressed. */
-  static Sample random(int length) {
-    byte[] noise = new byte[length];
-    ThreadLocalRandom.current().nextBytes(noise);
-    return over(noise);
+  /**
+   * Becomes the next command of a load, with new random bytes after its number. The store would
+   * compress commands that repeat each other to almost nothing. Eight bytes are drawn at once.
+   */
+  Sample next(long number) {
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    for (int end = length; end > MIN_BYTES; end -= Long.BYTES) {
+      LONGS.set(bytes, offset + end - Long.BYTES, random.nextLong());
+    }
+    return number(number);
   }
 
   Sample number(long number) {

@@ -38,7 +38,9 @@ class OptionsTest {
     assertThat(options.partitions()).isEqualTo(16);
     assertThat(options.keys()).isEqualTo(100);
     assertThat(options.absence()).isTrue();
-    assertThat(options.prewarmSeconds()).isEqualTo(45);
+    assertThat(options.prewarming(1))
+        .extracting(load -> load.cell().window() + " for " + load.measureSeconds() + " s")
+        .containsExactly("4 for 22 s", "256 for 23 s");
     assertThat(options.keep()).isTrue();
     assertThat(options.jvm())
         .containsExactly("-Dx=y", "-Xmx1g", "-Draft-actors.persistence.rocksdb.store.sync=off");
