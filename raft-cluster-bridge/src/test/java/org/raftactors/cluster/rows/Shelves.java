@@ -1,8 +1,10 @@
 package org.raftactors.cluster.rows;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
@@ -32,6 +34,17 @@ final class Shelves implements DiskMachine<String, String, String> {
   private static final List<String> NAMES =
       List.of("", "00", "0000", "61", "6100", "61ff", "62", "7f", "80", "ff", "ffff");
 
+  /** Names as texts, each followed by its bytes. The last is half of a surrogate pair. */
+  private static final List<List<String>> TEXTS =
+      List.of(
+          List.of("a", "61"),
+          List.of("a\0", "6100"),
+          List.of("ü", "c3bc"),
+          List.of("\ud800", "eda080"));
+
+  /** Stands in a result whose own checks have failed. The model accepts no such result. */
+  static final String BROKEN = "BROKEN";
+
   private static String keyOf(String request) {
     return request.substring(0, request.indexOf(';'));
   }
@@ -51,6 +64,26 @@ final class Shelves implements DiskMachine<String, String, String> {
             writes && random.nextInt(3) > 0 ? write(random, number) : read(random, divisible));
       }
       return writes ? Operation.command(request.toString()) : Operation.query(request.toString());
+    };
+  }
+
+  /**
+   * Makes the same requests with a further step. These steps keep enough rows for range tombstones,
+   * and check what the model shares with the product, such as {@link RowRange}.
+   */
+  static LoadGenerator<String, String> wideLoad(boolean divisible) {
+    LoadGenerator<String, String> plain = load(divisible);
+    return (random, number) -> {
+      Operation<String, String> request = plain.next(random, number);
+      String audit = ";audit " + range(random) + " " + random.nextInt(1, NAMES.size());
+      if (request instanceof Operation.Command<String, String> command) {
+        String refill = ";refill " + range(random) + " " + number + " " + random.nextInt(1, 4);
+        String text = ";text " + random.nextInt(TEXTS.size());
+        return Operation.command(
+            command.command() + oneOf(List.of(refill, refill, text, audit), random));
+      }
+      String query = ((Operation.Query<String, String>) request).query();
+      return Operation.query(query + oneOf(List.of(audit, audit, ";tryToWrite"), random));
     };
   }
 
@@ -125,10 +158,80 @@ final class Shelves implements DiskMachine<String, String, String> {
       case "getOrGuess" -> seen.add(getOrGuess(rows, HEX.parseHex(step[1])));
       case "scan" ->
           rows.scan(parse(step[1]), Integer.parseInt(step[2])).forEach(row -> seen.add(text(row)));
+      case "refill" -> {
+        rows.deleteRange(parse(step[1]));
+        for (int i = 0; i < NAMES.size(); i += Integer.parseInt(step[3])) {
+          rows.put(HEX.parseHex(NAMES.get(i)), TEXT, step[2]);
+        }
+      }
+      case "audit" -> seen.add(audit(rows, step[1], Integer.parseInt(step[2])));
+      case "text" ->
+          seen.add(isNamedByText(rows, TEXTS.get(Integer.parseInt(step[1]))) ? "" : BROKEN);
+      case "tryToWrite" -> seen.add(refusesWrites(state, rows) ? "" : BROKEN);
+      case "refused" -> seen.add("");
       case "clock" -> seen.add(state.clock());
       case "keys" -> listKeys(state, Integer.parseInt(step[1]), seen);
       default -> throw new IllegalArgumentException(step[0]);
     }
+  }
+
+  /** Compares a scan with all rows, which it selects without the help of {@link RowRange}. */
+  private static Object audit(Rows rows, String range, int limit) {
+    String[] parts = range.split(",", -1);
+    List<String> all = new ArrayList<>();
+    rows.scan(RowRange.all(), row -> all.add(HEX.formatHex(row.nameBytes())));
+    List<String> expected =
+        all.stream()
+            .filter(name -> !parts[0].equals("prefix") || name.startsWith(parts[1]))
+            .filter(name -> !parts[0].equals("from") || name.compareTo(parts[1]) >= 0)
+            .filter(name -> !parts[0].equals("after") || name.compareTo(parts[1]) > 0)
+            .filter(name -> parts[2].equals("open") || name.compareTo(parts[2]) < 0)
+            .sorted(parts[3].equals("up") ? Comparator.naturalOrder() : Comparator.reverseOrder())
+            .limit(limit)
+            .toList();
+    List<String> found =
+        rows.scan(parse(range), limit).stream().map(row -> HEX.formatHex(row.nameBytes())).toList();
+    return found.equals(expected) ? all : BROKEN;
+  }
+
+  /** Tells whether each method that takes a text means the bytes of that text. */
+  private static boolean isNamedByText(Rows rows, List<String> textAndBytes) {
+    String name = textAndBytes.get(0);
+    byte[] bytes = HEX.parseHex(textAndBytes.get(1));
+    RowRange all = RowRange.all();
+    rows.put(name, TEXT, "text");
+    boolean isFound =
+        rows.get(bytes, TEXT).equals(Optional.of("text"))
+            && rows.get(name, TEXT).equals(Optional.of("text"))
+            && firstName(rows, RowRange.withPrefix(name)).equals(List.of(name))
+            && firstName(rows, all.from(name)).equals(List.of(name))
+            && firstName(rows, all.after(name)).equals(firstName(rows, all.after(bytes)))
+            && firstName(rows, all.before(name).descending())
+                .equals(firstName(rows, all.before(bytes).descending()));
+    rows.delete(name);
+    return isFound && rows.get(bytes, TEXT).isEmpty();
+  }
+
+  private static List<String> firstName(Rows rows, RowRange range) {
+    return rows.scan(range, 1).stream().map(Row::name).toList();
+  }
+
+  private static boolean refusesWrites(DiskState state, Rows rows) {
+    List<Runnable> writes =
+        List.of(
+            () -> rows.put("count", TEXT, "written by a query"),
+            () -> rows.delete("count"),
+            () -> rows.deleteRange(RowRange.all()),
+            () -> state.raiseClock(Long.MAX_VALUE));
+    for (Runnable write : writes) {
+      try {
+        write.run();
+        return false;
+      } catch (IllegalStateException expected) {
+        // A query can only read.
+      }
+    }
+    return true;
   }
 
   /** Catches too much, as careless applications do. */

@@ -49,9 +49,12 @@ final class ShelvesModel
             ? command.command()
             : ((Operation.Query<String, String>) input).query();
     Maps maps = new Maps(state);
-    String expected = new Shelves().query(request, maps);
+    // The maps would take the writes, and the product must refuse them.
+    String expected = new Shelves().query(request.replace(";tryToWrite", ";refused"), maps);
     maps.rows.values().removeIf(Map::isEmpty);
-    return output == null || output.equals(expected) ? new State(maps.rows, maps.clock) : null;
+    return output == null || (output.equals(expected) && !output.contains(Shelves.BROKEN))
+        ? new State(maps.rows, maps.clock)
+        : null;
   }
 
   @Override

@@ -8,11 +8,15 @@ import static org.raftactors.testkit.Fault.STOPS;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.StateMachine;
+import org.raftactors.cluster.nodesim.resources.SmallSteps;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.state.DiskSimulation;
 import org.raftactors.state.simulation.Inspected;
 import org.raftactors.state.simulation.SimulatedStore;
@@ -22,6 +26,7 @@ import org.raftactors.testkit.Feature;
 import org.raftactors.testkit.SimulationFailure;
 import org.raftactors.testkit.SimulationReport;
 import org.raftactors.testkit.StateMachineSimulation;
+import org.raftactors.testkit.actors.Randoms;
 
 /** Runs real replicas with the adapter of a {@code DiskMachine}, and compares them with a model. */
 @Tag("long")
@@ -46,24 +51,50 @@ class StateOnDiskTest {
 
   /**
    * Plays one seed for the search for blindly planted bugs. Only commands that touch a single key
-   * allow splits and merges, so the seeds take turns.
+   * allow splits and merges, so the seeds take turns. Three of four seeds lower the bounds of long
+   * work, since the few rows of a run would not reach them.
    */
   static Optional<Throwable> failureOf(long seed) {
     boolean hasSingleKeys = seed % 2 == 0;
     var plain =
-        checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.load(hasSingleKeys)))
+        checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.wideLoad(hasSingleKeys)))
             .seeds(seed, 1);
+    if (seed % 8 > 1) {
+      Randoms randoms = new Randoms(seed);
+      Map<String, Integer> values = new ConcurrentHashMap<>();
+      Thread owner = Thread.currentThread();
+      StepBound.lowerAll(
+          bound ->
+              SmallSteps.isOutsideTheRun(owner)
+                  ? bound.usual()
+                  : values.computeIfAbsent(
+                      bound.name(),
+                      name ->
+                          SmallSteps.small(
+                              randoms.of(name),
+                              bound.least(),
+                              Math.min(bound.usual(), 8 * bound.least()))));
+    }
     try {
       (hasSingleKeys ? plain.using(Feature.values()).splitsAndMerges() : plain).run();
       return Optional.empty();
     } catch (SimulationFailure failure) {
       return Optional.of(failure);
+    } finally {
+      StepBound.lowerAll(null);
     }
   }
 
   @Test
   void searchForPlantedBugs_findsNothingInTheSoundCode() {
     assertThatCode(new Search()::run).doesNotThrowAnyException();
+  }
+
+  @Test
+  void wideLoadAndSmallSteps_findNothingInTheSoundCode() {
+    for (long seed = FIRST_SEED; seed < FIRST_SEED + Integer.getInteger("state.seeds", 4); seed++) {
+      assertThat(failureOf(seed)).isEmpty();
+    }
   }
 
   @Test

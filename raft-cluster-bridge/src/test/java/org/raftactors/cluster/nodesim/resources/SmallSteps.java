@@ -33,9 +33,14 @@ public final class SmallSteps {
     StepBound.lowerAll(this::valueOf);
   }
 
+  /** Tells whether the caller belongs to a real actor system that another test has left running. */
+  public static boolean isOutsideTheRun(Thread owner) {
+    return !Thread.currentThread().equals(owner) && SlicedTask.current() == null;
+  }
+
   private int valueOf(StepBound bound) {
-    if (!Thread.currentThread().equals(owner) && SlicedTask.current() == null) {
-      return bound.usual(); // Another test has left a real actor system running.
+    if (isOutsideTheRun(owner)) {
+      return bound.usual();
     }
     Integer value = values.get(bound.name());
     if (value == null && draws) {
@@ -47,7 +52,7 @@ public final class SmallSteps {
   }
 
   /** Draws a value near the lower limit, or as often a value of any order of magnitude. */
-  static int small(RandomGenerator random, int least, int most) {
+  public static int small(RandomGenerator random, int least, int most) {
     double top = random.nextBoolean() ? Math.min(most, 3.0 * least) : most;
     return (int) Math.round(least * Math.pow(top / least, random.nextDouble()));
   }
