@@ -72,7 +72,7 @@ class NodeSimulationTest {
           && STEPS == null) {
         continue;
       }
-      Run.Outcome outcome = Run.of(schedule);
+      Run.Outcome outcome = Run.withWholeApi(schedule);
       outcome.counters().forEach((event, count) -> reached.merge(event, count, Long::sum));
       String verdict = "nothing found";
       if (outcome.violation() != null) {
@@ -108,7 +108,7 @@ class NodeSimulationTest {
   private static String report(Schedule schedule, Run.Outcome outcome) throws IOException {
     Schedule shortest =
         SHRINKS ? Shrinker.shrink(schedule, shorter -> failsAlike(shorter, outcome)) : schedule;
-    Run.Outcome last = SHRINKS ? Run.of(shortest) : outcome;
+    Run.Outcome last = SHRINKS ? Run.withWholeApi(shortest) : outcome;
     String steps =
         Shrinker.numbers(shortest).stream().map(String::valueOf).collect(Collectors.joining(","));
     return "%n%s%n  trace: %s%n  replay: mvn test -pl raft-cluster-bridge -am %s -Dnodes.seed=%d -Dnodes.steps=%s"
@@ -123,7 +123,7 @@ class NodeSimulationTest {
   }
 
   private static boolean failsAlike(Schedule schedule, Run.Outcome original) {
-    var violation = Run.of(schedule).violation();
+    var violation = Run.withWholeApi(schedule).violation();
     return violation != null && violation.judge().equals(original.violation().judge());
   }
 

@@ -65,7 +65,8 @@ class PlantedNodeBugsTest {
 
     @Override
     public List<String> call() throws IOException {
-      return new BlindSearch(seed -> Optional.ofNullable(Run.of(draw(seed)).violation())).run();
+      return new BlindSearch(seed -> Optional.ofNullable(Run.withWholeApi(draw(seed)).violation()))
+          .run();
     }
 
     private static Schedule draw(long seed) {

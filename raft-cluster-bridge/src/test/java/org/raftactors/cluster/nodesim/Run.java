@@ -11,6 +11,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.archive.Archives;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.Clients;
+import org.raftactors.cluster.nodesim.clients.ClusterTexts;
 import org.raftactors.cluster.nodesim.faults.DataLoss;
 import org.raftactors.cluster.nodesim.faults.Deployments;
 import org.raftactors.cluster.nodesim.faults.DiskFault;
@@ -55,6 +56,7 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Storm;
 import org.raftactors.cluster.nodesim.schedule.Volleys;
 import org.raftactors.cluster.nodesim.state.LeftRows;
+import org.raftactors.cluster.nodesim.tour.Tour;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 
@@ -117,8 +119,18 @@ final class Run {
     return until(schedule, counters -> false);
   }
 
+  /** Plays a schedule as the searches do: also with the cluster's data, and with a {@link Tour}. */
+  static Outcome withWholeApi(Schedule schedule) {
+    return play(schedule, counters -> false, true);
+  }
+
   /** Ends a run early, as if a judge had failed, when its counters show enough. */
   static Outcome until(Schedule schedule, Predicate<Map<String, Long>> isEnough) {
+    return play(schedule, isEnough, false);
+  }
+
+  private static Outcome play(
+      Schedule schedule, Predicate<Map<String, Long>> isEnough, boolean usesWholeApi) {
     try (World world = new World(schedule.seed())) {
       world.every(
           Duration.ofMillis(250),
@@ -132,7 +144,7 @@ final class Run {
         if (HeavySchedules.has(schedule)) {
           HeavyRun.perform(world, schedule, Shippers::new);
         } else {
-          new Run(world, schedule).perform();
+          new Run(world, schedule).perform(usesWholeApi);
         }
       } catch (Violation found) {
         violation = found;
@@ -145,7 +157,7 @@ final class Run {
     }
   }
 
-  private void perform() {
+  private void perform(boolean usesWholeApi) {
     world.trace().add("schedule", schedule.shape().toString());
     site.addFounders();
     site.machines().forEach(Machine::start);
@@ -154,9 +166,12 @@ final class Run {
     }
     Storm storm = new Storm(site, schedule);
     Losses losses = new Losses(site, storm);
+    ClusterTexts texts = new ClusterTexts(site);
     for (int round = 0; round < schedule.rounds(); round++) {
       clusters.load(true);
+      texts.load(usesWholeApi);
       storm.rage(round);
+      texts.load(false);
       clusters.load(false);
       progress.demandTimers(clusters.clients()::keysWithTimers);
       progress.demandAlsoAfterARestart(round);
@@ -189,6 +204,10 @@ final class Run {
     readEverything();
     LeftRows.demandNone(site);
     clusters.checkLinearizability();
+    texts.check();
+    if (usesWholeApi) {
+      Tour.make(site, clusters.current().chronicle());
+    }
     world.runFor(Duration.ZERO);
   }
 

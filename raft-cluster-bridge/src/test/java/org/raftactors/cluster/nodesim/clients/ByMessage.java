@@ -17,7 +17,7 @@ import org.raftactors.cluster.nodesim.process.World;
 import scala.runtime.BoxedUnit;
 
 /** Sends every third plain request as a message to the client's actor reference. */
-final class ByMessage {
+public final class ByMessage {
   private final World world;
   private int requests;
 
@@ -53,11 +53,19 @@ final class ByMessage {
         : client.read(key, key, level, Calls.DEADLINE);
   }
 
-  /** Unlike Pekko's ask, this one has no timeout, and notices a second answer. */
-  @SuppressWarnings("unchecked") // the request's type names its answer
   private <A> CompletionStage<A> ask(
       ActorSystem<?> system,
       RaftClient<String, String, String> client,
+      Function<ActorRef<A>, RaftRequest<String, String, String>> request) {
+    return ask(world, system, client.ref(Calls.DEADLINE), request);
+  }
+
+  /** Unlike Pekko's ask, this one has no timeout, and notices a second answer. */
+  @SuppressWarnings("unchecked") // the request's type names its answer
+  public static <A> CompletionStage<A> ask(
+      World world,
+      ActorSystem<?> system,
+      ActorRef<RaftRequest<String, String, String>> client,
       Function<ActorRef<A>, RaftRequest<String, String, String>> request) {
     CompletableFuture<A> answer = new CompletableFuture<>();
     ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
@@ -73,7 +81,7 @@ final class ByMessage {
               return BoxedUnit.UNIT;
             });
     world.count("request by message");
-    client.ref(Calls.DEADLINE).tell(request.apply(Adapter.toTyped(replyTo)));
+    client.tell(request.apply(Adapter.toTyped(replyTo)));
     return answer;
   }
 }

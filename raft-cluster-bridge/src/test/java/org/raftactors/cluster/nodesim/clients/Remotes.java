@@ -167,7 +167,7 @@ public final class Remotes {
   }
 
   /** The settings of a machine may already have the address of its next start. */
-  private static String entryOf(Machine machine) {
+  public static String entryOf(Machine machine) {
     return "%s@%s:%d"
         .formatted(
             machine.nodeId(),

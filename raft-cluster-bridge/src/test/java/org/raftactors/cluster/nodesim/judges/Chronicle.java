@@ -6,6 +6,8 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.raftactors.ApplyContext;
@@ -25,6 +27,30 @@ public final class Chronicle {
   /** The virtual time at which any replica has first applied an entry, and the entry's term. */
   record Application(long at, long term) {}
 
+  /** What a state machine has learned about a command, which all replicas must agree on. */
+  public record Context(
+      long generation,
+      long index,
+      long term,
+      Instant timestamp,
+      Optional<String> typeName,
+      int place,
+      int commands,
+      long random) {
+
+    static Context of(ApplyContext at) {
+      return new Context(
+          at.generation(),
+          at.index(),
+          at.term(),
+          at.timestamp(),
+          at.typeName(),
+          at.placeInEntry(),
+          at.commandsInEntry(),
+          at.random().nextLong());
+    }
+  }
+
   private final World world;
   private final String cluster;
   private final Map<String, String> values = new TreeMap<>();
@@ -32,7 +58,7 @@ public final class Chronicle {
   private final Set<String> rejected = new HashSet<>();
   private final Set<String> acknowledged = new LinkedHashSet<>();
   private final Map<String, String> forbidden = new HashMap<>();
-  private final Map<String, Instant> times = new HashMap<>();
+  private final Map<String, Context> contexts = new HashMap<>();
   private final Map<String, Application> applications = new HashMap<>();
   private final Money money;
   private final Mail mail;
@@ -86,7 +112,13 @@ public final class Chronicle {
       public void applied(PartitionId partition, ApplyContext context, String key, String value) {
         Chronicle.this.applied(machine + " in " + partition + " at " + context.index(), key, value);
         String entry = lastEntry(value);
-        if (times.putIfAbsent(entry, context.timestamp()) == null) {
+        Context here = Context.of(context);
+        Context first = contexts.putIfAbsent(entry, here);
+        if (first != null && !first.equals(here)) {
+          world.fail(
+              "durability",
+              "%s applies %s with %s instead of %s".formatted(machine, entry, here, first));
+        } else if (first == null) {
           applications.putIfAbsent(entry, new Application(world.now(), context.term()));
           order.applied(entry, context.generation());
         }
@@ -169,7 +201,12 @@ public final class Chronicle {
 
   /** Returns the time of the log at which an entry was applied, or null if it has not been. */
   public Instant timeOf(String entry) {
-    return times.get(entry);
+    return contexts.containsKey(entry) ? contextOf(entry).timestamp() : null;
+  }
+
+  /** Returns the context of an entry that has been applied. */
+  public Context contextOf(String entry) {
+    return contexts.get(entry);
   }
 
   Application applicationOf(String entry) {
@@ -178,7 +215,7 @@ public final class Chronicle {
 
   /** Returns the time of the log at the last write of a key, or the epoch before the first. */
   public Instant lastTimeOf(String key) {
-    return times.getOrDefault(lastEntry(value(key)), Instant.EPOCH);
+    return Objects.requireNonNullElse(timeOf(lastEntry(value(key))), Instant.EPOCH);
   }
 
   /** Returns the newest value of a key that any replica has had. */

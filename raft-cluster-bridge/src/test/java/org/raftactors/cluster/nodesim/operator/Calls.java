@@ -192,7 +192,7 @@ public final class Calls {
    * Notes that partitions may get so few voters, or returns false if the operator must not ask for
    * that. A fault that destroys a write is harmless only among three or more copies.
    */
-  static boolean mayHaveVoters(Site site, int voters) {
+  public static boolean mayHaveVoters(Site site, int voters) {
     if (voters < 3 && site.hasRiskedCopies()) {
       return false;
     }
