@@ -7,6 +7,7 @@ import java.nio.channels.Channel;
 import java.nio.channels.Selector;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.codec.ClientFrame;
 import org.raftactors.codec.DecodeException;
 import org.raftactors.codec.PeerFrames;
 import org.raftactors.codec.PeerMessage;
@@ -33,6 +34,7 @@ final class InboundLink implements SocketReader, Channel {
   private final long maxFrameBytes;
   private final LongFrames longFrames;
   private final Consumer<PeerMessage> receiver;
+  private final Consumer<ClientFrame> clients;
   private final Consumer<InboundLink> onEnd;
   private final ByteBuffer in;
   private final ByteBuffer pong = ByteBuffer.allocateDirect(1);
@@ -51,6 +53,7 @@ final class InboundLink implements SocketReader, Channel {
    * @param maxFrameBytes a longer frame ends the link
    * @param longFrames the budget of all links for frames that exceed their buffers
    * @param receiver gets the messages on the loop, so it must not block
+   * @param clients gets the frames of clients in the same way
    * @param onEnd told at the end, perhaps more than once
    */
   InboundLink(
@@ -58,12 +61,14 @@ final class InboundLink implements SocketReader, Channel {
       long maxFrameBytes,
       LongFrames longFrames,
       Consumer<PeerMessage> receiver,
+      Consumer<ClientFrame> clients,
       Consumer<InboundLink> onEnd) {
     this.wire = wire;
     this.maxFrameBytes = maxFrameBytes;
     this.longFrames = longFrames;
     this.in = wire.allocate(BUFFER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     this.receiver = receiver;
+    this.clients = clients;
     this.onEnd = onEnd;
   }
 
@@ -163,6 +168,14 @@ final class InboundLink implements SocketReader, Channel {
 
   /** A replica of a later release may say more than this one understands. */
   private void takeMessage(byte[] frame) throws IOException {
+    if (ClientFrame.isOne(frame)) {
+      ClientFrame decoded = ClientFrame.decode(frame);
+      if (!wire.mayBe(decoded.sender())) {
+        throw new IOException("a client's frame in the name of another node");
+      }
+      clients.accept(decoded);
+      return;
+    }
     PeerMessage message;
     try {
       message = PeerFrames.decode(frame);

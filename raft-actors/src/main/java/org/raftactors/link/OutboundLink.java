@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.codec.ClientFrame;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerFrames;
 import org.raftactors.codec.PeerMessage;
@@ -77,6 +78,7 @@ final class OutboundLink implements ReplicaLinks.Link {
   private static final long QUIET = 15_000_000_000L;
   private static final ByteBuffer PING = ByteBuffer.allocate(PeerFrames.LENGTH_BYTES);
 
+  private final String kind;
   private final LinkAddress address;
   private final LinkLoop loop;
   private final long maxPendingBytes;
@@ -96,11 +98,13 @@ final class OutboundLink implements ReplicaLinks.Link {
   /**
    * A link that is closed.
    *
+   * @param kind says in the log what the link carries
    * @param address of the other side
    * @param loop that opens and watches it
    * @param settings of the links
    */
-  OutboundLink(LinkAddress address, LinkLoop loop, LinkSettings settings) {
+  OutboundLink(String kind, LinkAddress address, LinkLoop loop, LinkSettings settings) {
+    this.kind = kind;
     this.address = address;
     this.loop = loop;
     this.maxPendingBytes = settings.maxPendingBytes();
@@ -124,20 +128,61 @@ final class OutboundLink implements ReplicaLinks.Link {
 
   @Override
   public boolean send(PeerMessage message) {
+    Connection connection = openConnection();
+    return connection != null
+        && connection.wire.mayHost(message.group(), message.to())
+        && send(connection, PeerFrames.encode(message));
+  }
+
+  /** See {@link ReplicaLinks#carrier}. */
+  ReplicaLinks.@Nullable Carrier carrier(String node) {
+    Connection connection = openConnection();
+    return connection != null && connection.wire.mayBe(node) ? new ForClients(connection) : null;
+  }
+
+  private final class ForClients implements ReplicaLinks.Carrier {
+    private final Connection connection;
+
+    ForClients(Connection connection) {
+      this.connection = connection;
+    }
+
+    @Override
+    public void send(ClientFrame frame) {
+      OutboundLink.this.send(connection, frame.encode());
+    }
+
+    @Override
+    public boolean isOpen() {
+      return connection == open && !loop.isStopped();
+    }
+
+    @Override
+    public boolean isDoubtful() {
+      return connection.isDoubtful(System.nanoTime(), patience);
+    }
+
+    @Override
+    public long pendingBytes() {
+      return connection.pendingBytes.get();
+    }
+  }
+
+  /** Returns the connection if it is open, and otherwise has the loop open it when that is due. */
+  private @Nullable Connection openConnection() {
     Connection connection = open;
     if (loop.isStopped()) {
-      return false;
+      return null;
     }
-    if (connection == null) {
-      if (System.nanoTime() - notBefore >= 0 && wanted.compareAndSet(false, true)) {
-        loop.open(this);
-      }
-      return false;
+    if (connection == null
+        && System.nanoTime() - notBefore >= 0
+        && wanted.compareAndSet(false, true)) {
+      loop.open(this);
     }
-    if (!connection.wire.mayHost(message.group(), message.to())) {
-      return false;
-    }
-    ByteBuffer frame = PeerFrames.encode(message);
+    return connection;
+  }
+
+  private boolean send(Connection connection, ByteBuffer frame) {
     connection.used = true;
     int size = frame.remaining();
     long waiting = connection.pendingBytes.addAndGet(size);
@@ -311,7 +356,7 @@ final class OutboundLink implements ReplicaLinks.Link {
       backOff = backOff.reset();
       mentioned = false;
       open = connection;
-      logger.info("replication link to {} opened", address);
+      logger.info("{} link to {} opened", kind, address);
     }
   }
 
@@ -333,7 +378,8 @@ final class OutboundLink implements ReplicaLinks.Link {
     if (wasOpen || !mentioned) {
       mentioned = true;
       logger.info(
-          "replication link to {} {}, its messages go by remoting: {}",
+          "{} link to {} {}, its messages go by remoting: {}",
+          kind,
           address,
           wasOpen ? "closed" : "cannot be opened",
           cause.toString());

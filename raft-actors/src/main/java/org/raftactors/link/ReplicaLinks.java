@@ -1,8 +1,10 @@
 package org.raftactors.link;
 
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
+import org.raftactors.codec.ClientFrame;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
@@ -48,6 +50,24 @@ public interface ReplicaLinks {
      * @return true for one caller in each interval
      */
     boolean mayAskRemoting(long now, long interval);
+  }
+
+  /**
+   * One connection for {@link ClientFrame}s, which replicas do not share. Its frames arrive in
+   * order, and are lost only if it closes. It never opens again. Thread-safe.
+   */
+  interface Carrier {
+
+    /** Queues a frame. The caller bounds the queue. */
+    void send(ClientFrame frame);
+
+    boolean isOpen();
+
+    /** Tells whether the other side is late in confirming what it has read. */
+    boolean isDoubtful();
+
+    /** Returns the bytes that wait for the socket. */
+    long pendingBytes();
   }
 
   /** A time so long ago that a difference to it does not overflow. */
@@ -114,6 +134,24 @@ public interface ReplicaLinks {
    * @return always the same while it is in use
    */
   Link to(LinkAddress address);
+
+  /**
+   * Returns the connection for clients to another node, and begins to open it if there is none.
+   *
+   * @param address as a node that reads {@link ClientFrame}s has told
+   * @param node with TLS, the certificate at that address must name this node
+   * @return null while no connection to that node is open
+   */
+  default @Nullable Carrier carrier(LinkAddress address, String node) {
+    return null;
+  }
+
+  /**
+   * Names who gets the {@link ClientFrame}s that arrive.
+   *
+   * @param receiver runs on the threads of the links, so it must not block
+   */
+  default void receiveClientFrames(Consumer<ClientFrame> receiver) {}
 
   /**
    * From now on a replica gets what comes over links for it.

@@ -8,10 +8,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
+import org.raftactors.codec.ClientFrame;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
@@ -38,8 +40,8 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
   /**
-   * Limit for incoming links, each of which has up to 600 KiB of buffers. Each other node opens
-   * one.
+   * Limit for incoming links, each of which has up to 600 KiB of buffers. Each other node opens one
+   * for its replicas, and one for clients.
    */
   private static final long MAX_INBOUND = Math.min(1024, HEAP_BYTES / (2 << 20));
 
@@ -50,6 +52,8 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   private final Map<Attachment, ActorRef<RaftPartition.Command>> replicas =
       new ConcurrentHashMap<>();
   private final Map<LinkAddress, OutboundLink> links = new ConcurrentHashMap<>();
+  private final Map<LinkAddress, OutboundLink> clientLinks = new ConcurrentHashMap<>();
+  private volatile Consumer<ClientFrame> clients = frame -> {};
   private final Set<InboundLink> inbound = ConcurrentHashMap.newKeySet();
   private final Supplier<@Nullable Loops> offeredLoops;
 
@@ -110,6 +114,20 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
 
   @Override
   public Link to(LinkAddress other) {
+    return find(links, "replication", other);
+  }
+
+  @Override
+  public @Nullable Carrier carrier(LinkAddress other, String node) {
+    return find(clientLinks, "client", other).carrier(node);
+  }
+
+  @Override
+  public void receiveClientFrames(Consumer<ClientFrame> receiver) {
+    clients = receiver;
+  }
+
+  private OutboundLink find(Map<LinkAddress, OutboundLink> links, String kind, LinkAddress other) {
     OutboundLink known = links.get(other);
     if (known != null) {
       return known;
@@ -117,7 +135,7 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
     if (links.size() >= MAX_LINKS) {
       links.values().removeIf(link -> !link.isOpen());
     }
-    return links.computeIfAbsent(other, to -> new OutboundLink(to, loop, settings));
+    return links.computeIfAbsent(other, to -> new OutboundLink(kind, to, loop, settings));
   }
 
   @Override
@@ -138,7 +156,13 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   @Override
   public synchronized void accepted(Wire wire) {
     InboundLink link =
-        new InboundLink(wire, settings.maxFrameBytes(), longFrames, this::deliver, inbound::remove);
+        new InboundLink(
+            wire,
+            settings.maxFrameBytes(),
+            longFrames,
+            this::deliver,
+            frame -> clients.accept(frame),
+            inbound::remove);
     if (inbound.size() >= MAX_INBOUND) {
       link.close();
       throttled.warn("a replication link is refused, because {} are open already", MAX_INBOUND);

@@ -178,6 +178,11 @@ final class TlsWire implements Wire {
     return engine.mayHost(group, replica);
   }
 
+  @Override
+  public boolean mayBe(String node) {
+    return engine.mayBe(node);
+  }
+
   /** On the heap: the JDK's ciphers work on arrays. */
   @Override
   public ByteBuffer allocate(int bytes) {

@@ -29,6 +29,11 @@ interface Wire {
   /** Returns false if the other end is known not to be the node of a replica. */
   boolean mayHost(long group, ReplicaId replica);
 
+  /** Returns false if the other end is known not to be the node with this id. */
+  default boolean mayBe(String node) {
+    return true;
+  }
+
   /**
    * Returns true if this node has a new certificate. The link is opened anew then, while remoting
    * stands in: else both would end together with the old certificate.

@@ -4,6 +4,9 @@
  * indexes. On a node, the loops that run the replicas also read and write the sockets, so a message
  * changes no thread on either side. Whatever has no link goes by remoting; what is lost with a
  * link, replicas send again as they would after any loss.
+ *
+ * <p>A second connection of the same kind carries the requests of clients and their answers, so
+ * that they never queue before a heartbeat.
  */
 @InternalApi
 @NullMarked

@@ -11,6 +11,7 @@ import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -330,7 +331,12 @@ public final class LargeMessages implements Extension {
             .thenComposeAsync(
                 receiver -> {
                   if (receiver.isPresent()) {
-                    receiver.get().tell(sendAllButLast(receiver.get(), answer, to.unsafeUpcast()));
+                    // A request that came by a link has a stand-in for its asker, which cannot be
+                    // serialized.
+                    ActorRef<Object> asker =
+                        ActorRefResolver.get(system)
+                            .resolveActorRef(to.path().toSerializationFormat());
+                    receiver.get().tell(sendAllButLast(receiver.get(), answer, asker));
                     return receiverBeside(to); // answers once it has taken all parts
                   }
                   if (bytes <= largeFrameRoom) {

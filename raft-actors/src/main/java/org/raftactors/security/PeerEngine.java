@@ -47,13 +47,28 @@ public final class PeerEngine extends GuardedEngine {
    */
   public boolean mayHost(long group, ReplicaId replica) {
     String node = tls.nodeOf(group, replica);
-    if (node == null || nodes.contains(node)) {
+    return node == null || names(node, "a replica");
+  }
+
+  /**
+   * Compares the other side with the node that sends or gets a client's request, and reports a
+   * difference.
+   *
+   * @param node its id
+   * @return false if the certificate does not name that node
+   */
+  public boolean mayBe(String node) {
+    return names(node, "the client traffic");
+  }
+
+  private boolean names(String node, String use) {
+    if (nodes.contains(node)) {
       return true;
     }
     check.report(
         RefusalReason.WRONG_NAME,
-        "the certificate of node %s is used for a replica of node %s"
-            .formatted(String.join(", ", nodes), node));
+        "the certificate of node %s is used for %s of node %s"
+            .formatted(String.join(", ", nodes), use, node));
     return false;
   }
 

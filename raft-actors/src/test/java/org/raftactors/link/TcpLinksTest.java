@@ -142,7 +142,7 @@ class TcpLinksTest {
         SocketChannel in = server.accept()) {
       in.configureBlocking(false);
       InboundLink link =
-          new InboundLink(new Wire.Plain(in), 1 << 20, room, arrived::add, any -> {});
+          new InboundLink(new Wire.Plain(in), 1 << 20, room, arrived::add, frame -> {}, any -> {});
       ByteBuffer[] frames = sent.stream().map(TcpLinksTest::bytes).toArray(ByteBuffer[]::new);
       new Thread(new FutureTask<>(() -> out.write(frames))).start();
 

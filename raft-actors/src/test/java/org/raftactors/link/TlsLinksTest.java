@@ -8,8 +8,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.RaftPartition;
+import org.raftactors.codec.ClientFrame;
 import org.raftactors.codec.PeerFrames;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.log.EntryKind;
@@ -110,6 +114,35 @@ class TlsLinksTest {
   @Test
   void messageForAnotherNode_isNotSent() {
     assertThat(link.send(message(1, 3, 1))).isFalse();
+    assertThat(n1.refusals()).containsExactly("wrong-name");
+  }
+
+  private ReplicaLinks.Carrier carrier(TcpLinks from, Collection<String> senders) {
+    receiver.receiveClientFrames(frame -> senders.add(frame.sender()));
+    return await()
+        .atMost(CEILING)
+        .until(() -> from.carrier(receiver.address(), "n2"), Objects::nonNull);
+  }
+
+  @Test
+  void clientFrameInTheNameOfAnotherNode_endsOnlyTheClientLink() {
+    List<String> senders = new CopyOnWriteArrayList<>();
+    ReplicaLinks.Carrier carrier = carrier(all.get(1), senders);
+
+    carrier.send(new ClientFrame("n1", "path", "b", new byte[1]));
+    carrier.send(new ClientFrame("n3", "path", "b", new byte[1]));
+
+    await().atMost(CEILING).until(() -> !carrier.isOpen() || senders.size() == 2);
+    assertThat(senders).containsExactly("n1");
+    assertThat(n2.refusals()).containsExactly("wrong-name");
+    assertThat(link.isOpen()).isTrue();
+  }
+
+  @Test
+  void clientLink_isNotOffered_whenTheCertificateNamesAnotherNode() {
+    assertThat(carrier(all.get(1), new ArrayList<>()).isOpen()).isTrue();
+
+    assertThat(all.get(1).carrier(receiver.address(), "n3")).isNull();
     assertThat(n1.refusals()).containsExactly("wrong-name");
   }
 

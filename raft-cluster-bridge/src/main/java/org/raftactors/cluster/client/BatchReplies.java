@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.BatchResults;
 import org.raftactors.HostedResult;
 import org.raftactors.WrongGeneration;
+import org.raftactors.clientlink.ClientLinks;
 
 /**
  * Receiver of the answers to the batches of an actor system's clients: an ask, whose promise is for
@@ -48,9 +49,15 @@ public final class BatchReplies implements Extension {
                 .onFailure(SupervisorStrategy.resume()), // one answer is lost, not all
             "raft-batch-replies",
             Props.empty());
+    ClientLinks.get(system).bypass(actor, this::take);
   }
 
   private Behavior<Object> passOn(Object answer) {
+    return take(answer) ? Behaviors.same() : Behaviors.unhandled();
+  }
+
+  /** Passes an answer on, on any thread. Returns false if it is no answer to a batch. */
+  private boolean take(Object answer) {
     if (answer instanceof BatchResults some) {
       deliver(some);
     } else if (answer instanceof HostedResult some) {
@@ -64,9 +71,9 @@ public final class BatchReplies implements Extension {
                 all.batch(), 0, Collections.nCopies(batch.requests(), Rejections.RESHAPING)));
       }
     } else {
-      return Behaviors.unhandled();
+      return false;
     }
-    return Behaviors.same();
+    return true;
   }
 
   private void deliver(BatchResults results) {

@@ -18,6 +18,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
+import org.raftactors.clientlink.ClientLinks;
 import org.raftactors.cluster.settings.ClientSettings;
 import org.raftactors.cluster.settings.ExactlyOnceSettings;
 import org.raftactors.cluster.system.ClusterMap;
@@ -71,6 +72,7 @@ public final class ClientEngine {
             BatchReplies.get(system),
             LargeMessages.get(system),
             new WriteLinks(system, settings.suspectAfter()),
+            ClientLinks.get(system),
             new Inbox(system.executionContext()),
             system.scheduler(),
             system.executionContext(),

@@ -3,10 +3,16 @@ package org.raftactors.cluster.client;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Scheduler;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+import org.raftactors.clientlink.ClientLink;
+import org.raftactors.clientlink.ClientLinks;
 import org.raftactors.cluster.settings.ClientSettings;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.remoting.LargeMessages;
 import scala.concurrent.ExecutionContextExecutor;
@@ -21,6 +27,7 @@ import scala.concurrent.ExecutionContextExecutor;
  * @param replies receiver of the answers to batches
  * @param large sends requests that exceed a frame of remoting
  * @param links bounds the commands on the way to each node
+ * @param clientLinks carry light traffic to other nodes instead of remoting
  * @param inbox queue of the answers to be handled
  * @param scheduler for timers
  * @param executor for what timers do
@@ -35,6 +42,7 @@ record ClientEnvironment(
     BatchReplies replies,
     LargeMessages large,
     WriteLinks links,
+    ClientLinks clientLinks,
     Inbox inbox,
     Scheduler scheduler,
     ExecutionContextExecutor executor,
@@ -55,6 +63,17 @@ record ClientEnvironment(
   boolean isReshaping(PartitionId id) {
     MappedPartition partition = routes.map().partition(id);
     return partition != null && partition.plan().isPresent();
+  }
+
+  /**
+   * Returns the link for new requests to a replica, or null. A relay is reached only by remoting.
+   */
+  ClientLink.@Nullable Way linkTo(
+      PartitionId partition, ReplicaId id, ActorRef<RaftPartition.Command> replica) {
+    ClientLink.Way way = clientLinks.wayTo(replica);
+    return way != null && routes.replica(partition, id).filter(replica::equals).isPresent()
+        ? way
+        : null;
   }
 
   /** For back-off. Used by many threads. */

@@ -34,7 +34,7 @@ public final class DirectAsk {
     Future<A> answer =
         FutureConverters.asScala(
             AskPattern.ask(
-                Internals.uniquely(actor, ProcessEnvironment.of(system).random()),
+                Internals.uniquely(actor, actor::tell, ProcessEnvironment.of(system).random()),
                 message,
                 timeout,
                 system.scheduler()));
@@ -64,11 +64,13 @@ public final class DirectAsk {
   /**
    * Asks.
    *
+   * @param way sends the message to the actor
    * @param answered gets the answer; must be quick
    * @param lost called if there is none within the time
    */
   static <M, A> void ask(
       ActorRef<M> actor,
+      Consumer<M> way,
       Function<ActorRef<A>, M> message,
       Duration timeout,
       ClientEnvironment environment,
@@ -77,7 +79,7 @@ public final class DirectAsk {
     Future<A> answer =
         FutureConverters.asScala(
             AskPattern.ask(
-                Internals.uniquely(actor, environment.random()),
+                Internals.uniquely(actor, way, environment.random()),
                 message,
                 timeout,
                 environment.scheduler()));

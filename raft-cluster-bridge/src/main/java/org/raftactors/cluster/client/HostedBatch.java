@@ -17,8 +17,8 @@ final class HostedBatch {
   /** Id by which its answers find it; 0 if it has none. */
   long id;
 
-  /** Tells its link that it has arrived. The sender's. */
-  Runnable arrived = () -> {};
+  /** Gives back its room on the way to the replica. The sender's. */
+  WriteWay.Sent sent = WriteWay.Sent.NOTHING;
 
   HostedBatch(List<Copy<HostedCall>> copies, long bytes, ReplicaId to, long sentAt) {
     this.copies = new ArrayList<>(copies);

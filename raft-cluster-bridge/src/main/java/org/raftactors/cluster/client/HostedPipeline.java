@@ -266,6 +266,13 @@ final class HostedPipeline {
     return heldSince != NEVER && !stopped && inFlight.isEmpty();
   }
 
+  /**
+   * Counts the messages that are neither answered nor overdue, including the message being sent.
+   */
+  int messagesInFlight() {
+    return inFlight.size();
+  }
+
   private HostedBatch oldest() {
     return inFlight.iterator().next();
   }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
@@ -32,7 +33,9 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
   private final HostedPipeline pipeline;
   private final PipelineTimer timer;
   private final LeaderSearch search;
+  private final WriteWay transport;
   private MappedPartition partition;
+  private @Nullable Address way;
   private long usedAt;
   private boolean flushAsked;
 
@@ -54,6 +57,7 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
     this.step = step;
     this.timer = new PipelineTimer(environment, () -> step.apply(this, this::ring));
     this.search = new LeaderSearch(environment, partition.id(), this::sawLeader);
+    this.transport = new WriteWay(environment, partition.id());
     this.pipeline =
         new HostedPipeline(
             environment.settings(), environment.maxBatchBytes(), environment.random(), calls, this);
@@ -142,9 +146,15 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
     BatchReplies replies = environment.replies();
     batch.id = replies.await(entries.size(), some -> answered(batch, some.first(), some.results()));
     ProposeHosted message = message(batch.id, entries);
-    int bytes = entries.size() == 1 ? entries.get(0).length() : environment.maxBatchBytes();
-    replica.tell(environment.large().fit(replica, message, bytes));
-    batch.arrived = environment.links().sent(replica, entries);
+    // A copy that overtakes others is safe and costs only a retry, so no copy waits for a change of
+    // way.
+    if (pipeline.messagesInFlight() == 1
+        || !replica.path().address().equals(way)
+        || !transport.mayFollow(WriteWay.bytesOf(entries))) {
+      way = replica.path().address();
+      transport.choose(batch.to, replica, entries);
+    }
+    batch.sent = transport.send(replica, message, entries);
   }
 
   @Override
@@ -171,7 +181,7 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
   private void answered(HostedBatch batch, int first, List<ProposalResult<byte[]>> results) {
     later(
         () -> {
-          batch.arrived.run();
+          batch.sent.arrived().run();
           pipeline.answered(batch, first, results, environment.now());
           ReplicaId standIn = pipeline.takeStandIn();
           if (standIn != null && !environment.routes().isHere(partition)) {
@@ -183,6 +193,7 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
 
   @Override
   public void forget(HostedBatch batch) {
+    batch.sent.settled().run();
     environment.replies().forget(batch.id);
   }
 

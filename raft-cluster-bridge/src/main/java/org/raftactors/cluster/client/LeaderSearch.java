@@ -38,7 +38,13 @@ record LeaderSearch(
         .ifPresent(
             ref ->
                 DirectAsk.<RaftPartition.Command, PartitionStatus>ask(
-                    ref, Describe::new, TIMEOUT, environment, this::described, () -> {}));
+                    ref,
+                    ref::tell,
+                    Describe::new,
+                    TIMEOUT,
+                    environment,
+                    this::described,
+                    () -> {}));
   }
 
   private void described(PartitionStatus status) {

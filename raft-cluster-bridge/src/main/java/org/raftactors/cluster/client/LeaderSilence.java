@@ -71,9 +71,9 @@ final class LeaderSilence {
     }
   }
 
-  /** Time of the next question, or of the end of the grace. */
-  long nextDeadline() {
-    long suspectAt = leader.silentSince() + suspectAfter;
+  /** Time of the next question, or of the end of the grace. A broken way is suspect at once. */
+  long nextDeadline(boolean isWayBroken) {
+    long suspectAt = leader.silentSince() + (isWayBroken ? 0 : suspectAfter);
     long look = lookedAt + suspectAfter / 2;
     return replacedSince == NEVER
         ? Math.max(suspectAt, Math.min(look, lookedHereAt + LOOK_HERE))

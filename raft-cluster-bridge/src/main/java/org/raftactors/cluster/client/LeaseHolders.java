@@ -45,6 +45,7 @@ final class LeaseHolders {
     known.put(partition, asked);
     DirectAsk.<RaftPartition.Command, PartitionStatus>ask(
         replica,
+        replica::tell,
         Describe::new,
         environment.settings().readAttemptTimeout(),
         environment,

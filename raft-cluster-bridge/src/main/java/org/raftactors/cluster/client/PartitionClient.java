@@ -214,6 +214,8 @@ final class PartitionClient {
     /** The node through which these messages went; null once a message could not follow them. */
     private @Nullable Address way;
 
+    private final WriteWay transport = new WriteWay(environment, partition);
+
     @Override
     public boolean hasRoom(ReplicaId to) {
       return environment.links().hasRoom(owner.replica(environment.routes(), to), this);
@@ -228,6 +230,21 @@ final class PartitionClient {
     public boolean hasChangedWay(ReplicaId to) {
       ActorRef<RaftPartition.Command> replica = owner.replica(environment.routes(), to);
       return replica != null && !replica.path().address().equals(way);
+    }
+
+    @Override
+    public boolean mayFollow(long bytes) {
+      return transport.mayFollow(bytes);
+    }
+
+    @Override
+    public boolean isWayInDoubt() {
+      return transport.isInDoubt();
+    }
+
+    @Override
+    public boolean isWayBroken() {
+      return transport.isBroken();
     }
 
     @Override
@@ -247,7 +264,8 @@ final class PartitionClient {
     public void send(ProposalBatch batch) {
       ActorRef<RaftPartition.Command> replica = owner.replica(environment.routes(), batch.to);
       long fence = owner.fence(environment.routes().map());
-      if (unsettled++ == 0) {
+      boolean isAlone = unsettled++ == 0;
+      if (isAlone) {
         way = replica == null ? null : replica.path().address();
       }
       // On another way, this message could overtake the earlier messages. So it waits for them.
@@ -262,15 +280,17 @@ final class PartitionClient {
                 batch.proposals.size(), some -> answered(batch, some.first(), some.results()));
         List<Payload> commands = batch.proposals.stream().map(each -> each.command).toList();
         ProposeBatch message = new ProposeBatch(batch.id, commands, replies.actor(), fence);
-        int bytes = commands.size() == 1 ? commands.get(0).length() : environment.maxBatchBytes();
-        replica.tell(environment.large().fit(replica, message, bytes));
-        batch.arrived = environment.links().sent(replica, commands);
+        if (isAlone) {
+          transport.choose(batch.to, replica, commands);
+        }
+        batch.sent = transport.send(replica, message, commands);
       }
     }
 
     @Override
     public void settled(ProposalBatch batch) {
       unsettled--;
+      batch.sent.settled().run();
       if (batch.id != 0) {
         environment.replies().forget(batch.id);
       }
@@ -304,7 +324,7 @@ final class PartitionClient {
     private void answered(ProposalBatch batch, int first, List<ProposalResult<byte[]>> results) {
       Runnable input =
           () -> {
-            batch.arrived.run();
+            batch.sent.arrived().run();
             pipeline.answered(batch, first, results, environment.now());
           };
       environment.inbox().put(() -> step(input));

@@ -19,6 +19,7 @@ import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.WrongGeneration;
+import org.raftactors.clientlink.ClientLink;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
@@ -209,9 +210,18 @@ final class PendingRead extends Addressed {
     @Override
     public RaftPartition.Command message(ActorRef<Object> replyTo) {
       long fence = on.owner().fence(environment.routes().map());
-      return environment
-          .large()
-          .fit(replica, new Read(query, level, true, replyTo, fence), query.length());
+      return new Read(query, level, true, replyTo, fence);
+    }
+
+    @Override
+    public void send(RaftPartition.Command message) {
+      ClientLink.Way link =
+          query.length() < ClientLink.PENDING_BYTES
+              ? environment.linkTo(on.owner().id(), to, replica)
+              : null;
+      if (link == null || !link.offer(replica, message)) {
+        replica.tell(environment.large().fit(replica, message, query.length()));
+      }
     }
 
     @Override

@@ -24,6 +24,23 @@ interface PipelineEffects {
     return false;
   }
 
+  /** Tells whether the way of the batches in flight takes so many more bytes. */
+  default boolean mayFollow(long bytes) {
+    return true;
+  }
+
+  /**
+   * Tells whether the batches in flight or their answers may be lost, even if the leader is heard.
+   */
+  default boolean isWayInDoubt() {
+    return false;
+  }
+
+  /** Tells whether that doubt is final, because a connection of their way has closed. */
+  default boolean isWayBroken() {
+    return false;
+  }
+
   /** Send it, and report the answers as they come. */
   void send(ProposalBatch batch);
 

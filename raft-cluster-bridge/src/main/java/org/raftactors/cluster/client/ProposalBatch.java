@@ -17,8 +17,8 @@ final class ProposalBatch {
   /** Under which its answers come; 0 if it could not be sent. The sender's. */
   long id;
 
-  /** Tells its link that it has arrived. The sender's. */
-  Runnable arrived = () -> {};
+  /** Gives back its room on the way to the replica. The sender's. */
+  WriteWay.Sent sent = WriteWay.Sent.NOTHING;
 
   ProposalBatch(List<PendingProposal> proposals, ReplicaId to) {
     this.proposals = proposals;

@@ -15,6 +15,7 @@ import org.raftactors.ProposalResult.Rejected;
 import org.raftactors.ProposalResult.Unknown;
 import org.raftactors.RejectReason;
 import org.raftactors.UnknownReason;
+import org.raftactors.clientlink.ClientLink;
 import org.raftactors.cluster.settings.ClientSettings;
 import org.raftactors.core.membership.ReplicaId;
 
@@ -40,7 +41,8 @@ import org.raftactors.core.membership.ReplicaId;
  * <p>Only a rejection is ever followed by another attempt, since only then is it certain that the
  * command has not been appended. Whatever was sent and not answered is reported as unknown: at its
  * deadline, or once another leader, or a later term of the same one, has been serving for a while.
- * It is also given up if the leader answers only on another way, and other proposals wait. A leader
+ * It is also given up if the leader answers only on another way, and other proposals wait, or if
+ * the leader answers by remoting while the {@link ClientLink} that carried it has failed. A leader
  * that has been silent for a while is sent nothing more until it answers, but one message each time
  * it says that it still leads: what it did not answer may be lost. Proposals go to the replica on
  * this node, which answers quickly in every state, or to a replica that was named as the leader:
@@ -212,7 +214,8 @@ final class ProposalPipeline {
         leader.hint(named);
         silence.replaced(UnknownReason.LEADERSHIP_LOST, now);
         probing = false;
-      } else if (itself && !waiting.isEmpty() && effects.hasChangedWay(named)) {
+      } else if (itself
+          && (effects.isWayInDoubt() || (!waiting.isEmpty() && effects.hasChangedWay(named)))) {
         // Nothing may overtake the proposals in flight, whose deadlines can be far away.
         leader.hint(named);
         silence.replaced(UnknownReason.TIMED_OUT, now);
@@ -258,7 +261,7 @@ final class ProposalPipeline {
       next = Math.min(next, inflight.allowAnotherAt());
     }
     if (!here || !leader.isTarget(local)) {
-      next = Math.min(next, silence.nextDeadline());
+      next = Math.min(next, silence.nextDeadline(effects.isWayBroken()));
     }
     return next;
   }
@@ -320,7 +323,7 @@ final class ProposalPipeline {
 
   /** Silent for too long. The replica on this node needs no suspicion: it answers for itself. */
   private boolean isQuiet(long now) {
-    return (!here || !leader.isTarget(local)) && silence.isSuspect(now);
+    return (!here || !leader.isTarget(local)) && (silence.isSuspect(now) || effects.isWayBroken());
   }
 
   private void listen(long now) {
@@ -422,11 +425,16 @@ final class ProposalPipeline {
       trialWasTooOld = false;
       waiting.takeIf(proposal -> proposal.halfTime <= now).forEach(old -> rejectUnsent(old, now));
     }
-    while (!waiting.isEmpty() && maySend(now) && mayUseLink(now)) {
+    while (!waiting.isEmpty() && maySend(now) && mayFollow() && mayUseLink(now)) {
       int most = leader.isSure() ? Math.max(1, load.room(inFlight.size())) : 1;
       send(new ProposalBatch(waiting.takeFirst(most, maxBatchBytes), leader.target()), now);
     }
     heldByLink &= !waiting.isEmpty();
+  }
+
+  /** Proposals that need another way wait until nothing is in flight that they could overtake. */
+  private boolean mayFollow() {
+    return inFlight.isEmpty() || effects.mayFollow(waiting.bytes());
   }
 
   /**

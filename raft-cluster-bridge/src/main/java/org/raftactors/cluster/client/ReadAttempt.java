@@ -19,6 +19,8 @@ final class ReadAttempt {
   interface Reader {
     RaftPartition.Command message(ActorRef<Object> replyTo);
 
+    void send(RaftPartition.Command message);
+
     Runnable answered(Object reply, boolean isLate);
 
     /** Called at most once, and never after an answer. */
@@ -99,6 +101,7 @@ final class ReadAttempt {
             : Math.min(left, (link == null ? LISTENS : LISTENS_IN_A_CROWD) * unit);
     DirectAsk.<RaftPartition.Command, Object>ask(
         replica,
+        of::send,
         of::message,
         Duration.ofNanos(wait),
         environment,

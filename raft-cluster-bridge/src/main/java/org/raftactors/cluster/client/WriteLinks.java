@@ -49,10 +49,7 @@ final class WriteLinks {
     if (node.hasLocalScope()) {
       return () -> {};
     }
-    long bytes = 0;
-    for (Payload command : commands) {
-      bytes += command.length() + WaitingProposals.OVERHEAD_BYTES;
-    }
+    long bytes = WriteWay.bytesOf(commands);
     if (links.size() >= MAX_IDLE && !links.containsKey(node)) {
       links.values().removeIf(link -> !link.hasWaiters());
     }

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.clientlink.ClientLinks;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.ClusterEntry;
 import org.raftactors.cluster.bootstrap.Greeting;
@@ -22,6 +23,7 @@ import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.Connections;
 import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeCommand.Hello;
 import org.raftactors.cluster.state.NodeState;
@@ -65,6 +67,7 @@ final class Hellos {
   private final LongSupplier newestVersion;
   private final Presence presence;
   private final Sleepers sleepers;
+  private final ClientLinks links;
   private final StoreTeller stores;
   private final Map<String, Other> others = new TreeMap<>();
   private @Nullable ClusterMap othersOf;
@@ -90,6 +93,7 @@ final class Hellos {
       Addresses addresses,
       NodeState state,
       Sleepers sleepers,
+      ClientLinks links,
       long run,
       StoreTeller stores) {
     this.log = log;
@@ -104,6 +108,7 @@ final class Hellos {
     this.newestVersion = state::newestVersion;
     this.presence = state.presence();
     this.sleepers = sleepers;
+    this.links = links;
     this.following = new Following(log, addresses, state);
   }
 
@@ -295,7 +300,10 @@ final class Hellos {
             presence.announcements().of(new NodeId(self)).filter(own -> !own.isEmpty()),
             presence.conditions().of(presence.self()),
             intervalMillis,
-            Optional.of(presence.connections().signalFor(new NodeId(to)))));
+            Optional.of(
+                presence
+                    .connections()
+                    .signalFor(new NodeId(to), links.offerFor(actor.path().address())))));
   }
 
   /** The partitions whose replicas here are damaged, as this node has found last. */
@@ -354,6 +362,14 @@ final class Hellos {
         presence.heard(new NodeId(from), hello.damaged().orElse(List.of()));
         presence.conditions().heard(new NodeId(from), hello.condition());
         presence.connections().heard(new NodeId(from), hello.signal());
+        Other other = others().get(from);
+        if (other != null && !isElsewhere(hello)) {
+          links.heard(
+              self,
+              from,
+              addresses.of(other.node()),
+              hello.signal().flatMap(Connections.Signal::link));
+        }
         presence.ignored().accepted(from, hostAndPort(hello));
       }
     }
@@ -427,8 +443,9 @@ final class Hellos {
   boolean tick() {
     presence.tick();
     addresses.sightings().tick();
-    return presence
-        .connections()
-        .tick(others().values().stream().map(other -> other.node().id()).toList());
+    Connections connections = presence.connections();
+    boolean hasChanged =
+        connections.tick(others().values().stream().map(other -> other.node().id()).toList());
+    return links.tick(others().keySet(), connections.own()) || hasChanged;
   }
 }

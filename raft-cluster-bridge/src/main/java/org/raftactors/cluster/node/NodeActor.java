@@ -16,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.clientlink.ClientLinks;
 import org.raftactors.cluster.bootstrap.BootstrapOutput;
 import org.raftactors.cluster.bootstrap.BootstrapProtocol;
 import org.raftactors.cluster.bootstrap.ClusterEntry;
@@ -119,6 +120,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
             setup.addresses(),
             setup.state(),
             sleepers,
+            ClientLinks.get(context.getSystem()),
             run,
             (to, address, answered) -> rollbackGuard.news(to, address, answered, now()));
     this.joiner = new ClusterJoiner(context, setup, presence);

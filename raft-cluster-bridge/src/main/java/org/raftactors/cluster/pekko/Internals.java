@@ -1,5 +1,6 @@
 package org.raftactors.cluster.pekko;
 
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.ActorPath;
@@ -72,16 +73,19 @@ public final class Internals {
    * Gives an ask a reply address that no other ask has. Pekko numbers these addresses from zero in
    * each actor system, so a late answer to a node that has restarted could otherwise be taken for
    * the answer to another read.
+   *
+   * @param way sends the question to the actor
    */
-  public static <M> RecipientRef<M> uniquely(ActorRef<M> actor, RandomGenerator random) {
-    return new Uniquely<>(actor, random);
+  public static <M> RecipientRef<M> uniquely(
+      ActorRef<M> actor, Consumer<M> way, RandomGenerator random) {
+    return new Uniquely<>(actor, way, random);
   }
 
-  private record Uniquely<M>(ActorRef<M> actor, RandomGenerator random)
+  private record Uniquely<M>(ActorRef<M> actor, Consumer<M> way, RandomGenerator random)
       implements InternalRecipientRef<M> {
     @Override
     public void tell(M message) {
-      actor.tell(message);
+      way.accept(message);
     }
 
     @Override

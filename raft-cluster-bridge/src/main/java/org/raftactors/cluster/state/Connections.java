@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.clientlink.ClientLinks;
 import org.raftactors.cluster.NodeId;
 
 /**
@@ -38,9 +39,15 @@ public final class Connections {
    *     is empty if the sender does not hear the receiver
    * @param hearsWell true if the receiver's hellos arrive, and few of them are late or lost
    * @param connected the nodes to which the sender has a good connection
+   * @param link empty if the sender takes no links for clients
    */
   public record Signal(
-      long count, long sentAt, Optional<Long> echo, boolean hearsWell, List<String> connected) {}
+      long count,
+      long sentAt,
+      Optional<Long> echo,
+      boolean hearsWell,
+      List<String> connected,
+      Optional<ClientLinks.Offer> link) {}
 
   /** A hello is late if its round trip takes longer. A write needs two such round trips. */
   private static final long LATE_MILLIS = Duration.ofMillis(500).toMillis();
@@ -100,7 +107,7 @@ public final class Connections {
   }
 
   /** Returns what the next hello to a node says. */
-  public Signal signalFor(NodeId node) {
+  public Signal signalFor(NodeId node, Optional<ClientLinks.Offer> link) {
     Peer peer = peers.computeIfAbsent(node.value(), any -> new Peer());
     long now = millis();
     boolean hears = peer.wasHeard && isPresent.test(node);
@@ -110,7 +117,8 @@ public final class Connections {
         now,
         last == null ? Optional.empty() : Optional.of(last.sentAt() + (now - peer.heardAt)),
         hears && !peer.isPoor,
-        own());
+        own(),
+        hears ? link : Optional.empty());
   }
 
   /** Takes in a hello, which has no signal if it comes from an earlier release. */
@@ -191,7 +199,7 @@ public final class Connections {
   }
 
   /** Returns the nodes to which this node has a good connection. */
-  List<String> own() {
+  public List<String> own() {
     return Objects.requireNonNullElse(view.lists().get(self), List.of());
   }
 

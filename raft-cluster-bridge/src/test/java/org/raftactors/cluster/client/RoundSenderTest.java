@@ -96,6 +96,7 @@ class RoundSenderTest {
         null,
         null,
         new WriteLinks(null, LONG),
+        null,
         new Inbox(task -> {}),
         (Scheduler) scheduler,
         null,

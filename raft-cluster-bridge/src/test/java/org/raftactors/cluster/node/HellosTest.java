@@ -14,6 +14,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.raftactors.clientlink.ClientLinks;
 import org.raftactors.cluster.NodeConfigs;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.Greeting;
@@ -59,6 +60,7 @@ class HellosTest {
         new Addresses(kit.system(), settings.roster()),
         state,
         new Sleepers(settings.self(), settings.sleep(), state::map),
+        ClientLinks.get(kit.system()),
         1,
         (to, address, answered) -> news(address));
   }

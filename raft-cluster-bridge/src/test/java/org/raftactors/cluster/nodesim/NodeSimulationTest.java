@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
+import org.raftactors.cluster.nodesim.network.SimulatedLinks;
 import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.state.OnDisk;
@@ -46,7 +47,11 @@ class NodeSimulationTest {
   @Tag("long")
   @DisabledIfSystemProperty(named = "nodes.seed", matches = ".*")
   void furtherSchedules_breakNoPromise() throws IOException {
-    run(FIRST_SEED + SCHEDULES, 8);
+    assertThat(run(FIRST_SEED + SCHEDULES, 8, WithArchive::addTo).keySet())
+        .containsAll(
+            Stream.of("write", "hosted write", "read", "answer", "closed")
+                .map(SimulatedLinks.CLIENT_FRAMES::concat)
+                .toList());
   }
 
   @Test

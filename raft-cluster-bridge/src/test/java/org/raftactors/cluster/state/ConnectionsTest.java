@@ -25,7 +25,8 @@ class ConnectionsTest {
 
   private void hello(NodeId from, long roundTrip, String... connected) {
     Optional<Long> echo = Optional.of(millis - roundTrip);
-    connections.heard(from, Optional.of(new Signal(count, 0, echo, true, List.of(connected))));
+    connections.heard(
+        from, Optional.of(new Signal(count, 0, echo, true, List.of(connected), Optional.empty())));
   }
 
   private void hellosOfN2(int hellos, long roundTrip, long apart) {
@@ -43,7 +44,7 @@ class ConnectionsTest {
     assertThat(connections.own()).containsExactly("n2");
     hellosOfN2(1, 600, 1_500);
     assertThat(connections.own()).isEmpty();
-    assertThat(connections.signalFor(N2).hearsWell()).isFalse();
+    assertThat(connections.signalFor(N2, Optional.empty()).hearsWell()).isFalse();
     hellosOfN2(5, 1, 1_500);
     assertThat(connections.own()).isEmpty();
     hellosOfN2(1, 1, 1_500);

@@ -38,6 +38,7 @@ final class Connection {
   private final Queue<Message> queue = new ArrayDeque<>();
   private long unsentBytes;
   private long busyUntil;
+  private boolean hasLost;
 
   /** The time for which messages are kept in the current outage, or -1 if there is no outage. */
   private long kept = -1;
@@ -87,6 +88,11 @@ final class Connection {
     return unsent.isEmpty() ? 0 : world.now() - unsent.element().sent;
   }
 
+  /** Tells whether the network has dropped a message. */
+  boolean hasLost() {
+    return hasLost;
+  }
+
   /** Drops the unsent messages. The connection must not be used again. */
   void close() {
     unsent.clear();
@@ -122,6 +128,7 @@ final class Connection {
         Math.max(busyUntil, world.now())
             + network.timeToSend(from.machine(), machine, port, message.bytes);
     long delay = network.delay(from.machine(), machine, port);
+    hasLost |= delay < 0;
     if (delay >= 0) {
       delay += busyUntil - world.now();
       delay += port == Port.REMOTING ? network.transmit(machine, message.bytes) : 0;
@@ -157,6 +164,7 @@ final class Connection {
     long oldest = from.process().isAlive() ? world.now() - kept : world.now();
     while (!queue.isEmpty() && queue.element().sent <= oldest) {
       queue.remove();
+      hasLost = true;
     }
     if (!queue.isEmpty()) {
       world.after(RETRY_NANOS, this::pump);

@@ -4,12 +4,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.codec.ClientFrame;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerFrames;
 import org.raftactors.codec.PeerMessage;
@@ -19,7 +21,9 @@ import org.raftactors.link.ReplicaLinks;
 /**
  * The model of the replication links of one process. A link opens shortly after its first use, and
  * closes when its peer has ended or has not answered for the time-out of the real links. Their
- * pings wait in the same queue as the messages, so a long backlog counts as silence.
+ * pings wait in the same queue as the messages, so a long backlog counts as silence. A connection
+ * for clients also closes when the network has dropped one of its frames, since TCP loses nothing
+ * otherwise.
  */
 public final class SimulatedLinks implements ReplicaLinks {
 
@@ -28,6 +32,15 @@ public final class SimulatedLinks implements ReplicaLinks {
   private static final long RECONNECT_PAUSE = 1_000_000_000L;
 
   private static final long PROMPT_BYTES = 256 << 10;
+
+  /** Begins the names of the counters of client links. */
+  public static final String CLIENT_FRAMES = "client link: ";
+
+  private static final Map<String, String> KINDS =
+      Map.of("b", "write", "h", "hosted write", "r", "read");
+
+  /** The least value of {@code max-pending-bytes}, beyond which a real link would drop frames. */
+  private static final long MOST_CLIENT_BYTES = 1 << 20;
 
   private record Attachment(long group, ReplicaId replica) {}
 
@@ -128,12 +141,68 @@ public final class SimulatedLinks implements ReplicaLinks {
     }
   }
 
+  private final class SimulatedCarrier implements Carrier {
+    private final SimulatedLink link;
+    private final Connection connection;
+
+    private SimulatedCarrier(SimulatedLink link, Connection connection) {
+      this.link = link;
+      this.connection = connection;
+    }
+
+    @Override
+    public void send(ClientFrame message) {
+      ByteBuffer frame = message.encode();
+      byte[] bytes = new byte[frame.remaining() - PeerFrames.LENGTH_BYTES];
+      frame.get(frame.position() + PeerFrames.LENGTH_BYTES, bytes);
+      world.trace().mix(Arrays.hashCode(bytes));
+      world.count(CLIENT_FRAMES + KINDS.getOrDefault(message.manifest(), "answer"));
+      if (world.trace().isDetailed()) {
+        world
+            .trace()
+            .remark(
+                endpoint.process().name(),
+                "=> " + message.recipient() + " client frame " + message.manifest());
+      }
+      if (connection.waitingBytes() > MOST_CLIENT_BYTES) {
+        world.fail(
+            "messages", connection.waitingBytes() + " bytes wait on the client link to " + link.to);
+      } else if (link.open == connection) {
+        connection.send(
+            "", bytes.length, to -> to.links().clients.accept(ClientFrame.decode(bytes)));
+      }
+    }
+
+    @Override
+    public boolean isOpen() {
+      if (link.open == connection && (connection.hasLost() || !link.isOpen())) {
+        world.count(CLIENT_FRAMES + "closed");
+        connection.close();
+        link.open = null;
+      }
+      return link.open == connection;
+    }
+
+    @Override
+    public boolean isDoubtful() {
+      return link.silentFor(DOUBTFUL_AFTER);
+    }
+
+    @Override
+    public long pendingBytes() {
+      return connection.waitingBytes();
+    }
+  }
+
   private final Endpoint endpoint;
   private final World world;
   private final LinkAddress address;
   private final Map<LinkAddress, SimulatedLink> links = new HashMap<>();
   private final Map<Attachment, ActorRef<RaftPartition.Command>> replicas = new HashMap<>();
 
+  private final Map<LinkAddress, SimulatedLink> clientLinks = new HashMap<>();
+
+  private Consumer<ClientFrame> clients = frame -> {};
   private long maxPendingBytes;
 
   SimulatedLinks(Endpoint endpoint) {
@@ -153,6 +222,17 @@ public final class SimulatedLinks implements ReplicaLinks {
   @Override
   public Link to(LinkAddress other) {
     return links.computeIfAbsent(other, SimulatedLink::new);
+  }
+
+  @Override
+  public @Nullable Carrier carrier(LinkAddress other, String node) {
+    SimulatedLink link = clientLinks.computeIfAbsent(other, SimulatedLink::new);
+    return link.isOpen() ? new SimulatedCarrier(link, link.open) : null;
+  }
+
+  @Override
+  public void receiveClientFrames(Consumer<ClientFrame> receiver) {
+    clients = receiver;
   }
 
   @Override

@@ -1,0 +1,7 @@
+/** Carries the small requests of a node's clients, and their answers, over links. */
+@InternalApi
+@NullMarked
+package org.raftactors.clientlink;
+
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.NullMarked;
