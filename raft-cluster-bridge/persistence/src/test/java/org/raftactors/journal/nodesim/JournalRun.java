@@ -33,6 +33,7 @@ import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.cluster.nodesim.schedule.Storm;
+import org.raftactors.cluster.nodesim.tour.Visit;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Command;
@@ -84,13 +85,22 @@ final class JournalRun {
   }
 
   static Outcome of(Schedule schedule) {
+    return play(schedule, false);
+  }
+
+  /** Plays a schedule as the searches do, with a tour at its end. */
+  static Outcome withWholeApi(Schedule schedule) {
+    return play(schedule, true);
+  }
+
+  private static Outcome play(Schedule schedule, boolean usesWholeApi) {
     try (World world = new World(schedule.seed())) {
       Violation violation = null;
       try {
         if (HeavySchedules.has(schedule)) {
           HeavyRun.perform(world, schedule, Crowd::new);
         } else {
-          new JournalRun(world, schedule).perform();
+          new JournalRun(world, schedule).perform(usesWholeApi);
         }
       } catch (Violation found) {
         violation = found;
@@ -103,7 +113,7 @@ final class JournalRun {
     }
   }
 
-  private void perform() {
+  private void perform(boolean usesWholeApi) {
     world.trace().add("schedule", schedule.shape().toString());
     site.addFounders();
     site.machines().forEach(Machine::start);
@@ -144,8 +154,28 @@ final class JournalRun {
     long end = world.now();
     demandAPoint();
     disasters.judgePoints(end, world.now());
+    if (usesWholeApi) {
+      makeATour();
+    }
     world.count("run with its final checks");
     world.runFor(Duration.ZERO);
+  }
+
+  /** Calls the parts of the API that the entities and projections leave out. */
+  private void makeATour() {
+    Visit visit = new Visit(site);
+    EventStops events = new EventStops(visit);
+    StateStops states = new StateStops(visit);
+    LeaseStops leases = new LeaseStops(visit);
+    visit.stopAt("current queries", events::currentQueries);
+    visit.stopAt("live queries", events::liveQueries);
+    visit.stopAt("recoveries", events::recoveries);
+    visit.stopAt("revisions", states::revisions);
+    visit.stopAt("live changes", states::liveChanges);
+    visit.stopAt("hand-over of a lease", leases::handOver);
+    if (visit.inOneOf(3)) {
+      visit.stopAt("loss of a lease", leases::loss);
+    }
   }
 
   /** The judge remembers the partitions of one cluster, and knows them only if they are ranges. */

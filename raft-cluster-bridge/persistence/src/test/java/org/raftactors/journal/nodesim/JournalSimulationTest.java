@@ -42,7 +42,7 @@ class JournalSimulationTest {
     Path verdicts = Files.writeString(output("schedules-from-" + FIRST_SEED + ".txt"), "");
     for (long seed = FIRST_SEED; seed < FIRST_SEED + SCHEDULES; seed++) {
       Schedule schedule = chosenSteps(JournalSchedules.draw(seed));
-      Outcome outcome = JournalRun.of(schedule);
+      Outcome outcome = JournalRun.withWholeApi(schedule);
       outcome.counters().forEach((event, count) -> reached.merge(event, count, Long::sum));
       String verdict = "nothing found";
       if (outcome.violation() != null) {
@@ -67,6 +67,7 @@ class JournalSimulationTest {
               "recovery from a snapshot",
               "deletion",
               "lease refused",
+              "tour: hand-over of a lease",
               "lost node replaced",
               "deletion of a state",
               "query from a stored offset",
@@ -125,7 +126,7 @@ class JournalSimulationTest {
   private static String report(Schedule schedule, Outcome outcome) throws IOException {
     Schedule shortest =
         SHRINKS ? Shrinker.shrink(schedule, shorter -> failsAlike(shorter, outcome)) : schedule;
-    Outcome last = SHRINKS ? JournalRun.of(shortest) : outcome;
+    Outcome last = SHRINKS ? JournalRun.withWholeApi(shortest) : outcome;
     String steps = Shrinker.numbers(shortest).stream().map(String::valueOf).collect(joining(","));
     return "%n%s%n  trace: %s%n  replay: mvn test -pl raft-cluster-bridge/persistence -am %s -Dnodes.seed=%d -Dnodes.steps=%s%s"
         .formatted(
@@ -138,7 +139,7 @@ class JournalSimulationTest {
   }
 
   private static boolean failsAlike(Schedule schedule, Outcome original) {
-    var violation = JournalRun.of(schedule).violation();
+    var violation = JournalRun.withWholeApi(schedule).violation();
     return violation != null && violation.judge().equals(original.violation().judge());
   }
 

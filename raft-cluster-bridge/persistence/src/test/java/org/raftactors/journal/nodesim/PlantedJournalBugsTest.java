@@ -57,7 +57,9 @@ class PlantedJournalBugsTest {
     @Override
     public List<String> call() throws IOException {
       return new BlindSearch(
-              seed -> Optional.ofNullable(JournalRun.of(JournalSchedules.draw(seed)).violation()))
+              seed ->
+                  Optional.ofNullable(
+                      JournalRun.withWholeApi(JournalSchedules.draw(seed)).violation()))
           .run();
     }
   }

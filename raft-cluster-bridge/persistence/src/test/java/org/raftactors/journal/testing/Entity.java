@@ -19,8 +19,11 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
+import org.apache.pekko.persistence.DeleteSnapshotFailure;
+import org.apache.pekko.persistence.DeleteSnapshotSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsFailure;
 import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
+import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
@@ -45,9 +48,14 @@ public final class Entity {
 
   /** Starts an instance, which begins to recover. */
   public Entity(ClassicActorSystemProvider system, String id) {
+    this(system, id, Recovery.create());
+  }
+
+  /** Starts an instance whose recovery has bounds. */
+  public Entity(ClassicActorSystemProvider system, String id, Recovery recovery) {
     var extended = (ExtendedActorSystem) system.classicSystem();
     Props props =
-        Props.create(Persistent.class, () -> new Persistent(id, end, recoveredNumber))
+        Props.create(Persistent.class, () -> new Persistent(id, recovery, end, recoveredNumber))
             .withDeploy(Deploy.local());
     actor =
         extended.systemActorOf(
@@ -112,6 +120,15 @@ public final class Entity {
         });
   }
 
+  /** Deletes the snapshot of a sequence number. */
+  public CompletionStage<List<Object>> deleteSnapshotAt(long number) {
+    return call(
+        (self, result) -> {
+          self.waiting.add(result);
+          self.deleteSnapshot(number);
+        });
+  }
+
   /** Gives the highest sequence number that the recovery has found, once it has ended. */
   public long recoveredNumber() {
     return recoveredNumber.get();
@@ -132,12 +149,14 @@ public final class Entity {
 
   private static final class Persistent extends AbstractPersistentActor {
     private final String id;
+    private final Recovery recovery;
     private final CompletableFuture<?> end;
     private final AtomicLong recoveredNumber;
     private final List<Object> state = new ArrayList<>();
     private final Queue<CompletableFuture<List<Object>>> waiting = new ArrayDeque<>();
 
-    Persistent(String id, CompletableFuture<?> end, AtomicLong recoveredNumber) {
+    Persistent(String id, Recovery recovery, CompletableFuture<?> end, AtomicLong recoveredNumber) {
+      this.recovery = recovery;
       this.recoveredNumber = recoveredNumber;
       this.id = id;
       this.end = end;
@@ -146,6 +165,11 @@ public final class Entity {
     @Override
     public String persistenceId() {
       return id;
+    }
+
+    @Override
+    public Recovery recovery() {
+      return recovery;
     }
 
     @Override
@@ -163,6 +187,9 @@ public final class Entity {
           .match(Call.class, call -> call.action.accept(this, call.result))
           .match(SaveSnapshotSuccess.class, done -> answer(waiting.remove()))
           .match(DeleteMessagesSuccess.class, done -> answer(waiting.remove()))
+          .match(DeleteSnapshotSuccess.class, done -> answer(waiting.remove()))
+          .match(
+              DeleteSnapshotFailure.class, no -> waiting.remove().completeExceptionally(no.cause()))
           .match(DeleteSnapshotsSuccess.class, done -> answer(waiting.remove()))
           .match(
               DeleteSnapshotsFailure.class,
