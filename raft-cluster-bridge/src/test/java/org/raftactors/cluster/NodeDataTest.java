@@ -161,25 +161,23 @@ class NodeDataTest {
   @ParameterizedTest
   @ValueSource(strings = {"key=text35", "key=text48"})
   void damagedRecord_isNamedByFilePartitionAndIndex(String command) throws Exception {
+    Path file;
     try (StoppedStore store = new StoppedStore(directory)) {
-      store.damage(command);
+      file = store.damage(command).segment();
     }
-    new StoppedStore(directory).close(); // moves the record to a data file
-    List<Path> dataFiles = files(directory, ".sst");
+
     assertThat(damage())
+        .allMatch(each -> each.file().equals(file))
+        .filteredOn(each -> each.partition().isPresent())
         .singleElement()
         .asString()
-        .startsWith(
-            dataFiles.get(dataFiles.size() - 1)
-                + ", partition 1, index "
-                + INDEXES.get(command)
-                + ": ")
+        .startsWith(file + ", partition 1, index " + INDEXES.get(command) + ": ")
         .contains("checksum");
   }
 
   @Test
-  void damagedBlock_isNamedByFileAndPartition_despiteTheLossOfTheNodesRecord() throws IOException {
-    Path file = change(".sst", "text45");
+  void damagedBlock_isNamedByFileAndPartition() throws IOException {
+    Path file = change(".segment", "text45");
     assertThat(damage())
         .allMatch(each -> each.file().equals(file))
         .anyMatch(each -> each.partition().equals(Optional.of(FIRST)) && each.index().isPresent());

@@ -152,7 +152,10 @@ class ScrubbedNodeTest {
   private static void copy(Path from, Path to) throws IOException {
     Files.createDirectories(to);
     try (Stream<Path> files = Files.list(from)) {
-      for (Path file : files.filter(file -> !file.endsWith("LOCK")).toList()) {
+      for (Path file :
+          files
+              .filter(file -> !file.endsWith("LOCK") && !file.endsWith("next.segment.new"))
+              .toList()) {
         Files.copy(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
       }
     }

@@ -9,8 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -22,6 +20,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
+import org.raftactors.persistence.rocksdb.internal.RealStoreFaults;
 
 /**
  * A power cut of all nodes after which two of the three disks have lost the end of the last write,
@@ -41,7 +40,7 @@ class TornEndsTest {
 
   private static void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.walk(from)) {
-      for (Path each : files.toList()) {
+      for (Path each : files.filter(file -> !file.endsWith("next.segment.new")).toList()) {
         Files.copy(each, to.resolve(from.relativize(each).toString()));
       }
     }
@@ -51,17 +50,6 @@ class TornEndsTest {
     try (Stream<Path> files = Files.list(node)) {
       return files.filter(file -> file.toString().endsWith(suffix)).toList();
     }
-  }
-
-  /** The size of the log is there, the end of its last record is not. */
-  private static void tearLastWrite(Path node) throws IOException {
-    Path log =
-        files(node, ".log").stream()
-            .max(Comparator.comparing(file -> file.toFile().length()))
-            .orElseThrow();
-    byte[] bytes = Files.readAllBytes(log);
-    Arrays.fill(bytes, bytes.length - 10, bytes.length, (byte) 0);
-    Files.write(log, bytes);
   }
 
   /** The write that is torn is to be the account, and not a late note of the start. */
@@ -101,8 +89,8 @@ class TornEndsTest {
         copy(directory.resolve(id), after.resolve(id));
       }
     }
-    tearLastWrite(after.resolve("n1"));
-    tearLastWrite(after.resolve("n2"));
+    RealStoreFaults.tearLastBlock(after.resolve("n1"));
+    RealStoreFaults.tearLastBlock(after.resolve("n2"));
     try (TestCluster back = new TestCluster(after, cluster.roster)) {
       back.up("n1", SETTINGS);
       back.up("n2", SETTINGS);

@@ -106,6 +106,37 @@ class UpgradeIT {
     }
   }
 
+  @Test
+  void newStore_isRefusedByTheThirdRelease_untilItsLogIsMovedIntoRocksDb() throws Exception {
+    Path old = EarlierRelease.THIRD.script();
+    NodeProcess back = cluster.node(1);
+    cluster.node(3).install(old);
+    cluster.startAll();
+    List<Attempt> attempts;
+    try (Workload load = new Workload(cluster.nodes(), 1, PAUSE)) {
+      load.awaitProgress(cluster.nodes(), 10);
+      back.kill();
+      back.install(old);
+      back.start();
+      assertThat(back.awaitExit()).isNotZero();
+      assertThat(back.output())
+          .contains("the store has format version 3, this library reads version 2");
+
+      back.install(NEW);
+      back.javaOptions("-Draft-actors.persistence.rocksdb.store.log-form=rocksdb");
+      back.start();
+      cluster.awaitReady(back);
+      assertThat(back.terminate()).isZero();
+      back.javaOptions("");
+      back.install(old);
+      back.start();
+      cluster.awaitReady(back);
+      load.awaitProgress(cluster.nodes(), 5);
+      attempts = load.stop();
+    }
+    System.err.println("UpgradeIT: " + Verdict.check(cluster, attempts, 0));
+  }
+
   private NodeProcess shopMember(int number) {
     int http = cluster.node(number).httpPort();
     List<String> arguments =

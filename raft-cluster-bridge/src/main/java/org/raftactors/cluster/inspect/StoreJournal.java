@@ -17,7 +17,7 @@ record StoreJournal(Path directory, ReadOnlyStore store, String persistenceId)
     implements StoredJournal {
 
   private static final Pattern FILE =
-      Pattern.compile("[0-9]{6,}\\.(sst|log)|MANIFEST-[0-9]+|CURRENT");
+      Pattern.compile("[0-9]{6,}\\.(sst|log|segment)|MANIFEST-[0-9]+|CURRENT");
 
   @Override
   public Optional<Item> savedState() throws IOException {

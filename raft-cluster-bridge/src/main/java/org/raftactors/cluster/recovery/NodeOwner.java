@@ -28,7 +28,8 @@ record NodeOwner(Path store, Path snapshots, Path mark) {
 
   /** The files that a store creates or replaces while it is open. */
   private static final Pattern OF_THE_STORE =
-      Pattern.compile("CURRENT|LOG.*|(MANIFEST|OPTIONS)-\\d+|\\d+\\.(log|sst|blob).*");
+      Pattern.compile(
+          "CURRENT|LOG.*|(MANIFEST|OPTIONS)-\\d+|\\d+\\.(log|sst|blob).*|.*\\.segment.*");
 
   private static final Pattern OF_THE_MARK = Pattern.compile("HIGH-WATER-MARK.*");
   private static final Pattern OF_A_RECOVERY = Pattern.compile("c-" + Plan.PREFIX + ".*");

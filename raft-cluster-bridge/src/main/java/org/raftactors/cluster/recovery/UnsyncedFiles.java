@@ -46,10 +46,10 @@ final class UnsyncedFiles {
     syncDirectories(new NodeDirectory(files.directory()).earlierSnapshots(), SNAPSHOT_LEVELS);
   }
 
-  /** A node may have been killed between a write to a write-ahead log and the sync of it. */
+  /** A node may have been killed between a write to a log or segment and its sync. */
   private static void syncStore(Path store) throws IOException {
     for (String name : NodeDirectory.entries(store)) {
-      if (name.endsWith(".log")) {
+      if (name.endsWith(".log") || name.endsWith(".segment")) {
         Path log = store.resolve(name);
         attempt(log, () -> syncContent(log));
       }

@@ -62,12 +62,12 @@ public interface ReadOnlyStore extends AutoCloseable {
   boolean mayLackItsEnd();
 
   /**
-   * {@return the problems of the write-ahead logs and the high-water mark, found at the opening}
+   * {@return the problems of the logs, the segments and the high-water mark, found at the opening}
    */
   List<Problem> problems();
 
   /**
-   * Checks every block of the data files.
+   * Checks every block of the data files and the segments.
    *
    * @return a problem for each damaged file
    */
@@ -85,7 +85,7 @@ public interface ReadOnlyStore extends AutoCloseable {
   Optional<JournalDamage> verify(String persistenceId);
 
   /**
-   * Finds the data file of an event.
+   * Finds the data file or the segment of an event.
    *
    * @param persistenceId any persistence id
    * @param sequenceNr of the event

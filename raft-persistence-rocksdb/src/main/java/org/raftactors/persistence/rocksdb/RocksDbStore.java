@@ -21,9 +21,10 @@ import org.apache.pekko.Done;
  *   <li>Each event holds the checksum of the previous event, even of a deleted event. Reading a
  *       journal in order therefore finds missing and outdated events.
  *   <li>The newest event of a persistence id is read before its first write or recovery.
- *   <li>When the store opens, RocksDB's write-ahead log must be complete, except for its last
- *       write. The store is also compared with its high-water mark, which finds a truncated or
- *       missing write-ahead log, and outdated files. {@link StoreVerdict} tells these faults apart.
+ *   <li>When the store opens, its log must be complete, except for its last write. The log is in
+ *       segment files, or in RocksDB's write-ahead log, as the setting {@code log-form} says. The
+ *       store is also compared with its high-water mark, which finds a truncated or missing log,
+ *       and outdated files. {@link StoreVerdict} tells these faults apart.
  *   <li>A {@linkplain #scrub() scrub} finds damage in records that nobody reads.
  * </ul>
  *

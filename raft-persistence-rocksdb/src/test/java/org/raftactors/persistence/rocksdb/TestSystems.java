@@ -24,7 +24,7 @@ public final class TestSystems {
 
   /** Settings for a store; small enough that a test touches the limits. */
   public static Config config(Path directory, String... more) {
-    return ConfigFactory.parseString(String.join("\n", more))
+    return ConfigFactory.parseString(OldForm.Switch.setting() + "\n" + String.join("\n", more))
         .withFallback(
             ConfigFactory.parseString(
                 """

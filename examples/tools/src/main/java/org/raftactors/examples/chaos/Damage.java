@@ -12,11 +12,11 @@ import java.util.stream.Stream;
 
 /**
  * Damages files of a node that is down, as a bad disk would: a bit in the middle, or the end is
- * missing. Of the three kinds that there are much of: RocksDB's log, its data files, snapshots.
+ * missing. It strikes RocksDB's log and data files, the segments of the store, and snapshots.
  */
 final class Damage {
 
-  private static final List<String> KINDS = List.of(".log", ".sst", ".snapshot");
+  private static final List<String> KINDS = List.of(".log", ".segment", ".sst", ".snapshot");
 
   /** The database of a state store has no log. Its manifest lists its data files. */
   private static final List<String> KINDS_OF_STATE = List.of(".sst", "MANIFEST-");

@@ -16,7 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 class DamageTest {
 
   private static final List<String> FILES =
-      List.of("data/000007.log", "data/000005.sst", "data/snapshots/c/1/2/7-1.snapshot");
+      List.of(
+          "data/000007.log",
+          "data/000000000003.segment",
+          "data/000005.sst",
+          "data/snapshots/c/1/2/7-1.snapshot");
 
   @TempDir Path home;
 

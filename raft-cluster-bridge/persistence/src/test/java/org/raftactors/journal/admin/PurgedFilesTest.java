@@ -47,14 +47,14 @@ class PurgedFilesTest {
     for (int node = 1; node <= 3; node++) {
       await(nodes.node(node).takeSnapshot(nodes.partitionOf("person"), JournalNodes.PATIENCE));
     }
-    nodes.stop(3); // A stop moves the write-ahead log into tables.
+    nodes.stop(3); // A stop ends the active segment.
     nodes.start(3);
     nodes.awaitReady();
     await(person.persist((Object) secret));
     assertThat(admin(0, "erase", "person", "--system", "journal")).contains("is erased");
     assertThat(String.join("\n", filesWith(secret)))
-        .containsPattern("n1/\\d+\\.log")
-        .containsPattern("n3/\\d+\\.sst")
+        .containsPattern("n1/\\d+\\.segment")
+        .containsPattern("n3/\\d+\\.(segment|sst)")
         .containsPattern("n1/state/current/\\d+\\.sst")
         .containsPattern("n1/snapshots/.*\\.snapshot");
     List<String> addresses = List.of(serve(1), serve(2), serve(3));

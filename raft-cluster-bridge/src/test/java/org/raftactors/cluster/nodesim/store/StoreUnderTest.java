@@ -5,14 +5,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.raftactors.cluster.environment.NodeEnvironment;
@@ -88,7 +84,7 @@ abstract class StoreUnderTest {
 
     @Override
     void damageEnd(Path directory, int batches, String text) throws IOException {
-      Path log = log(directory);
+      Path log = RealStoreFaults.lastSegment(directory);
       byte[] bytes = Files.readAllBytes(log);
       int at = new String(bytes, ISO_8859_1).indexOf(text);
       Arrays.fill(bytes, at, at + text.length(), (byte) 0);
@@ -97,18 +93,7 @@ abstract class StoreUnderTest {
 
     @Override
     void cutOffEnd(Path directory) throws IOException {
-      try (FileChannel log = FileChannel.open(log(directory), StandardOpenOption.WRITE)) {
-        log.truncate(log.size() - 10);
-      }
-    }
-
-    private static Path log(Path directory) throws IOException {
-      try (Stream<Path> files = Files.list(directory)) {
-        return files
-            .filter(file -> file.toString().endsWith(".log"))
-            .max(Comparator.comparing(file -> file.toFile().length()))
-            .orElseThrow();
-      }
+      RealStoreFaults.undoLastBlock(directory);
     }
   }
 

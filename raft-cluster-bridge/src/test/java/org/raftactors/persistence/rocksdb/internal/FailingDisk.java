@@ -6,7 +6,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 
 /** A disk below a running store that refuses all writes until some of a kind were among them. */
 public final class FailingDisk {
@@ -31,12 +30,16 @@ public final class FailingDisk {
     return left.get() <= 0;
   }
 
-  private void commit(Database database, WriteBatch batch) throws RocksDBException {
+  private void commit(Database database, Batch batch) throws RocksDBException {
     if (isWell()) {
       BatchCommitter.writeAndSync(database, batch);
       return;
     }
-    if (new String(batch.data(), ISO_8859_1).contains(text)) {
+    if (batch.changes().stream()
+        .anyMatch(
+            change ->
+                (new String(change.key(), ISO_8859_1) + new String(change.value(), ISO_8859_1))
+                    .contains(text))) {
       left.decrementAndGet();
     }
     throw new RocksDBException("IO error: planned");

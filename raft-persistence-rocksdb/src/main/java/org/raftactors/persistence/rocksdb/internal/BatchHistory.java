@@ -1,7 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
+import java.util.List;
 
 /**
  * The history of a store as the writer thread extends it: numbers batches, runs the hash over them,
@@ -34,9 +33,9 @@ final class BatchHistory {
   }
 
   /** Completes a batch that is not empty. */
-  void putInto(Database database, WriteBatch batch) throws RocksDBException {
+  Batch complete(List<Change> all) {
     changes(durable.batch() + 1, 0);
-    batch.put(database.meta(), StoreKeys.HISTORY, new HistoryEntry(next(), marks, marked).encode());
+    return new Batch(durable.hash(), new HistoryEntry(next(), marks, marked), all);
   }
 
   void committed() {

@@ -1,14 +1,17 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.raftactors.persistence.rocksdb.internal.Rows.Family;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
@@ -52,6 +55,14 @@ final class Database implements AutoCloseable {
   private final List<ColumnFamilyHandle> handles;
   private final WriteOptions writeOptions;
   private final StoreIdentity identity;
+  private final RocksRows stored;
+  private final boolean createsSegments;
+
+  // Set by the opening, before another thread sees the database.
+  private Rows rows;
+  private Events events;
+  private @Nullable Segments segments;
+  private @Nullable Thread keeper;
 
   /** Fair, so that a stream of readers cannot keep the closing thread waiting. */
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock(true);
@@ -60,7 +71,7 @@ final class Database implements AutoCloseable {
 
   private Database(
       Path directory,
-      boolean sync,
+      @Nullable StoreSettings settings,
       DBOptions options,
       @Nullable GradualDeletion gradualDeletion,
       ColumnFamilyOptions familyOptions,
@@ -73,7 +84,11 @@ final class Database implements AutoCloseable {
     this.familyOptions = familyOptions;
     this.handles = handles;
     this.db = db;
-    this.writeOptions = new WriteOptions().setSync(sync);
+    this.writeOptions = new WriteOptions().setSync(settings != null && settings.sync());
+    this.createsSegments = settings != null && settings.form() != StoreSettings.Form.ROCKSDB;
+    this.stored = new RocksRows(db, handles);
+    this.rows = stored;
+    this.events = new Events(stored, null);
     try {
       this.identity = MetaTable.identify(this);
     } catch (RocksDBException | DamagedRecordException e) {
@@ -126,13 +141,7 @@ final class Database implements AutoCloseable {
     }
     try {
       return new Database(
-          settings.directory(),
-          settings.sync(),
-          options,
-          gradualDeletion,
-          familyOptions,
-          handles,
-          db);
+          settings.directory(), settings, options, gradualDeletion, familyOptions, handles, db);
     } catch (RocksDBException e) {
       throw StoreErrors.opening(settings, e);
     } catch (DamagedRecordException e) {
@@ -152,7 +161,7 @@ final class Database implements AutoCloseable {
     try {
       RocksDB db =
           RocksDB.openReadOnly(options, directory.toString(), families(familyOptions), handles);
-      return new Database(directory, false, options, null, familyOptions, handles, db);
+      return new Database(directory, null, options, null, familyOptions, handles, db);
     } catch (RocksDBException e) {
       familyOptions.close();
       options.close();
@@ -170,6 +179,108 @@ final class Database implements AutoCloseable {
           new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.US_ASCII), familyOptions));
     }
     return families;
+  }
+
+  /** Recovers the segments, gives the store the form of the settings, and starts the keeper. */
+  void openLog(StoreSettings settings) {
+    Segments opened;
+    try {
+      opened =
+          Segments.open(
+              segmentDirectory(),
+              stored,
+              settings.form(),
+              SegmentLimits.of(settings),
+              HighWaterMark.witness(settings, identity));
+    } catch (RocksDBException e) {
+      throw StoreErrors.opening(settings, e);
+    } catch (DamagedRecordException e) {
+      throw StoreErrors.damaged(directory, "segments", e);
+    } catch (UncheckedIOException e) {
+      throw StoreErrors.isNoSpace(directory, e)
+          ? StoreErrors.full(directory, e)
+          : StoreErrors.files(directory, "its log", e);
+    }
+    if (opened != null) {
+      segments = opened;
+      events = opened.events();
+      keeper = new Thread(opened.keeper()::run, "rocksdb-segments-" + directory);
+      keeper.setDaemon(true);
+      opened.log().wakes(keeper);
+      keeper.start();
+    }
+  }
+
+  /** Lets the readers of a read-only database see what its segments hold. */
+  ReadOnlySegments viewLog(boolean hasMark) throws RocksDBException, DamagedRecordException {
+    ReadOnlySegments view = ReadOnlySegments.of(segmentDirectory(), stored, hasMark);
+    rows = view.rows();
+    events = view.events();
+    return view;
+  }
+
+  private SegmentDirectory segmentDirectory() {
+    return new SegmentDirectory(new LocalFiles(directory), identity.storeId());
+  }
+
+  /** Writes a batch and, as the store is set up, syncs it. */
+  void commit(Batch batch) throws RocksDBException {
+    if (segments == null) {
+      stored.write(writeOptions, batch.asRows());
+    } else {
+      segments.log().append(batch);
+    }
+  }
+
+  /** Fails if the work on the segments in the background has failed. */
+  void requireHealthy() throws RocksDBException {
+    if (segments != null) {
+      segments.log().rethrow();
+    }
+  }
+
+  /** Returns the history after the last batch. */
+  HistoryEntry history() throws RocksDBException, DamagedRecordException {
+    return segments == null ? MetaTable.history(rows) : segments.log().history();
+  }
+
+  /** Returns null if the store keeps its log in RocksDB, or is only read. */
+  @Nullable Segments segments() {
+    return segments;
+  }
+
+  boolean createsSegments() {
+    return createsSegments;
+  }
+
+  Rows rows() {
+    return rows;
+  }
+
+  Events events() {
+    return events;
+  }
+
+  /** Visits the records of a range in ascending order. */
+  void forward(RangeReader.Range range, long readAhead, RangeReader.Visitor visitor)
+      throws RocksDBException, DamagedRecordException {
+    rows.scan(family(range), range.from(), range.until(), false, readAhead, visitor);
+  }
+
+  /** Visits the records of a range in descending order. */
+  void backward(RangeReader.Range range, RangeReader.Visitor visitor)
+      throws RocksDBException, DamagedRecordException {
+    rows.scan(family(range), range.from(), range.until(), true, 0, visitor);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Comparing the names would call into the database.
+  Family family(RangeReader.Range range) {
+    for (Family family : Family.values()) {
+      if (handles.get(family.number) == range.columnFamily()) {
+        return family;
+      }
+    }
+    throw new IllegalArgumentException("The range belongs to another database.");
   }
 
   boolean isReadOnly() {
@@ -196,9 +307,13 @@ final class Database implements AutoCloseable {
     return handles;
   }
 
-  /** An estimate of what the journal and the snapshots occupy in data files and write buffers. */
+  /** An estimate of what the journal and the snapshots occupy in files and write buffers. */
   long size() throws RocksDBException {
     long size = 0;
+    if (segments != null) {
+      size += segments.log().usedBytes();
+      size += segments.index().sealed().stream().mapToLong(IndexRows.Sealed::live).sum();
+    }
     for (ColumnFamilyHandle family : List.of(journal(), snapshots())) {
       size += db.getLongProperty(family, "rocksdb.estimate-live-data-size");
       size += db.getLongProperty(family, "rocksdb.cur-size-all-mem-tables");
@@ -230,10 +345,6 @@ final class Database implements AutoCloseable {
     }
   }
 
-  WriteOptions writeOptions() {
-    return writeOptions;
-  }
-
   GradualDeletion gradualDeletion() {
     return Objects.requireNonNull(gradualDeletion, "the database is only read");
   }
@@ -260,6 +371,8 @@ final class Database implements AutoCloseable {
       throw StoreErrors.reading(directory, what, e);
     } catch (DamagedRecordException e) {
       throw StoreErrors.damaged(directory, what, e);
+    } catch (UncheckedIOException e) {
+      throw StoreErrors.files(directory, what, e);
     } finally {
       lock.readLock().unlock();
     }
@@ -275,12 +388,39 @@ final class Database implements AutoCloseable {
         new FlushOptions()
             .setWaitForFlush(true)
             .setAllowWriteStall(true)) { // nobody writes any more
+      if (segments != null) {
+        stopKeeper();
+        awaitKeeper();
+        segments.keeper().settle();
+      }
       db.flush(options, handles);
-    } catch (RocksDBException e) {
+    } catch (RocksDBException | DamagedRecordException | RuntimeException e) {
       if (StoreErrors.isCorruption(e)) {
         DamageFlag.raise(directory, String.valueOf(e.getMessage()));
       }
       LOG.warn("The RocksDB store at {} ends with its log: the next start reads it.", directory, e);
+    }
+  }
+
+  private void stopKeeper() {
+    if (segments != null) {
+      segments.keeper().stop();
+      LockSupport.unpark(keeper);
+    }
+  }
+
+  /** Waits despite an interrupt, because the keeper must not outlive the database. */
+  private void awaitKeeper() {
+    boolean interrupted = false;
+    while (keeper != null && keeper.isAlive()) {
+      try {
+        keeper.join();
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 
@@ -290,8 +430,10 @@ final class Database implements AutoCloseable {
     if (closed) {
       return;
     }
+    stopKeeper();
     // Not waiting here: it makes a running compaction give up, and with it the read lock it holds.
     db.cancelAllBackgroundWork(false);
+    awaitKeeper();
     lock.writeLock().lock();
     try {
       closed = true;
@@ -310,6 +452,9 @@ final class Database implements AutoCloseable {
 
   private void closeDatabase() {
     try {
+      if (segments != null) {
+        segments.log().close();
+      }
       db.closeE();
     } catch (RocksDBException e) {
       // All that was acknowledged is synced, so this loses nothing; but the disk may be failing.

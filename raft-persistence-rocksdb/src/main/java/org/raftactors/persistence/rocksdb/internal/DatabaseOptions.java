@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import java.nio.file.Files;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
@@ -64,6 +65,10 @@ final class DatabaseOptions {
         // written to
         // synced files of its own before anything builds on it.
         .setAvoidFlushDuringRecovery(false)
+        // With segments, RocksDB has no log that would bring its column families into line.
+        .setAtomicFlush(mayHaveSegments(settings))
+        // A clean stop flushes by itself. A store that has failed or is refused must not.
+        .setAvoidFlushDuringShutdown(true)
         // Recycled log files would make syncs cheaper, but their old bytes must not pass for
         // records. RocksDB allows recycling only in a recovery mode that takes damage for the end
         // of the log.
@@ -76,6 +81,20 @@ final class DatabaseOptions {
         .setWriteBufferManager(memory.writeBuffers())
         .setKeepLogFileNum(INFO_LOG_FILES)
         .setMaxLogFileSize(INFO_LOG_FILE_SIZE);
+  }
+
+  /** The form is known only after the opening. A store gets its mark after its first segment. */
+  private static boolean mayHaveSegments(StoreSettings settings) {
+    String[] segments =
+        settings
+            .directory()
+            .toFile()
+            .list((folder, name) -> name.endsWith(SegmentDirectory.SUFFIX));
+    return segments == null
+        || segments.length > 0
+        || settings.form() == StoreSettings.Form.SEGMENTS
+        || (settings.form() == StoreSettings.Form.AUTO
+            && !Files.exists(settings.markDirectory().resolve(HighWaterMark.FILE)));
   }
 
   /**

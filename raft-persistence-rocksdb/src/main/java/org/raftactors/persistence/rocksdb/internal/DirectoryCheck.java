@@ -158,8 +158,8 @@ final class DirectoryCheck {
         : Optional.empty();
   }
 
-  private static boolean isData(String name) {
-    return name.endsWith(".sst") || name.endsWith(".log");
+  static boolean isData(String name) {
+    return name.endsWith(".sst") || name.endsWith(".log") || name.endsWith(SegmentDirectory.SUFFIX);
   }
 
   private static RocksDbStoreException failure(

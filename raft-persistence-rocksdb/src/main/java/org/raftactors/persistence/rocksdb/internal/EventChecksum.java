@@ -12,7 +12,7 @@ final class EventChecksum {
     byte[] key = StoreKeys.of(id, sequenceNr);
     byte[] record;
     try {
-      record = database.rocks().get(database.journal(), key);
+      record = database.events().get(id, sequenceNr);
     } catch (RocksDBException e) {
       if (StoreErrors.isCorruption(e)) {
         throw DamagedRecordException.of(

@@ -38,6 +38,7 @@ final class FullDeletion extends StoreTask<Void> {
       } else {
         RangeDeletion.stage(session, journal);
       }
+      session.trim(id, 0, Long.MAX_VALUE);
       SnapshotDeletion.all(persistenceId).stage(session, id);
       session.removeEntry(persistenceId);
     }

@@ -1,6 +1,7 @@
 package org.raftactors.persistence.rocksdb.internal;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
@@ -87,6 +88,37 @@ final class HighWaterMark implements AutoCloseable {
           "The file " + path + " cannot be read or written (" + e + ").",
           e);
     }
+  }
+
+  /** Lets the opening of the segments ask the mark before anything is changed. */
+  static Segments.Witness witness(StoreSettings settings, StoreIdentity store) {
+    Path directory = settings.directory();
+    Path path = settings.markDirectory().resolve(FILE);
+    return new Segments.Witness() {
+      @Override
+      public boolean exists() {
+        return Files.exists(path);
+      }
+
+      @Override
+      public void check(HistoryEntry end) {
+        if (settings.sync()) {
+          TornEnds.refuseLoss(directory, end.position().batch());
+          try {
+            refuseIfDamaged(
+                directory,
+                exists() ? compare(MarkFile.read(path), end) : MarkCheck.withoutFile(end));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        }
+      }
+
+      private StoreVerdict compare(MarkFile.Content content, HistoryEntry end) {
+        refuseUnknown(path, directory, content);
+        return MarkCheck.withFile(store, end, content);
+      }
+    };
   }
 
   static void refuseUnknown(Path path, Path storeDirectory, MarkFile.Content content) {

@@ -81,14 +81,10 @@ record JournalChunk(List<Event> events, long next, @Nullable Integer preceding, 
       throws RocksDBException, DamagedRecordException {
     Collector collector = new Collector(request);
     try {
-      RangeReader.forward(
-          database.rocks(),
-          new RangeReader.Range(
-              database.journal(),
-              StoreKeys.of(request.id(), collector.scanFrom()),
-              StoreKeys.after(request.id(), request.to())),
-          request.readAhead(),
-          collector);
+      database
+          .events()
+          .forward(
+              request.id(), collector.scanFrom(), request.to(), request.readAhead(), collector);
     } catch (RocksDBException e) {
       if (StoreErrors.isCorruption(e)) {
         throw collector.unreadable(e);

@@ -14,27 +14,22 @@ record JournalEnd(IdEntry entry, @Nullable String writerUuid, int lastChecksum) 
       return new IdEntry(0, false, 0, 0, RecordCodec.NO_PREDECESSOR);
     }
     long[] end = {Math.max(entry.highest(), entry.deletedTo())};
-    RangeReader.backward(
-        database.rocks(),
-        range(database, entry),
-        cursor -> {
-          end[0] = Math.max(end[0], StoreKeys.sequenceNr(cursor.key()));
-          return false;
-        });
+    database
+        .events()
+        .last(
+            entry.id(),
+            entry.deletedTo(),
+            cursor -> {
+              end[0] = Math.max(end[0], StoreKeys.sequenceNr(cursor.key()));
+              return false;
+            });
     return new IdEntry(entry.id(), entry.journaled(), entry.deletedTo(), end[0], entry.anchor());
-  }
-
-  private static RangeReader.Range range(Database database, IdEntry entry) {
-    return new RangeReader.Range(
-        database.journal(),
-        StoreKeys.after(entry.id(), entry.deletedTo()),
-        StoreKeys.of(entry.id() + 1, 0));
   }
 
   static JournalEnd read(Database database, String persistenceId, IdEntry entry)
       throws RocksDBException, DamagedRecordException {
     LastRecord last = new LastRecord(persistenceId);
-    RangeReader.backward(database.rocks(), range(database, entry), last::visit);
+    database.events().last(entry.id(), entry.deletedTo(), last::visit);
     long end = Math.max(last.sequenceNr, entry.deletedTo());
     if (end < entry.highest()) {
       throw DamagedRecordException.of(

@@ -21,8 +21,7 @@ final class JournalNames {
       throws RocksDBException, DamagedRecordException {
     byte[] from = StoreKeys.persistenceId(prefix);
     List<String> found = new ArrayList<>();
-    RangeReader.forward(
-        database.rocks(),
+    database.forward(
         new RangeReader.Range(database.meta(), from, afterAll(from)),
         0,
         cursor -> {

@@ -17,8 +17,7 @@ final class KnownDamage {
 
   /** Takes in the notes of the database; before anything is served. */
   void load(Database database) throws RocksDBException, DamagedRecordException {
-    RangeReader.forward(
-        database.rocks(),
+    database.forward(
         new RangeReader.Range(database.meta(), StoreKeys.FIRST_DAMAGE, StoreKeys.AFTER_DAMAGES),
         0,
         cursor -> {

@@ -3,10 +3,12 @@ package org.raftactors.persistence.rocksdb.internal;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.raftactors.persistence.rocksdb.internal.Rows.Family;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -22,6 +24,9 @@ final class MetaTable {
 
   /** Version of everything in the database together; records and entries have their own, too. */
   static final int FORMAT_VERSION = 2;
+
+  /** The version of a store with segments, which releases before 0.4.0 refuse. */
+  static final int WITH_SEGMENTS = 3;
 
   private static final long FIRST_ID = 1;
 
@@ -40,11 +45,11 @@ final class MetaTable {
       return create(database);
     }
     int found = version.length == Integer.BYTES ? ByteBuffer.wrap(version).getInt() : -1;
-    if (found != FORMAT_VERSION) {
+    if (found != FORMAT_VERSION && found != WITH_SEGMENTS) {
       throw new DamagedRecordException(
           Reason.FORMAT,
-          "the store has format version %d, this library reads version %d; use a library that knows it"
-              .formatted(found, FORMAT_VERSION));
+          "the store has format version %d, this library reads version %d and version %d; use a library that knows it"
+              .formatted(found, FORMAT_VERSION, WITH_SEGMENTS));
     }
     byte[] id = get(database, StoreKeys.STORE_ID);
     if (id == null || id.length != 2 * Long.BYTES) {
@@ -54,15 +59,24 @@ final class MetaTable {
     return new StoreIdentity(new UUID(buffer.getLong(), buffer.getLong()), false);
   }
 
+  /** Returns the change that gives a store its form. */
+  static Change version(boolean withSegments) {
+    ByteBuffer value =
+        ByteBuffer.allocate(Integer.BYTES).putInt(withSegments ? WITH_SEGMENTS : FORMAT_VERSION);
+    return Change.put(Family.META, StoreKeys.FORMAT_VERSION, value.array());
+  }
+
+  static boolean hasSegments(Rows rows) throws RocksDBException {
+    return Arrays.equals(rows.get(Family.META, StoreKeys.FORMAT_VERSION), version(true).value());
+  }
+
   private static StoreIdentity create(Database database) throws RocksDBException {
     UUID storeId = UUID.randomUUID();
     try (WriteBatch batch = new WriteBatch();
         // Synced even where data is not: an identity that comes back different is worse than none.
         WriteOptions synced = new WriteOptions().setSync(true)) {
       batch.put(
-          database.meta(),
-          StoreKeys.FORMAT_VERSION,
-          ByteBuffer.allocate(Integer.BYTES).putInt(FORMAT_VERSION).array());
+          database.meta(), StoreKeys.FORMAT_VERSION, version(database.createsSegments()).value());
       batch.put(
           database.meta(),
           StoreKeys.STORE_ID,
@@ -81,8 +95,7 @@ final class MetaTable {
       throws RocksDBException, DamagedRecordException {
     for (ColumnFamilyHandle family : database.all()) {
       List<byte[]> found = new ArrayList<>();
-      RangeReader.forward(
-          database.rocks(),
+      database.forward(
           new RangeReader.Range(family, new byte[0], END_OF_KEYS),
           0,
           cursor -> {
@@ -108,9 +121,9 @@ final class MetaTable {
     return ByteBuffer.wrap(value).getLong();
   }
 
-  /** Reads the newest note on the history; a store that has had no batch has none. */
-  static HistoryEntry history(Database database) throws RocksDBException, DamagedRecordException {
-    byte[] value = get(database, StoreKeys.HISTORY);
+  /** Reads the newest note on the history among the rows. Segments may have newer notes. */
+  static HistoryEntry history(Rows rows) throws RocksDBException, DamagedRecordException {
+    byte[] value = rows.get(Family.META, StoreKeys.HISTORY);
     return value == null ? HistoryEntry.NONE : HistoryEntry.decode(value);
   }
 
@@ -141,6 +154,6 @@ final class MetaTable {
   }
 
   private static byte @Nullable [] get(Database database, byte[] key) throws RocksDBException {
-    return database.rocks().get(database.meta(), key);
+    return database.rows().get(Family.META, key);
   }
 }

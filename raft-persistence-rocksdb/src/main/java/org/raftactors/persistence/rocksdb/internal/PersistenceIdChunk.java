@@ -19,8 +19,7 @@ record PersistenceIdChunk(
   static PersistenceIdChunk read(Database database, byte[] from, int maxEntries, boolean all)
       throws RocksDBException, DamagedRecordException {
     Collector collector = new Collector(from, maxEntries, all);
-    RangeReader.forward(
-        database.rocks(),
+    database.forward(
         new RangeReader.Range(database.meta(), from, StoreKeys.AFTER_PERSISTENCE_IDS),
         0,
         collector);

@@ -36,8 +36,7 @@ final class RangeDeletion {
       return false;
     }
     try {
-      RangeReader.forward(
-          database.rocks(),
+      database.forward(
           range,
           0,
           cursor -> {

@@ -26,6 +26,17 @@ final class RangeReader {
     int valuePrefix(byte[] target);
   }
 
+  /** A record that is in memory. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared; a defensive copy would cost.
+  record Row(byte[] key, byte[] value) implements Cursor {
+    @Override
+    public int valuePrefix(byte[] target) {
+      int length = Math.min(value.length, target.length);
+      System.arraycopy(value, 0, target, 0, length);
+      return length;
+    }
+  }
+
   /** Looks at one record; returns whether to go on. */
   @FunctionalInterface
   interface Visitor {
@@ -49,12 +60,6 @@ final class RangeReader {
     scan(db, range, readAhead, false, visitor);
   }
 
-  /** Visits the records of a range in descending order. */
-  static void backward(RocksDB db, Range range, Visitor visitor)
-      throws RocksDBException, DamagedRecordException {
-    scan(db, range, 0, true, visitor);
-  }
-
   /** Tells whether a single data file has a key. */
   static boolean contains(SstFileReader file, byte[] key) throws RocksDBException {
     try (ReadOptions options = new ReadOptions();
@@ -65,8 +70,7 @@ final class RangeReader {
     }
   }
 
-  private static void scan(
-      RocksDB db, Range range, long readAhead, boolean descending, Visitor visitor)
+  static void scan(RocksDB db, Range range, long readAhead, boolean descending, Visitor visitor)
       throws RocksDBException, DamagedRecordException {
     try (Slice lower = new Slice(range.from());
         Slice upper = new Slice(range.until());

@@ -75,19 +75,25 @@ final class ReadOnlyChecks {
     tornLog = log;
     tornAt = scan.unreadableFrom();
     mayLackItsEnd = !scan.isShort();
+    problems.add(tornEnd(log, tornAt, scan.isShort()));
+  }
+
+  static Problem tornEnd(Path log, long at, boolean isShort) {
     String kind =
-        scan.isShort()
+        isShort
             ? "incomplete, as a crash leaves it"
             : "unreadable, as a power cut leaves it, and may have been acknowledged";
-    problems.add(
-        new Problem(
-            log,
-            false,
-            "the last write, from byte %d on, is %s; a start cuts it off".formatted(tornAt, kind)));
+    return new Problem(
+        log,
+        false,
+        "the last write, from byte %d on, is %s; a start cuts it off".formatted(at, kind));
   }
 
   /** Compares the database with the ends of its logs and with its mark. */
-  void afterOpening(StoreIdentity store, HistoryEntry history) throws IOException {
+  void afterOpening(StoreIdentity store, ReadOnlySegments segments) throws IOException {
+    problems.addAll(segments.problems());
+    mayLackItsEnd |= segments.mayLackItsEnd();
+    HistoryEntry history = segments.end();
     long batch = history.position().batch();
     if (tornLog != null) {
       try (FileChannel log = FileChannel.open(tornLog, StandardOpenOption.READ)) {

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
+import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.rocksdb.RocksDBException;
@@ -32,7 +33,7 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
   private final Database database;
   private final ReadOnlyChecks checks;
   private final KnownDamage noted = new KnownDamage();
-  private final long batch;
+  private final ReadOnlySegments segments;
 
   private ReadOnlyEngine(ReadLock lock, Path directory, Path markDirectory) throws IOException {
     this.lock = lock;
@@ -47,15 +48,16 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
         RecycledFragments.withSafeLogs(
             directory, logs -> Database.openReadOnly(directory, logs, checks.hasUnreadableLog()));
     try {
-      HistoryEntry history =
+      this.segments =
           database.read(
               "its history",
               db -> {
+                ReadOnlySegments view =
+                    db.viewLog(Files.exists(markDirectory.resolve(HighWaterMark.FILE)));
                 noted.load(db);
-                return MetaTable.history(db);
+                return view;
               });
-      this.batch = history.position().batch();
-      checks.afterOpening(database.identity(), history);
+      checks.afterOpening(database.identity(), segments);
     } catch (IOException | RuntimeException e) {
       database.close();
       throw e;
@@ -118,7 +120,7 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
 
   @Override
   public long batch() {
-    return batch;
+    return segments.end().position().batch();
   }
 
   @Override
@@ -133,7 +135,10 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
 
   @Override
   public List<Problem> verifyFiles() {
-    return database.read("its data files", DataFiles::verify);
+    return database.read(
+        "its data files",
+        db ->
+            Stream.concat(DataFiles.verify(db).stream(), segments.verifyFiles().stream()).toList());
   }
 
   @Override
@@ -181,10 +186,26 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
   private static Optional<Path> locate(Database db, String persistenceId, long sequenceNr)
       throws RocksDBException {
     try {
-      return DataFiles.holding(
-          db, db.journal(), StoreKeys.of(number(db, persistenceId), sequenceNr));
+      long id = number(db, persistenceId);
+      Optional<Path> segment = segmentOf(db, id, sequenceNr);
+      return segment.isPresent()
+          ? segment
+          : DataFiles.holding(db, db.journal(), StoreKeys.of(id, sequenceNr));
     } catch (DamagedRecordException e) {
       return DataFiles.holding(db, db.meta(), StoreKeys.persistenceId(persistenceId));
+    }
+  }
+
+  /** If the index is damaged, the finding itself names the file. */
+  private static Optional<Path> segmentOf(Database db, long id, long sequenceNr)
+      throws RocksDBException, DamagedRecordException {
+    try {
+      return db.events().segmentOf(id, sequenceNr);
+    } catch (RocksDBException e) {
+      if (StoreErrors.isCorruption(e)) {
+        return Optional.empty();
+      }
+      throw e;
     }
   }
 
@@ -194,8 +215,7 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
         "a snapshot of persistence id " + persistenceId,
         db -> {
           List<Serialized> found = new ArrayList<>();
-          RangeReader.backward(
-              db.rocks(),
+          db.backward(
               SnapshotSelection.to(Long.MAX_VALUE).range(db, number(db, persistenceId)),
               cursor -> {
                 Payload payload = RecordCodec.decode(cursor.value(), cursor.key()).payload();

@@ -127,7 +127,10 @@ final class RecordCodec {
   /** Checks the version and the checksum of the record found under a key. */
   static void check(byte[] record, byte[] key) throws DamagedRecordException {
     if (record.length < WRITER_AT) {
-      throw damaged("it has " + record.length + " bytes only");
+      throw damaged(
+          record.length == 0
+              ? "its bytes are missing or overwritten"
+              : "it has " + record.length + " bytes only");
     }
     if (record[0] != VERSION) {
       throw new DamagedRecordException(

@@ -15,8 +15,7 @@ record SnapshotCheck(long next, boolean last, long records, long bytes) {
       throws RocksDBException, DamagedRecordException {
     Collector collector = new Collector(persistenceId, from, maxBytes);
     try {
-      RangeReader.forward(
-          database.rocks(),
+      database.forward(
           new RangeReader.Range(
               database.snapshots(), StoreKeys.of(id, from), StoreKeys.of(id + 1, 0)),
           0,

@@ -64,8 +64,7 @@ final class SnapshotDeletion extends StoreTask<Void> {
     return database.read(
         "snapshots of persistence id " + persistenceId,
         db -> {
-          RangeReader.forward(
-              db.rocks(),
+          db.forward(
               range,
               0,
               cursor -> {

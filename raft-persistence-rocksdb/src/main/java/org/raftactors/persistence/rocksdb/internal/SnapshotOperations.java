@@ -60,7 +60,7 @@ public final class SnapshotOperations {
         .read(
             "a snapshot of persistence id " + persistenceId,
             db -> {
-              RangeReader.backward(db.rocks(), selection.range(db, id), youngest);
+              db.backward(selection.range(db, id), youngest);
               return true;
             });
     return Optional.ofNullable(youngest.record)

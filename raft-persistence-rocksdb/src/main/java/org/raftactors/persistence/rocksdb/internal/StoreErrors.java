@@ -1,6 +1,7 @@
 package org.raftactors.persistence.rocksdb.internal;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +103,15 @@ final class StoreErrors {
             + " ("
             + cause.getMessage()
             + ").",
+        cause);
+  }
+
+  static RocksDbStoreException files(Path directory, String what, UncheckedIOException cause) {
+    return error(
+        Reason.IO,
+        directory,
+        "The RocksDB store at %s could not read or write the files of %s (%s)."
+            .formatted(directory, what, cause.getCause()),
         cause);
   }
 
@@ -279,7 +289,8 @@ final class StoreErrors {
       return true;
     }
     try {
-      return cause instanceof IOException && FreeSpace.usableBytes(directory) < FULL;
+      return (cause instanceof IOException || cause instanceof UncheckedIOException)
+          && FreeSpace.usableBytes(directory) < FULL;
     } catch (IOException e) {
       return false;
     }

@@ -20,12 +20,14 @@ final class StoreKeys {
   static final byte[] STORE_ID = {'S'};
   static final byte[] NEXT_ID = {'N'};
   static final byte[] HISTORY = {'H'};
+  static final byte[] CHECKPOINT = {'C'};
 
   private static final byte PERSISTENCE_ID = 'P';
 
   private static final byte DAMAGE = 'D';
 
   private static final byte FORGOTTEN = 'G';
+  private static final byte SEGMENT = 'T';
 
   private static final int HASH_LENGTH = 32;
 
@@ -44,13 +46,7 @@ final class StoreKeys {
   private StoreKeys() {}
 
   static byte[] of(long id, long sequenceNr) {
-    byte[] key = new byte[LENGTH];
-    write(key, id, sequenceNr);
-    return key;
-  }
-
-  static void write(byte[] key, long id, long sequenceNr) {
-    ByteBuffer.wrap(key).putLong(id).putLong(sequenceNr);
+    return ByteBuffer.allocate(LENGTH).putLong(id).putLong(sequenceNr).array();
   }
 
   /** The smallest key after one; there is one after the last sequence number, too. */
@@ -68,6 +64,10 @@ final class StoreKeys {
 
   static byte[] persistenceId(String persistenceId) {
     return named(PERSISTENCE_ID, persistenceId);
+  }
+
+  static byte[] segment(long generation) {
+    return ByteBuffer.allocate(1 + Long.BYTES).put(SEGMENT).putLong(generation).array();
   }
 
   static byte[] damage(String persistenceId) {

@@ -22,9 +22,24 @@ final class StorePurge implements Supplier<String> {
   private String proceed() {
     if (!hasBegun) {
       engine.journals("").forEach(this::deleteAgain);
+      engine.read("its segments", StorePurge::emptySegments);
       hasBegun = true;
     }
     return engine.read("its files", db -> compaction.proceed(db.rocks(), db.all()));
+  }
+
+  private static boolean emptySegments(Database database)
+      throws RocksDBException, DamagedRecordException {
+    Segments segments = database.segments();
+    if (segments != null) {
+      try {
+        segments.keeper().moveAll();
+      } catch (RocksDBException | DamagedRecordException | RuntimeException | Error e) {
+        segments.log().fail(e); // What the index has in memory may be ahead of its rows.
+        throw e;
+      }
+    }
+    return true;
   }
 
   /**

@@ -3,6 +3,7 @@ package org.raftactors.persistence.rocksdb.internal;
 import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import org.rocksdb.CompressionType;
 
 /** The settings of one store; {@code reference.conf} says what each means. */
@@ -10,6 +11,7 @@ record StoreSettings(
     String configPath,
     Path directory,
     boolean sync,
+    Form form,
     int maxQueuedWrites,
     long maxQueuedBytes,
     long maxBatchBytes,
@@ -30,6 +32,13 @@ record StoreSettings(
     long reclaimAfter,
     Memory memory,
     CompressionType compression) {
+
+  /** The values of the setting {@code log-form}. */
+  enum Form {
+    AUTO,
+    SEGMENTS,
+    ROCKSDB
+  }
 
   /** Bounds of RocksDB's memory, log and threads. */
   record Memory(
@@ -55,6 +64,8 @@ record StoreSettings(
             configPath,
             directory,
             config.flag("sync"),
+            Form.valueOf(
+                config.choice("log-form", "auto", "segments", "rocksdb").toUpperCase(Locale.ROOT)),
             (int) config.number("max-queued-writes", 1, 10_000_000),
             config.bytes("max-queued-bytes", 64 * KIB, 2 * GIB),
             config.bytes("max-batch-bytes", 4 * KIB, GIB),

@@ -90,6 +90,18 @@ final class StoreWriter implements Runnable {
     if (batch.size() > 1) { // the last one: several actors are busy
       letOthersAdd();
     }
+    round(current, task);
+  }
+
+  /**
+   * Takes a batch from the queue, writes, syncs and indexes it, and answers its tasks. It does not
+   * wait for tasks, and depends on no particular thread, but only one thread at a time may call it.
+   *
+   * @param first the task that was already taken from the queue, if any
+   */
+  private void round(WriterSession current, @Nullable StoreTask<?> first) {
+    StoreTask<?> task = first;
+    FreeSpace freeSpace = engine.freeSpace();
     freeSpace.check();
     current.database().gradualDeletion().follow(freeSpace.pressure());
     long bytes = 0;
@@ -162,12 +174,13 @@ final class StoreWriter implements Runnable {
   }
 
   private void commit(WriterSession current) throws RocksDBException {
+    current.database().requireHealthy();
     if (current.isEmpty()) {
       return;
     }
-    current.complete();
+    Batch complete = current.complete();
     counters.commitStarts();
-    engine.committer().commit(current.database(), current.batch());
+    engine.committer().commit(current.database(), complete);
     counters.committed(settings.sync());
     current.committed();
     engine.synced(current.durableBatch());
@@ -299,6 +312,7 @@ final class StoreWriter implements Runnable {
   private WriterSession openSession(Database database) {
     try {
       engine.checkIdentity(database.identity());
+      database.openLog(settings);
       return database.read(
           "its header",
           db -> {

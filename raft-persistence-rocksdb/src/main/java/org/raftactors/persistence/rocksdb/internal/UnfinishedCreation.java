@@ -57,7 +57,7 @@ final class UnfinishedCreation {
     try (Stream<Path> files = Files.list(settings.directory())) {
       return files
           .map(file -> String.valueOf(file.getFileName()))
-          .noneMatch(name -> name.endsWith(".sst") || name.endsWith(".log"));
+          .noneMatch(DirectoryCheck::isData);
     }
   }
 }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.StorePressure;
+import org.raftactors.persistence.rocksdb.internal.Rows.Family;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 
 /**
  * State of the writer thread while the database is open: the batch under construction, the
@@ -23,8 +23,7 @@ final class WriterSession implements AutoCloseable {
   private final BatchHistory history;
   private final @Nullable HighWaterMark mark;
   private final PersistenceIdStates states;
-  private final WriteBatch batch;
-  private final byte[] scratchKey = new byte[StoreKeys.LENGTH];
+  private final List<Change> changes = new ArrayList<>();
   private final List<RangeReader.Range> deletedRanges = new ArrayList<>();
   private final List<JournalWrite> stagedWrites = new ArrayList<>();
   private final StagedSnapshots stagedSnapshots = new StagedSnapshots();
@@ -46,7 +45,7 @@ final class WriterSession implements AutoCloseable {
     this.states = new PersistenceIdStates(settings.maxCachedPersistenceIds());
     this.nextId = MetaTable.nextId(database);
     this.markIntervalNanos = settings.markInterval().toNanos();
-    HistoryEntry stored = MetaTable.history(database);
+    HistoryEntry stored = database.history();
     if (settings.sync()) {
       TornEnds.refuseLoss(database.directory(), stored.position().batch());
       this.history = new BatchHistory(stored);
@@ -62,8 +61,6 @@ final class WriterSession implements AutoCloseable {
       this.history = new BatchHistory(unmarked);
       this.mark = null;
     }
-    // Last, since nothing closes it when the mark refuses the store, which is tried again for ever.
-    this.batch = new WriteBatch();
   }
 
   /** The mark has to follow at once. */
@@ -71,9 +68,9 @@ final class WriterSession implements AutoCloseable {
     markRequested = true;
   }
 
-  /** The last thing that goes into a batch. */
-  void complete() throws RocksDBException {
-    history.putInto(database, batch);
+  /** Ends the batch under construction. */
+  Batch complete() {
+    return history.complete(changes);
   }
 
   /** The batch is synced: the mark has to follow, sooner or later. */
@@ -118,10 +115,6 @@ final class WriterSession implements AutoCloseable {
     return database;
   }
 
-  WriteBatch batch() {
-    return batch;
-  }
-
   /** Refuses a write while the disk has too little room for it; before it changes anything. */
   void refuseWithoutSpace(boolean mayUseReserve) {
     StorePressure pressure = freeSpace.pressure();
@@ -140,21 +133,21 @@ final class WriterSession implements AutoCloseable {
   }
 
   /** Gives a persistence id its number, and notes whether it has a journal; both durably. */
-  void register(PersistenceIdState state, boolean journaled) throws RocksDBException {
+  void register(PersistenceIdState state, boolean journaled) {
     if (state.id != 0 && (state.journaled || !journaled)) {
       return;
     }
     if (state.id == 0) {
       state.id = nextId++;
-      batch.put(database.meta(), StoreKeys.NEXT_ID, MetaTable.number(nextId));
+      changes.add(Change.put(Family.META, StoreKeys.NEXT_ID, MetaTable.number(nextId)));
     }
     state.journaled |= journaled;
     saveEntry(state);
   }
 
-  void saveEntry(PersistenceIdState state) throws RocksDBException {
+  void saveEntry(PersistenceIdState state) {
     byte[] key = StoreKeys.persistenceId(state.persistenceId);
-    batch.put(database.meta(), key, state.toEntry().encode(key));
+    changes.add(Change.put(Family.META, key, state.toEntry().encode(key)));
   }
 
   /** The number of a persistence id, also of a damaged one; 0 if it has none. */
@@ -173,19 +166,19 @@ final class WriterSession implements AutoCloseable {
   }
 
   /** Removes a persistence id, and notes that there was one. */
-  void removeEntry(String persistenceId) throws RocksDBException {
+  void removeEntry(String persistenceId) {
     byte[] note = StoreKeys.forgotten(persistenceId);
-    batch.put(database.meta(), note, ForgottenEntry.encode(note, Instant.now()));
-    batch.delete(database.meta(), StoreKeys.persistenceId(persistenceId));
-    batch.delete(database.meta(), StoreKeys.damage(persistenceId));
+    changes.add(Change.put(Family.META, note, ForgottenEntry.encode(note, Instant.now())));
+    changes.add(Change.delete(Family.META, StoreKeys.persistenceId(persistenceId)));
+    changes.add(Change.delete(Family.META, StoreKeys.damage(persistenceId)));
     states.forget(persistenceId);
     forgotten.add(persistenceId);
     writes++;
   }
 
-  void putDamage(JournalDamage damage) throws RocksDBException {
+  void putDamage(JournalDamage damage) {
     byte[] key = StoreKeys.damage(damage.persistenceId());
-    batch.put(database.meta(), key, DamageEntry.encode(key, damage));
+    changes.add(Change.put(Family.META, key, DamageEntry.encode(key, damage)));
   }
 
   /** Persistence ids that the batch forgets. */
@@ -194,21 +187,20 @@ final class WriterSession implements AutoCloseable {
   }
 
   /** Appends to the chain of a journal; gives the checksum of its new last record. */
-  int putEvent(PersistenceIdState state, long sequenceNr, byte[] record, int preceding)
-      throws RocksDBException {
-    StoreKeys.write(scratchKey, state.id, sequenceNr);
-    int checksum = RecordCodec.seal(record, scratchKey, preceding);
-    batch.put(database.journal(), scratchKey, record);
+  int putEvent(PersistenceIdState state, long sequenceNr, byte[] record, int preceding) {
+    byte[] key = StoreKeys.of(state.id, sequenceNr);
+    int checksum = RecordCodec.seal(record, key, preceding);
+    changes.add(new Change(Change.Kind.EVENT, Family.JOURNAL, key, record));
     history.changes(state.id, checksum);
     records++;
     bytes += record.length;
     return checksum;
   }
 
-  void putSnapshot(long id, long sequenceNr, byte[] record) throws RocksDBException {
-    StoreKeys.write(scratchKey, id, sequenceNr);
-    history.changes(id, RecordCodec.seal(record, scratchKey, RecordCodec.NO_PREDECESSOR));
-    batch.put(database.snapshots(), scratchKey, record);
+  void putSnapshot(long id, long sequenceNr, byte[] record) {
+    byte[] key = StoreKeys.of(id, sequenceNr);
+    history.changes(id, RecordCodec.seal(record, key, RecordCodec.NO_PREDECESSOR));
+    changes.add(Change.put(Family.SNAPSHOTS, key, record));
     stagedSnapshots.saved(id, sequenceNr, RecordCodec.timestamp(record));
     bytes += record.length;
     writes++;
@@ -223,8 +215,14 @@ final class WriterSession implements AutoCloseable {
     return stagedWrites.stream().anyMatch(write -> write.isOf(persistenceId));
   }
 
+  /** Deletes the events that lie in segments; their plain rows need a deletion of their own. */
+  void trim(long id, long from, long to) {
+    changes.add(Change.trim(id, from, to));
+  }
+
   /** Deletes successive events of a journal, few of them by their keys. */
-  void deleteEvents(long id, long from, long to) throws RocksDBException {
+  void deleteEvents(long id, long from, long to) {
+    trim(id, from, to);
     RangeReader.Range range =
         new RangeReader.Range(database.journal(), StoreKeys.of(id, from), StoreKeys.after(id, to));
     if (to - from >= RangeDeletion.MOST_KEYS) {
@@ -232,24 +230,23 @@ final class WriterSession implements AutoCloseable {
       return;
     }
     for (long sequenceNr = from; sequenceNr <= to; sequenceNr++) {
-      StoreKeys.write(scratchKey, id, sequenceNr);
-      batch.delete(database.journal(), scratchKey);
+      changes.add(Change.delete(Family.JOURNAL, StoreKeys.of(id, sequenceNr)));
     }
     deleted(range);
   }
 
   /** Deletes some of the records in a range. */
-  void deleteKeys(RangeReader.Range range, List<byte[]> keys) throws RocksDBException {
+  void deleteKeys(RangeReader.Range range, List<byte[]> keys) {
     for (byte[] key : keys) {
-      batch.delete(range.columnFamily(), key);
+      changes.add(Change.delete(database.family(range), key));
     }
     if (!keys.isEmpty()) {
       deleted(range);
     }
   }
 
-  void deleteRange(RangeReader.Range range) throws RocksDBException {
-    batch.deleteRange(range.columnFamily(), range.from(), range.until());
+  void deleteRange(RangeReader.Range range) {
+    changes.add(Change.deleteRange(database.family(range), range.from(), range.until()));
     deleted(range);
   }
 
@@ -286,7 +283,7 @@ final class WriterSession implements AutoCloseable {
   }
 
   boolean isEmpty() {
-    return batch.count() == 0;
+    return changes.isEmpty();
   }
 
   /** Ranges deleted by the batch, to be compacted once it is durable. */
@@ -300,7 +297,7 @@ final class WriterSession implements AutoCloseable {
 
   /** Makes room for the next batch; the positions of the persistence ids stay. */
   void reset() {
-    batch.clear();
+    changes.clear();
     deletedRanges.clear();
     stagedWrites.clear();
     stagedSnapshots.clear();
@@ -314,7 +311,7 @@ final class WriterSession implements AutoCloseable {
   @Override
   public void close() {
     states.clear();
-    batch.close();
+
     if (mark != null) {
       mark.close();
     }

@@ -8,6 +8,9 @@
  *       tasks of {@code StoreQueue} in batches, each in a {@code WriterSession}.
  *   <li><b>Opening</b>: {@code Database}, and before it {@code DirectoryCheck}, {@code LogCheck}
  *       and {@code MarkCheck}, which find what a crash left or a disk lost.
+ *   <li><b>Segments</b>: {@code Segments} opens them after a {@code SegmentScan}; {@code
+ *       SegmentLog} appends {@code Frames}; {@code SegmentIndex} finds events; {@code
+ *       SegmentKeeper} recycles.
  *   <li><b>Checks</b> while it runs: {@code Scrub}, {@code KnownDamage}.
  *   <li><b>Space</b>: {@code FreeSpace}, {@code SpaceReclaimer}, {@code GradualDeletion}.
  *   <li><b>Bytes on disk</b>: {@code StoreKeys}, {@code RecordCodec}, {@code MetaTable}.

@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The number at the end of a batch is found wherever the log has put it. */
+@OldForm
 class BatchEndTest {
 
   private static final String UNSYNCED = "raft-actors.persistence.rocksdb.store.sync = off";

@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -55,7 +56,7 @@ class ChainTest {
     for (long at : new long[] {1, 2, 10, 11, 12, 20, 21}) {
       byte[] right = exchange(at);
       assertBroken(at);
-      put(at, right);
+      store.overwrite(1, at, right);
       assertThat(store.replay("p")).hasSize(EVENTS);
     }
   }
@@ -127,11 +128,7 @@ class ChainTest {
 
   @Test
   void deletion_isRefused_atADamagedEvent() {
-    store.change(
-        db -> {
-          db.rocks().delete(db.journal(), StoreKeys.of(1, 7));
-          return true;
-        });
+    store.lose(1, 7);
     CompletableFuture<Done> deleted =
         new RocksDbCleanup(store.system).deleteEventsTo("p", 7).toCompletableFuture();
     WriteOrderTest.assertRefused(deleted, Reason.CORRUPTED);
@@ -165,6 +162,7 @@ class ChainTest {
   }
 
   @Test
+  @OldForm
   void shortenedJournal_isRefused() {
     TestSystems.await(new RocksDbCleanup(store.system).deleteEventsTo("p", 2));
     store.change(
@@ -191,25 +189,13 @@ class ChainTest {
 
   /** Puts a whole record under a key whose predecessor is not the one that is there. */
   private byte[] exchange(long sequenceNr) {
-    byte[][] right = new byte[1][];
-    store.change(
-        db -> {
-          byte[] key = StoreKeys.of(1, sequenceNr);
-          right[0] = db.rocks().get(db.journal(), key);
-          byte[] other = RecordCodec.encode(RecordCodec.decode(right[0], key));
-          RecordCodec.seal(other, key, RecordCodec.preceding(right[0]) + 1);
-          db.rocks().put(db.journal(), key, other);
-          return true;
-        });
-    return right[0];
-  }
-
-  private void put(long sequenceNr, byte[] record) {
-    store.change(
-        db -> {
-          db.rocks().put(db.journal(), StoreKeys.of(1, sequenceNr), record);
-          return true;
-        });
+    byte[] key = StoreKeys.of(1, sequenceNr);
+    byte[] right = store.record(1, sequenceNr);
+    byte[] other =
+        store.engine.read("an event", db -> RecordCodec.encode(RecordCodec.decode(right, key)));
+    RecordCodec.seal(other, key, RecordCodec.preceding(right) + 1);
+    store.overwrite(1, sequenceNr, other);
+    return right;
   }
 
   private void assertBroken(long sequenceNr) {

@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +17,7 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
 
 /** Damage that RocksDB meets by itself, and from then on fails every write for. */
+@OldForm
 class CorruptionOnWriteTest {
 
   private static final String UNCOMPRESSED =

@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +28,7 @@ import scala.jdk.javaapi.FutureConverters;
  * Damaged files: the store refuses and names the place, and never gives a shorter history without a
  * word.
  */
+@OldForm
 class DamageTest {
 
   private static final int EVENTS = 100;

@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -149,6 +150,7 @@ class DiskFullTest {
   }
 
   @Test
+  @OldForm
   void store_opensWithATornLog_whenItsOwnDeletedFilesFillTheDisk() throws IOException {
     Path crashed = disk.root().resolve("crashed");
     try (TestStore store = new TestStore(directory, SMALL, NO_FLOOR)) {

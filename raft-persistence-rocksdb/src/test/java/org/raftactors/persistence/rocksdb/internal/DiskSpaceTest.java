@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -92,11 +93,7 @@ class DiskSpaceTest {
         store.written("p" + id, "w", 1, "a", "b", "c");
         deletions.put("p" + id, 2L);
       }
-      store.change(
-          db -> {
-            db.rocks().delete(db.journal(), StoreKeys.of(50, 2));
-            return true;
-          });
+      store.lose(50, 2);
       CompletableFuture<?> compacted =
           new RocksDbCleanup(store.system).compactEvents(deletions).toCompletableFuture();
       WriteOrderTest.assertRefused(compacted, Reason.CORRUPTED);
@@ -111,6 +108,7 @@ class DiskSpaceTest {
 
   @Test
   @DisplayName("F15: a crash between any two steps of a deletion leaves it done or not begun")
+  @OldForm
   void deletion_isDoneOrNotBegun_afterACrash() {
     String noReclaim = "raft-actors.persistence.rocksdb.store.reclaim-after = 1 TiB";
     Path before = directory.resolve("before");

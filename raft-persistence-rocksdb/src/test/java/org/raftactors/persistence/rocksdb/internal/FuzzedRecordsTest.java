@@ -185,7 +185,7 @@ class FuzzedRecordsTest {
       MetaTable.identify(db);
       MetaTable.nextId(db);
       MetaTable.entry(db, "p");
-      MetaTable.history(db);
+      MetaTable.history(db.rows());
       new KnownDamage().load(db);
     } catch (DamagedRecordException e) {
       assertThat(e.getMessage()).isNotBlank();

@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,6 +18,7 @@ import org.raftactors.persistence.rocksdb.TestSystems;
 
 /** Logs that are no longer needed: when their space is given back. */
 @Tag("long")
+@OldForm
 class GradualDeletionTest {
 
   private static final long MIB = 1 << 20;

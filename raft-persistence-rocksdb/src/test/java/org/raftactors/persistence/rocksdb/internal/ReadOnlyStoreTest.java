@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,6 +32,7 @@ import org.raftactors.persistence.rocksdb.StoreVerdict;
  * Real files, as a stop, a crash and a failing disk leave them. Each reading is checked to change
  * none.
  */
+@OldForm
 class ReadOnlyStoreTest {
 
   private static final int EVENTS = 20;
@@ -44,6 +46,7 @@ class ReadOnlyStoreTest {
         new TestStore(
             source.resolve("stopped"),
             TestStore.NO_MARKS,
+            OldForm.SETTING,
             "raft-actors.persistence.rocksdb.store.compression = none")) {
       for (int i = 1; i <= EVENTS; i++) {
         String event = "event-" + i + ":" + "x".repeat(10_000);

@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,6 +18,7 @@ import org.raftactors.persistence.rocksdb.TestSystems;
 /**
  * Deleted events between many that stay: the space comes back, but not by rewriting all for each.
  */
+@OldForm
 class ReclaimingTest {
 
   private static final int IDS = 40;

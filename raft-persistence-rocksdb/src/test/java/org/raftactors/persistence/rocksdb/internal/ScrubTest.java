@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -47,12 +48,12 @@ class ScrubTest {
   void firstDamageOfEachId_isFoundAndRemembered() {
     try (TestStore store = new TestStore(directory, SMALL_CHUNKS)) {
       write(store);
+      store.flip(1, 20);
+      store.flip(1, 30);
+      store.lose(2, 17);
+      store.flip(3, EVENTS);
       store.change(
           db -> {
-            flip(db, 1, 20);
-            flip(db, 1, 30);
-            db.rocks().delete(db.journal(), StoreKeys.of(2, 17));
-            flip(db, 3, EVENTS);
             byte[] key = StoreKeys.of(6, 9);
             byte[] snapshot = db.rocks().get(db.snapshots(), key);
             snapshot[snapshot.length - 1] ^= 1;
@@ -95,6 +96,7 @@ class ScrubTest {
 
   @Test
   @DisplayName("F7: damage in a data file that nobody reads is found by the scrub")
+  @OldForm
   void damageInADataFile_isFound() {
     String uncompressed = "raft-actors.persistence.rocksdb.store.compression = none";
     try (TestStore store = new TestStore(directory, uncompressed)) {
@@ -118,11 +120,7 @@ class ScrubTest {
     Path image = directory.resolve("image");
     try (TestStore store = new TestStore(directory.resolve("store"))) {
       write(store);
-      store.change(
-          db -> {
-            flip(db, 4, 7);
-            return true;
-          });
+      store.flip(4, 7);
       TestStore.crashImage(directory.resolve("store"), image);
       assertThat(store.engine.scrubProgress()).isEmpty();
     }
@@ -146,7 +144,7 @@ class ScrubTest {
       for (int i = 1; i <= 20; i++) {
         store.written("p", "w", i, "x".repeat(100_000));
       }
-      TestStore.crashImage(directory.resolve("store"), image);
+      store.image(image);
     }
     String slow = "raft-actors.persistence.rocksdb.store.scrub-bytes-per-second=64 KiB";
     try (TestStore store = new TestStore(image, SMALL_CHUNKS, slow)) {
@@ -233,12 +231,5 @@ class ScrubTest {
     TestSystems.await(
         FutureConverters.asJava(snapshots.save(SnapshotMetadata.apply("snap", 9, 1), "state"))
             .thenApply(nothing -> true));
-  }
-
-  private static void flip(Database db, long id, long sequenceNr) throws RocksDBException {
-    byte[] key = StoreKeys.of(id, sequenceNr);
-    byte[] record = db.rocks().get(db.journal(), key);
-    record[record.length - 1] ^= 1;
-    db.rocks().put(db.journal(), key, record);
   }
 }

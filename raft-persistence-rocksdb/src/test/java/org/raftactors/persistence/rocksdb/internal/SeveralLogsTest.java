@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +21,7 @@ import org.raftactors.persistence.rocksdb.TestSystems;
 import org.rocksdb.FlushOptions;
 
 /** Damage when two write-ahead logs are alive, because one column family still needs the older. */
+@OldForm
 class SeveralLogsTest {
 
   private static final int EVENTS = 100;

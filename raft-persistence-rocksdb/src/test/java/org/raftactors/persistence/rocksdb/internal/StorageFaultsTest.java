@@ -77,6 +77,9 @@ class StorageFaultsTest {
       }
       store.change(
           db -> {
+            if (db.segments() != null) {
+              return true; // SegmentPowerCutTest shows the syncs of segments.
+            }
             // "Cumulative WAL: 22 writes, 22 syncs, ...": RocksDB synced each of them.
             String stats = db.rocks().getProperty("rocksdb.dbstats");
             String[] figures = stats.split("Cumulative WAL: ", -1)[1].split("[ ,]+", -1);
@@ -132,14 +135,7 @@ class StorageFaultsTest {
   void damagedLastEvent_isFound_beforeARecoveryBegins() {
     try (TestStore store = new TestStore(directory)) {
       store.written("p", "w", 1, "a", "b", "vote");
-      store.change(
-          db -> {
-            byte[] key = StoreKeys.of(1, 3);
-            byte[] record = db.rocks().get(db.journal(), key);
-            record[record.length - 1] ^= 1;
-            db.rocks().put(db.journal(), key, record);
-            return true;
-          });
+      store.flip(1, 3);
     }
     try (TestStore store = new TestStore(directory)) {
       assertThatThrownBy(() -> store.highest("p")).hasMessageContaining("sequence number 3");

@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -25,6 +26,7 @@ class StorePurgeTest {
   @TempDir Path directory;
 
   @Test
+  @OldForm
   void deletedEvents_leaveTablesLogsAndTrash() throws IOException {
     String slowly = "raft-actors.persistence.rocksdb.store.delete-bytes-per-second = 4 MiB";
     try (TestStore store = new TestStore(directory, PLAIN, slowly)) {
@@ -32,17 +34,18 @@ class StorePurgeTest {
       store.flush();
       store.written("a", "w", 2, "secret", "kept");
       TestSystems.await(new RocksDbCleanup(store.system).deleteEventsTo("a", 2));
-      assertThat(filesWith("secret")).anyMatch(name -> name.endsWith(".sst"));
-      assertThat(filesWith("secret")).anyMatch(name -> name.endsWith(".log"));
+      assertThat(TestStore.filesWith(directory, "secret")).anyMatch(name -> name.endsWith(".sst"));
+      assertThat(TestStore.filesWith(directory, "secret")).anyMatch(name -> name.endsWith(".log"));
 
       purge(store);
 
-      assertThat(filesWith("secret")).isEmpty();
+      assertThat(TestStore.filesWith(directory, "secret")).isEmpty();
       assertThat(store.replay("a")).containsExactly("kept");
     }
   }
 
   @Test
+  @OldForm
   void deletedEvent_leavesTheFiles_afterItsMarkerWasDropped() throws IOException {
     try (TestStore store = new TestStore(directory, PLAIN)) {
       store.written("a", "w", 1, "secret", "kept");
@@ -60,7 +63,7 @@ class StorePurgeTest {
 
       purge(store);
 
-      assertThat(filesWith("secret")).isEmpty();
+      assertThat(TestStore.filesWith(directory, "secret")).isEmpty();
       assertThat(store.replay("a")).containsExactly("kept");
     }
   }
@@ -68,19 +71,5 @@ class StorePurgeTest {
   private static void purge(TestStore store) {
     Supplier<String> purge = new RocksDbCleanup(store.system).purge();
     await().atMost(TestSystems.CEILING).until(() -> purge.get().isEmpty());
-  }
-
-  private List<String> filesWith(String text) throws IOException {
-    List<String> found = new ArrayList<>();
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.toList()) {
-        if (new String(Files.readAllBytes(file), ISO_8859_1).contains(text)) {
-          found.add(file.getFileName().toString());
-        }
-      }
-    } catch (NoSuchFileException justDeleted) {
-      return filesWith(text);
-    }
-    return found;
   }
 }

@@ -1,5 +1,8 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import java.util.Objects;
+import org.rocksdb.RocksDBException;
+import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -110,6 +113,114 @@ final class TestStore implements AutoCloseable {
         });
   }
 
+  /** Ends the active segment, if there are segments, so that no start replays its frames. */
+  void checkpoint() {
+    withKeeper(SegmentKeeper::settle);
+  }
+
+  /** Lets the keeper of the segments find the store quiet. */
+  void letMinutesPass() {
+    withKeeper(
+        keeper -> {
+          for (int i = 0; i < 100; i++) {
+            keeper.step(System.nanoTime() + i * SegmentKeeper.PERIOD);
+          }
+        });
+  }
+
+  private interface KeeperWork {
+    void run(SegmentKeeper keeper) throws RocksDBException, DamagedRecordException;
+  }
+
+  private void withKeeper(KeeperWork work) {
+    change(
+        db -> {
+          Segments segments = db.segments();
+          if (segments != null) {
+            work.run(segments.keeper());
+          }
+          return true;
+        });
+  }
+
+  /** Copies the files as a crash would leave them, while no work in the background changes them. */
+  Path image(Path target) {
+    TestSystems.await(engine.reclaimer().settled());
+    change(
+        db -> {
+          Segments segments = db.segments();
+          synchronized (segments == null ? db : segments.keeper()) {
+            db.rocks().pauseBackgroundWork();
+            crashImage(engine.directory(), target);
+            db.rocks().continueBackgroundWork();
+          }
+          return true;
+        });
+    return target;
+  }
+
+  /** Returns the stored bytes of an event. */
+  byte[] record(long id, long sequenceNr) {
+    return engine.read("an event", db -> Objects.requireNonNull(db.events().get(id, sequenceNr)));
+  }
+
+  /** Puts other bytes in the place of an event, in its segment or its row. */
+  void overwrite(long id, long sequenceNr, byte[] record) {
+    checkpoint();
+    change(
+        db -> {
+          Optional<Path> file = db.events().segmentOf(id, sequenceNr);
+          if (file.isEmpty()) {
+            db.rocks().put(db.journal(), StoreKeys.of(id, sequenceNr), record);
+            return true;
+          }
+          Run run =
+              Objects.requireNonNull(db.segments()).index().runs(id, sequenceNr, sequenceNr).get(0);
+          try (var out =
+              new LocalFiles(db.directory())
+                  .open(SegmentDirectory.name(run.generation), SegmentFiles.Mode.WRITE)) {
+            for (int i = 0; i < record.length; i++) {
+              long at = run.offset(sequenceNr) + i;
+              out.write(
+                  ByteBuffer.wrap(new byte[] {record[i]}),
+                  at + (at / Stamp.BODY + 1) * Stamp.LENGTH);
+            }
+          }
+          return true;
+        });
+  }
+
+  /** Changes the last bit of an event. */
+  void flip(long id, long sequenceNr) {
+    byte[] record = record(id, sequenceNr);
+    record[record.length - 1] ^= 1;
+    overwrite(id, sequenceNr, record);
+  }
+
+  /** Removes the row of an event, or zeroes its place in its segment. */
+  void lose(long id, long sequenceNr) {
+    overwrite(id, sequenceNr, new byte[record(id, sequenceNr).length]);
+    change(
+        db -> {
+          db.rocks().delete(db.journal(), StoreKeys.of(id, sequenceNr));
+          return true;
+        });
+  }
+
+  static List<String> filesWith(Path directory, String text) throws IOException {
+    List<String> found = new ArrayList<>();
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path file : files.toList()) {
+        if (new String(Files.readAllBytes(file), ISO_8859_1).contains(text)) {
+          found.add(file.getFileName().toString());
+        }
+      }
+    } catch (NoSuchFileException justDeleted) {
+      return filesWith(directory, text);
+    }
+    return found;
+  }
+
   /** Does something and closes the store. */
   void closeAfter(Consumer<TestStore> action) {
     try (this) {
@@ -178,8 +289,22 @@ final class TestStore implements AutoCloseable {
     return new Tagged(event, Set.of(RocksDbWriteHints.RESERVED));
   }
 
-  /** Cuts bytes off the end of the largest log. */
+  /** Cuts bytes off the end of the largest log, or undoes the last block of the first segment. */
   static void cutLog(Path directory, int bytes) throws IOException {
+    Path segment = directory.resolve(SegmentDirectory.name(1));
+    if (Files.exists(segment)) {
+      ByteBuffer blocks = ByteBuffer.wrap(Files.readAllBytes(segment));
+      int last = 0;
+      while (blocks.getLong((last + 1) * Stamp.BLOCK) != 0) {
+        last++;
+      }
+      try (ReadOnlyStore store = ReadOnlyStore.open(directory, directory)) {
+        new Stamp(0, 0, 0, 0, 1, 0)
+            .write(blocks.slice(last * Stamp.BLOCK, Stamp.BLOCK), store.storeId(), last);
+      }
+      Files.write(segment, blocks.array());
+      return;
+    }
     try (SeekableByteChannel channel =
         Files.newByteChannel(largest(directory, ".log"), StandardOpenOption.WRITE)) {
       channel.truncate(channel.size() - bytes);

@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +24,7 @@ import org.raftactors.persistence.rocksdb.TestSystems;
  * Remains of the write that was under way at a power cut: a file system may have stored its length
  * but not all of its pages, which are zeros then, or what was on the disk before.
  */
+@OldForm
 class TornLogTest {
 
   private static final int PAGE = 4096;

@@ -1,0 +1,69 @@
+package org.raftactors.persistence.rocksdb.internal;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.persistence.rocksdb.internal.Rows.Family;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
+
+/** The rows of an open RocksDB database, whose flushes must be atomic if it has segments. */
+record RocksRows(RocksDB db, List<ColumnFamilyHandle> handles) implements Rows {
+
+  /** More than a batch needs for the kind and the lengths of one change. */
+  private static final int OVERHEAD = 16;
+
+  @Override
+  public byte @Nullable [] get(Family family, byte[] key) throws RocksDBException {
+    return db.get(handles.get(family.number), key);
+  }
+
+  @Override
+  public void scan(
+      Family family,
+      byte[] from,
+      byte[] until,
+      boolean descending,
+      long readAhead,
+      RangeReader.Visitor visitor)
+      throws RocksDBException, DamagedRecordException {
+    RangeReader.Range range = new RangeReader.Range(handles.get(family.number), from, until);
+    RangeReader.scan(db, range, readAhead, descending, visitor);
+  }
+
+  @Override
+  public void write(List<Change> changes) throws RocksDBException {
+    try (WriteOptions withoutLog = new WriteOptions().setDisableWAL(true)) {
+      write(withoutLog, changes);
+    }
+  }
+
+  void write(WriteOptions options, List<Change> changes) throws RocksDBException {
+    long bytes = OVERHEAD;
+    for (Change change : changes) {
+      bytes += (long) OVERHEAD + change.key().length + change.value().length;
+    }
+    try (WriteBatch batch = new WriteBatch((int) Math.min(bytes, Integer.MAX_VALUE))) {
+      for (Change change : changes) {
+        ColumnFamilyHandle family = handles.get(change.family().number);
+        switch (change.kind()) {
+          case EVENT, PUT -> batch.put(family, change.key(), change.value());
+          case DELETE -> batch.delete(family, change.key());
+          case DELETE_RANGE -> batch.deleteRange(family, change.key(), change.value());
+          default -> {} // A trim concerns only the index.
+        }
+      }
+      db.write(options, batch);
+    }
+  }
+
+  @Override
+  public void flush() throws RocksDBException {
+    try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
+      db.flush(options, handles);
+    }
+  }
+}

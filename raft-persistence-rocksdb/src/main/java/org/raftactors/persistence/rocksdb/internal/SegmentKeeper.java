@@ -1,0 +1,311 @@
+package org.raftactors.persistence.rocksdb.internal;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.raftactors.persistence.rocksdb.internal.IndexRows.Sealed;
+import org.raftactors.persistence.rocksdb.internal.Rows.Family;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Does the work on segments that the writer must not wait for. It prepares the spare segment, makes
+ * checkpoints, moves the last events of sparse segments into plain rows, and frees the files.
+ *
+ * <p>Segments grow while they fill quickly, and shrink when the store is quiet. The unused space in
+ * full segments stays below {@code reclaim-after} or the size of their events, whichever is more. A
+ * quiet store, or a store that is short of space, allows only a quarter of its events' size.
+ *
+ * <p>A crash after any step loses nothing, because a file is freed only after RocksDB has flushed
+ * the rows that replace it. One thread at a time works here, usually the keeper's own thread.
+ */
+final class SegmentKeeper {
+
+  private static final long PAUSE = TimeUnit.SECONDS.toNanos(1);
+
+  /** The next segment is larger if half of a segment has filled up within this time. */
+  private static final long FAST = TimeUnit.SECONDS.toNanos(5);
+
+  /** A store is quiet if it has written less than a quarter of a segment within this time. */
+  static final long PERIOD = TimeUnit.MINUTES.toNanos(1);
+
+  private static final int MOVED_AT_ONCE = 1 << 20;
+
+  private record Freed(String name, long size) {}
+
+  private final SegmentDirectory directory;
+  private final Rows rows;
+  private final SegmentIndex index;
+  private final SegmentLog log;
+  private final SegmentLimits limits;
+  private final List<Freed> freed = new ArrayList<>();
+  private volatile boolean stopped;
+
+  private long now;
+  private long nextSize;
+  private long activeSince;
+  private long periodSince;
+  private long writtenBefore;
+  private long deleteAt;
+  private boolean quiet;
+
+  /** Earlier segments may hold what a purge must remove, so their files are not reused. */
+  private long reusableFrom;
+
+  SegmentKeeper(
+      SegmentDirectory directory,
+      Rows rows,
+      SegmentIndex index,
+      SegmentLog log,
+      SegmentLimits limits,
+      long now) {
+    this.directory = directory;
+    this.rows = rows;
+    this.index = index;
+    this.log = log;
+    this.limits = limits;
+    this.nextSize = limits.smallest();
+    this.now = now;
+    this.activeSince = now;
+    this.periodSince = now;
+    this.deleteAt = now;
+  }
+
+  /** Works until it is stopped or fails. */
+  void run() {
+    try {
+      while (!stopped) {
+        LockSupport.parkNanos(step(System.nanoTime()));
+      }
+    } catch (RocksDBException | DamagedRecordException | RuntimeException | Error e) {
+      log.fail(e);
+    }
+  }
+
+  /** Makes a move in progress end soon. */
+  void stop() {
+    stopped = true;
+  }
+
+  /** Does what is due, and returns the nanoseconds until more may be due. */
+  synchronized long step(long nanoTime) throws RocksDBException, DamagedRecordException {
+    log.rethrow();
+    now = nanoTime;
+    shrinkIfQuiet();
+    boolean unflushed = keepUp();
+    long usable = directory.files().usableBytes();
+    boolean isShort = usable < limits.minFreeDisk();
+    List<Sealed> due = dueSegments(quiet || isShort, usable);
+    if (!due.isEmpty()) {
+      free(due);
+    } else if (unflushed) {
+      rows.flush();
+    }
+    long pause = deleteSurplus(isShort);
+    return due.isEmpty() ? pause : 0;
+  }
+
+  private void shrinkIfQuiet() throws RocksDBException {
+    if (now - periodSince >= PERIOD) {
+      long recent = log.writtenBytes() - writtenBefore;
+      writtenBefore += recent;
+      periodSince = now;
+      quiet = recent < log.size() / 4;
+      if (quiet) {
+        nextSize = limits.sizeFor(recent);
+        if (log.size() > nextSize) {
+          renew(nextSize);
+        }
+      }
+    }
+  }
+
+  /** Does what the writer needs to go on. Tells whether a checkpoint waits for its flush. */
+  private boolean keepUp() throws RocksDBException, DamagedRecordException {
+    List<SegmentLog.Full> full = log.takeFull();
+    if (!full.isEmpty()) {
+      activeSince = now;
+    }
+    if (log.wantsSpare()) {
+      prepareSpare();
+    }
+    for (SegmentLog.Full each : full) {
+      index.checkpoint(each.segment(), each.history());
+    }
+    index.applyTrims();
+    return !full.isEmpty();
+  }
+
+  private void prepareSpare() {
+    if (now - activeSince < FAST) {
+      nextSize = limits.sizeFor(4 * log.usedBytes());
+      quiet = false;
+    }
+    requireActiveFile();
+    long next = log.generation() + 1;
+    Optional<Freed> reusable = freed.stream().filter(this::fits).findFirst();
+    if (reusable.isPresent()) {
+      freed.remove(reusable.get());
+      directory.adopt(reusable.get().name(), next);
+    } else {
+      boolean hasRoom = directory.files().usableBytes() - limits.minFreeDisk() > 2 * nextSize;
+      directory.create(next, hasRoom ? nextSize : limits.smallest());
+    }
+    log.spareIsReady();
+  }
+
+  private void renew(long bytes) throws RocksDBException {
+    requireActiveFile();
+    log.renew(bytes);
+  }
+
+  /** Fails if the volume has gone, so that no segment is created in its mount point. */
+  private void requireActiveFile() {
+    long unused = directory.size(log.generation());
+  }
+
+  private boolean fits(Freed file) {
+    return file.size() >= nextSize && file.size() <= 2 * nextSize;
+  }
+
+  /** Returns the segments without events, or else the sparsest segment if too much is unused. */
+  private List<Sealed> dueSegments(boolean thrifty, long usable) {
+    List<Sealed> empty = index.sealed().stream().filter(each -> each.live() <= 0).toList();
+    long live = index.sealed().stream().mapToLong(Sealed::live).sum();
+    long unused = index.sealed().stream().mapToLong(this::cost).sum() - live;
+    if (!empty.isEmpty()
+        || unused <= (thrifty ? live / 4 : Math.max(live, limits.reclaimAfter()))) {
+      return empty;
+    }
+    return index.sealed().stream()
+        .min(Comparator.comparingDouble(each -> (double) each.live() / cost(each)))
+        .filter(each -> 2 * each.live() < usable)
+        .stream()
+        .toList();
+  }
+
+  /** A small segment counts as larger than it is, which bounds the number of files. */
+  private long cost(Sealed segment) {
+    return Math.max(segment.size(), limits.largest() / 8);
+  }
+
+  private void free(List<Sealed> segments) throws RocksDBException, DamagedRecordException {
+    for (Sealed segment : segments) {
+      if (!move(segment.generation())) {
+        return;
+      }
+    }
+    index.release(segments);
+    for (Sealed segment : segments) {
+      String name = SegmentDirectory.name(segment.generation());
+      if (segment.generation() < reusableFrom) {
+        directory.files().delete(name);
+      } else {
+        Freed file = new Freed(name + GradualDeletion.SUFFIX, segment.size());
+        directory.files().rename(name, file.name());
+        freed.add(file);
+      }
+    }
+  }
+
+  /**
+   * Copies the events of a segment into plain rows, and tells whether it came to the end. A damaged
+   * record is copied as it is, so that its readers still find the damage.
+   */
+  private boolean move(long generation) throws RocksDBException, DamagedRecordException {
+    ByteBuffer keys = index.keysOf(generation);
+    List<Change> changes = new ArrayList<>();
+    long bytes = 0;
+    try (SegmentReader in = new SegmentReader(directory, generation)) {
+      while (keys.hasRemaining() && !stopped) {
+        byte[] key = StoreKeys.of(keys.getLong(), keys.getLong());
+        byte[] value = rows.get(Family.INDEX, key);
+        if (value != null) {
+          Run run = Run.decode(key, value);
+          for (long sequenceNr = run.first; sequenceNr <= run.last(); sequenceNr++) {
+            byte[] record = run.read(in, sequenceNr, run.last());
+            changes.add(Change.put(Family.JOURNAL, StoreKeys.of(run.id, sequenceNr), record));
+            bytes += record.length;
+            if (bytes >= MOVED_AT_ONCE) {
+              write(changes);
+              bytes = 0;
+            }
+          }
+          changes.addAll(index.remove(run));
+        }
+        if (log.wantsSpare()) {
+          write(changes);
+          if (keepUp()) {
+            rows.flush();
+          }
+        }
+      }
+    }
+    write(changes);
+    return !keys.hasRemaining();
+  }
+
+  private void write(List<Change> changes) throws RocksDBException {
+    if (!changes.isEmpty()) {
+      rows.write(changes);
+      changes.clear();
+    }
+  }
+
+  /** Deletes a freed file that will not be reused, at the rate of the settings. */
+  private long deleteSurplus(boolean isShort) {
+    long waiting = freed.stream().mapToLong(Freed::size).sum();
+    Optional<Freed> surplus = freed.stream().filter(file -> !fits(file)).findFirst();
+    if (surplus.isEmpty() && (quiet || isShort || waiting > limits.pool())) {
+      surplus = freed.stream().findFirst();
+    }
+    if (surplus.isEmpty()) {
+      return PAUSE;
+    }
+    if (now - deleteAt < 0 && !isShort && waiting <= 4 * limits.pool()) {
+      return Math.min(PAUSE, deleteAt - now);
+    }
+    freed.remove(surplus.get());
+    directory.files().delete(surplus.get().name());
+    deleteAt = now + surplus.get().size() * PAUSE / limits.deleteBytesPerSecond();
+    return 0;
+  }
+
+  /** Leaves nothing for a start to replay, and no freed file. */
+  synchronized void settle() throws RocksDBException, DamagedRecordException {
+    log.rethrow();
+    deleteFreed();
+    if (log.usedBytes() > 0) {
+      renew(limits.smallest());
+    }
+    if (keepUp()) {
+      rows.flush();
+    }
+  }
+
+  private void deleteFreed() {
+    freed.clear();
+    directory.deleteUnused();
+  }
+
+  /** Moves all earlier events into plain rows, and durably deletes every file that has held any. */
+  synchronized void moveAll() throws RocksDBException, DamagedRecordException {
+    log.rethrow();
+    deleteFreed();
+    renew(limits.smallest());
+    reusableFrom = log.generation();
+    keepUp();
+    for (Sealed segment : List.copyOf(index.sealed())) {
+      if (segment.generation() < reusableFrom) {
+        free(List.of(segment));
+      }
+    }
+    if (stopped) {
+      throw StoreErrors.closed(directory.files().directory());
+    }
+    directory.files().syncNames();
+  }
+}

@@ -1,0 +1,44 @@
+package org.raftactors.persistence.rocksdb.internal;
+
+import org.raftactors.persistence.rocksdb.OldForm;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Nested;
+
+/** Runs the tests that hold for both forms on a store that keeps its log in RocksDB. */
+@OldForm
+@Tag("long")
+class OldFormTest {
+
+  @Nested
+  class OldChain extends ChainTest {}
+
+  @Nested
+  class OldCleanup extends CleanupTest {}
+
+  @Nested
+  class OldDiskFull extends DiskFullTest {}
+
+  @Nested
+  class OldDiskSpace extends DiskSpaceTest {}
+
+  @Nested
+  class OldHighWaterMark extends HighWaterMarkTest {}
+
+  @Nested
+  class OldOpening extends OpeningTest {}
+
+  @Nested
+  class OldPowerCut extends PowerCutTest {}
+
+  @Nested
+  class OldScrub extends ScrubTest {}
+
+  @Nested
+  class OldStorageFaults extends StorageFaultsTest {}
+
+  @Nested
+  class OldWriteFailure extends WriteFailureTest {}
+
+  @Nested
+  class OldWriteOrder extends WriteOrderTest {}
+}
