@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.tour;
 
+import org.raftactors.cluster.nodesim.network.Network.Port;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -208,7 +209,8 @@ record ChangeStops(Visit visit, Writes writes) {
     writes.applied(opening, user, () -> session.propose(key, opening.command()));
     Set<String> nodes = new TreeSet<>();
     visit.site().machines().forEach(each -> nodes.add(each.name()));
-    Network.Fault deaf = Network.Fault.cut(nodes, Set.of(user.host()));
+    // A short cut would only hold the answers back.
+    var deaf = new Network.Fault(nodes, Set.of(user.host()), Set.of(Port.values()), 0.999, 0);
     Writes.Write inSession = writes.to(key);
     Writes.Write withId = writes.to(key);
     RequestId id = RequestId.of(withId.entry());
