@@ -62,7 +62,8 @@ class UnsupportedVersionsTest {
   @Test
   void replicatedJournal_refusesANodeButNoClient_withPekko11() throws Exception {
     var pekko = new OtherPekko("1.1.5", "nothing is hidden");
-    assertThat(start(pekko, "system")).isEqualTo(OF_JOURNAL.formatted("1.1.5"));
+    assertThat(start(pekko, "system with journal")).isEqualTo(OF_JOURNAL.formatted("1.1.5"));
+    assertThat(start(pekko, "system")).isEqualTo("started");
     assertThat(start(pekko, "journal's client")).isEqualTo("started");
     assertThat(start(pekko, "journal's queries")).isEqualTo(OF_JOURNAL.formatted("1.1.5"));
     assertThat(directory).isEmptyDirectory();
@@ -111,7 +112,7 @@ class UnsupportedVersionsTest {
               JOURNAL + "mode",
               part.startsWith("journal's") ? "client" : "alone",
               JOURNAL + "start-with-actor-system",
-              false);
+              part.equals("system with journal"));
       Config config =
           ConfigFactory.parseMap(own).withFallback(ConfigFactory.defaultReference(loader));
       try {

@@ -7,6 +7,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Extension;
 import org.raftactors.journal.pekko.JournalVersions;
 import org.raftactors.journal.pekko.SingletonProxies;
+import org.raftactors.pekko.Versions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,9 +27,14 @@ public final class Starter extends AbstractExtensionId<Starter> implements Exten
 
   @Override
   public Starter createExtension(ExtendedActorSystem system) {
-    JournalVersions.require(system);
-    JournalVersions.warnIfTooOld(system);
     Config config = system.settings().config();
+    if (config.getBoolean(START)) {
+      JournalVersions.require(system);
+      JournalVersions.warnIfTooOld(system);
+    } else {
+      // The module may only be on the class path. A plugin that is used checks at its own start.
+      Versions.require(system);
+    }
     SettingMistakes.in(config).forEach(LOG::warn);
     if (system.settings().HasCluster()) {
       SingletonProxies.start(system);
