@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.tour;
 
-import org.raftactors.cluster.nodesim.network.Network.Port;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,6 +38,7 @@ import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.monitoring.Monitor;

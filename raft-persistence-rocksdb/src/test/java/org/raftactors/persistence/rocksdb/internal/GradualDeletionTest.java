@@ -1,6 +1,5 @@
 package org.raftactors.persistence.rocksdb.internal;
 
-import org.raftactors.persistence.rocksdb.OldForm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -14,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.persistence.rocksdb.OldForm;
 import org.raftactors.persistence.rocksdb.TestSystems;
 
 /** Logs that are no longer needed: when their space is given back. */

@@ -1,12 +1,12 @@
 package org.raftactors.persistence.rocksdb.internal;
 
-import java.util.List;
 import java.util.ArrayList;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.NavigableMap;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.internal.Rows.Family;

@@ -1,8 +1,8 @@
 package org.raftactors.persistence.rocksdb.internal;
 
-import org.raftactors.persistence.rocksdb.OldForm;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.raftactors.persistence.rocksdb.OldForm;
 
 /** Runs the tests that hold for both forms on a store that keeps its log in RocksDB. */
 @OldForm

@@ -1,20 +1,21 @@
 package org.raftactors.persistence.rocksdb.internal;
 
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.Arrays;
-import java.util.SplittableRandom;
-import org.raftactors.persistence.rocksdb.RocksDbStoreException;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
-import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.DisplayName;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
+import org.raftactors.persistence.rocksdb.RocksDbStoreException;
+import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.internal.StoreSettings.Form;
 
 /** Damaged, missing and outdated segments, which must be noticed even without a high-water mark. */

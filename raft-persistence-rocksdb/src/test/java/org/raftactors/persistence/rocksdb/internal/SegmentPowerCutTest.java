@@ -1,19 +1,20 @@
 package org.raftactors.persistence.rocksdb.internal;
 
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
-import java.util.TreeSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.rocksdb.RocksDBException;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.DisplayName;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.internal.ModelFiles.Fate;
 import org.raftactors.persistence.rocksdb.internal.StoreSettings.Form;
+import org.rocksdb.RocksDBException;
 
 /**
  * Cuts the power after every operation on the segments and on RocksDB, and at every block that is

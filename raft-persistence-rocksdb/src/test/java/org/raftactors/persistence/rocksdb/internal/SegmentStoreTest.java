@@ -1,29 +1,30 @@
 package org.raftactors.persistence.rocksdb.internal;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.time.Duration;
-import java.util.List;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
-import java.util.stream.LongStream;
-import java.util.concurrent.CompletableFuture;
-import org.raftactors.persistence.rocksdb.StoreVerdict;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore;
-import org.raftactors.persistence.rocksdb.RocksDbCleanup;
-import org.raftactors.persistence.rocksdb.TestSystems;
-import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.DisplayName;
-import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.persistence.rocksdb.ReadOnlyStore;
+import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
+import org.raftactors.persistence.rocksdb.RocksDbCleanup;
+import org.raftactors.persistence.rocksdb.StoreVerdict;
+import org.raftactors.persistence.rocksdb.TestSystems;
 
 /** A real store with segments: its files, its forms, and the readers of its directory. */
 class SegmentStoreTest {

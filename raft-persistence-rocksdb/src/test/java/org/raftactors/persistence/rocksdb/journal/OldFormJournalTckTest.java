@@ -1,9 +1,9 @@
 package org.raftactors.persistence.rocksdb.journal;
 
-import org.raftactors.persistence.rocksdb.TestSystems;
-import org.raftactors.persistence.rocksdb.OldForm;
 import org.apache.pekko.persistence.CapabilityFlag;
 import org.apache.pekko.persistence.japi.journal.JavaJournalSpec;
+import org.raftactors.persistence.rocksdb.OldForm;
+import org.raftactors.persistence.rocksdb.TestSystems;
 
 /** Pekko's own test of a journal plugin, on a store that keeps its log in RocksDB. */
 public class OldFormJournalTckTest extends JavaJournalSpec {
