@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -129,11 +130,15 @@ class SegmentPowerCutTest {
     }
   }
 
+  private <T> T anyOf(T[] choices) {
+    return choices[random.nextInt(choices.length)];
+  }
+
   private void cutEverywhere(ModelledStore store, boolean isFirst)
       throws RocksDBException, DamagedRecordException {
-    List<java.util.function.IntFunction<Fate>> outcomes = new ArrayList<>();
+    List<IntFunction<Fate>> outcomes = new ArrayList<>();
     outcomes.add(block -> Fate.LOST);
-    outcomes.add(block -> Fate.values()[random.nextInt(Fate.values().length)]);
+    outcomes.add(block -> anyOf(Fate.values()));
     for (int i = isFirst ? store.files.unsyncedBlocks() - 1 : -1; i >= 0; i--) {
       int at = i;
       outcomes.add(block -> block <= at ? Fate.STORED : Fate.LOST);
@@ -167,7 +172,7 @@ class SegmentPowerCutTest {
       seen.add("second cut");
       watch(store, false);
     }
-    int batch = store.open(Form.values()[random.nextInt(Form.values().length)]);
+    int batch = store.open(anyOf(Form.values()));
     assertThat(view.end().position().batch()).isEqualTo(batch);
     if (store.sync) {
       assertThat(batch).isGreaterThanOrEqualTo(acknowledged);
