@@ -20,7 +20,8 @@ import org.raftactors.link.ReplicaLinks;
  * remoting, where {@code WriteLink} and others adapt to the speed of the network.
  *
  * <p>Requests and their answers use different connections. Each node therefore tells the other node
- * in its hellos when its own connection stalls or closes.
+ * in its hellos when its own connection stalls or breaks. A connection that closes in order takes
+ * no new messages, and casts no doubt on the messages that it has carried.
  */
 public final class ClientLink {
 
@@ -35,7 +36,7 @@ public final class ClientLink {
 
     /** Tells whether requests or answers may have been lost. Once true, it stays true. */
     public boolean isBroken() {
-      return !carrier.isOpen() || breaksThere != breaksBefore;
+      return carrier.isBroken() || breaksThere != breaksBefore;
     }
 
     public boolean isSound() {
@@ -43,7 +44,7 @@ public final class ClientLink {
     }
 
     public boolean hasRoomForCommands(long bytes) {
-      return unanswered.get() + bytes <= COMMAND_BYTES.get();
+      return !carrier.isClosing() && unanswered.get() + bytes <= COMMAND_BYTES.get();
     }
 
     /**
@@ -58,7 +59,8 @@ public final class ClientLink {
     /** Sends a read or an answer, and returns false instead if too much would wait. */
     public boolean offer(ActorRef<?> recipient, Object message) {
       ClientFrame frame = frame(recipient, message);
-      boolean fits = carrier.pendingBytes() + frame.message().length <= PENDING_BYTES;
+      boolean fits =
+          !carrier.isClosing() && carrier.pendingBytes() + frame.message().length <= PENDING_BYTES;
       if (fits) {
         carrier.send(frame);
       }
@@ -141,13 +143,16 @@ public final class ClientLink {
     }
     boolean isClosed = !carrier.isOpen();
     boolean isDoubtful = !isClosed && carrier.isDoubtful();
-    hasNews |= isClosed || isDoubtful != stalls;
+    boolean isBroken = isClosed && carrier.isBroken();
+    hasNews |= isBroken || isDoubtful != stalls;
     stalls = isDoubtful;
     if (isClosed) {
       carrier = null;
+    }
+    if (isBroken) {
       breaks++;
     }
-    if (isClosed || isDoubtful) {
+    if (isBroken || isDoubtful) {
       restUntil = clock.getAsLong() + REST;
     }
   }

@@ -45,7 +45,7 @@ public final class ClientLinks implements Extension {
    *
    * @param version the newest {@link ClientFrame} that the sender reads
    * @param address at which the sender takes links
-   * @param breaks the number of its connections to the receiver that have closed, perhaps with
+   * @param breaks the number of its connections to the receiver that have broken, perhaps with
    *     answers
    * @param stalls true if its present connection to the receiver is doubtful
    */

@@ -30,6 +30,11 @@ final class InboundLink implements SocketReader, Channel {
 
   private static final int BUFFER_BYTES = 256 << 10;
 
+  private static final byte PONG = 0;
+
+  /** Answers a ping, and asks the sender to close the link. Releases up to 0.3.0 ignore that. */
+  static final byte PONG_OUTDATED = 1;
+
   private final Wire wire;
   private final long maxFrameBytes;
   private final LongFrames longFrames;
@@ -45,6 +50,7 @@ final class InboundLink implements SocketReader, Channel {
 
   private int filled;
   private boolean pinged;
+  private boolean isForReplicas;
 
   /**
    * A link whose greeting was right.
@@ -176,6 +182,7 @@ final class InboundLink implements SocketReader, Channel {
       clients.accept(decoded);
       return;
     }
+    isForReplicas = true;
     PeerMessage message;
     try {
       message = PeerFrames.decode(frame);
@@ -195,10 +202,12 @@ final class InboundLink implements SocketReader, Channel {
       return;
     }
     pinged = false;
-    if (wire.isOutdated()) {
+    boolean isOutdated = wire.isOutdated();
+    // Replicas send again what is lost. Clients cannot, so their node must close the link itself.
+    if (isOutdated && isForReplicas) {
       throw new IOException("this node has a new certificate");
     }
-    if (wire.write(pong.clear()) == 0 || !wire.flush()) {
+    if (wire.write(pong.clear().put(0, isOutdated ? PONG_OUTDATED : PONG)) == 0 || !wire.flush()) {
       throw new IOException("the other side does not read the answers to its pings");
     }
   }

@@ -272,7 +272,7 @@ final class LinkLoop implements Runnable {
       throw new IOException("the other side has closed it");
     }
     if (read > 0) {
-      link.heard(connection);
+      link.heard(connection, pongs.get(read - 1));
     }
   }
 
@@ -413,10 +413,11 @@ final class LinkLoop implements Runnable {
     }
     for (OutboundLink link : new ArrayList<>(connected)) {
       Connection connection = link.current();
-      if (connection != null && link.isSilent(connection, now, timeout)) {
+      if (connection != null && link.isDueForRenewal(connection, now)) {
+        end(link, connection, new IOException("one of the two nodes has a new certificate"));
+      } else if (connection != null && link.isSilent(connection, now, timeout)) {
+        link.discardUnsent(connection);
         end(link, connection, new IOException("no answer for " + settings.timeout()));
-      } else if (connection != null && connection.wire().isOutdated()) {
-        end(link, connection, new IOException("this node has a new certificate"));
       }
     }
     List<Guest> late = guests.stream().filter(g -> now - g.since > GREETING_NANOS).toList();

@@ -1,6 +1,7 @@
 package org.raftactors.link;
 
 import java.io.IOException;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -45,6 +46,14 @@ final class OutboundLink implements ReplicaLinks.Link {
     private volatile long pingedAt;
     private volatile boolean awaitsPong;
 
+    /** Of the loop: true once the other side has said that it has a new certificate. */
+    private boolean isOutdatedThere;
+
+    private volatile boolean isClosing;
+
+    /** Set before an orderly close, when the other side has confirmed all frames. */
+    private volatile boolean isDrained;
+
     /** Tells whether a ping has had no answer for {@code patience} nanoseconds. */
     private boolean isDoubtful(long now, long patience) {
       return awaitsPong && now - pingedAt > patience;
@@ -78,7 +87,7 @@ final class OutboundLink implements ReplicaLinks.Link {
   private static final long QUIET = 15_000_000_000L;
   private static final ByteBuffer PING = ByteBuffer.allocate(PeerFrames.LENGTH_BYTES);
 
-  private final String kind;
+  private final boolean forClients;
   private final LinkAddress address;
   private final LinkLoop loop;
   private final long maxPendingBytes;
@@ -98,13 +107,13 @@ final class OutboundLink implements ReplicaLinks.Link {
   /**
    * A link that is closed.
    *
-   * @param kind says in the log what the link carries
+   * @param forClients true if it carries {@link ClientFrame}s, which nobody sends again
    * @param address of the other side
    * @param loop that opens and watches it
    * @param settings of the links
    */
-  OutboundLink(String kind, LinkAddress address, LinkLoop loop, LinkSettings settings) {
-    this.kind = kind;
+  OutboundLink(boolean forClients, LinkAddress address, LinkLoop loop, LinkSettings settings) {
+    this.forClients = forClients;
     this.address = address;
     this.loop = loop;
     this.maxPendingBytes = settings.maxPendingBytes();
@@ -114,6 +123,10 @@ final class OutboundLink implements ReplicaLinks.Link {
 
   LinkAddress address() {
     return address;
+  }
+
+  private String kind() {
+    return forClients ? "client" : "replication";
   }
 
   boolean isOpen() {
@@ -155,6 +168,16 @@ final class OutboundLink implements ReplicaLinks.Link {
     @Override
     public boolean isOpen() {
       return connection == open && !loop.isStopped();
+    }
+
+    @Override
+    public boolean isClosing() {
+      return connection.isClosing;
+    }
+
+    @Override
+    public boolean isBroken() {
+      return !isOpen() && (!connection.isDrained || connection.used);
     }
 
     @Override
@@ -341,6 +364,43 @@ final class OutboundLink implements ReplicaLinks.Link {
     return false;
   }
 
+  /**
+   * Tells whether to close the connection now, because one side has a new certificate. A connection
+   * for clients first turns new frames away, and waits until the other side has confirmed a ping
+   * that no frame has followed for a while.
+   */
+  boolean isDueForRenewal(Connection connection, long now) {
+    if (connection.isClosing) {
+      connection.isDrained =
+          !connection.used
+              && !connection.awaitsPong
+              && connection.pendingBytes.get() == 0
+              && now - connection.pingedAt > patience;
+      return connection.isDrained;
+    }
+    boolean isOutdated = connection.isOutdatedThere || connection.wire.isOutdated();
+    if (isOutdated && forClients && connection == open) {
+      connection.isClosing = true;
+      connection.used = true; // asks for that ping
+      return false;
+    }
+    return isOutdated;
+  }
+
+  /**
+   * Lets the closing of a client link reset it. Otherwise the operating system would go on sending
+   * for minutes, and could deliver a write long after its client has given it up.
+   */
+  void discardUnsent(Connection connection) {
+    try {
+      if (forClients) {
+        connection.channel().setOption(StandardSocketOptions.SO_LINGER, 0);
+      }
+    } catch (IOException e) {
+      logger.debug("a silent link was closed meanwhile", e);
+    }
+  }
+
   private void ping(Connection connection, long now) {
     connection.awaitsPong = true;
     connection.pingedAt = now;
@@ -350,13 +410,14 @@ final class OutboundLink implements ReplicaLinks.Link {
   }
 
   /** The other side has read all up to the last ping. */
-  void heard(Connection connection) {
+  void heard(Connection connection, byte pong) {
+    connection.isOutdatedThere |= pong == InboundLink.PONG_OUTDATED;
     connection.awaitsPong = false;
     if (open == null && connection == current) {
       backOff = backOff.reset();
       mentioned = false;
       open = connection;
-      logger.info("{} link to {} opened", kind, address);
+      logger.info("{} link to {} opened", kind(), address);
     }
   }
 
@@ -379,7 +440,7 @@ final class OutboundLink implements ReplicaLinks.Link {
       mentioned = true;
       logger.info(
           "{} link to {} {}, its messages go by remoting: {}",
-          kind,
+          kind(),
           address,
           wasOpen ? "closed" : "cannot be opened",
           cause.toString());

@@ -54,7 +54,7 @@ public interface ReplicaLinks {
 
   /**
    * One connection for {@link ClientFrame}s, which replicas do not share. Its frames arrive in
-   * order, and are lost only if it closes. It never opens again. Thread-safe.
+   * order, and are lost only if it breaks. It never opens again. Thread-safe.
    */
   interface Carrier {
 
@@ -62,6 +62,16 @@ public interface ReplicaLinks {
     void send(ClientFrame frame);
 
     boolean isOpen();
+
+    /** Tells whether it closes in order as soon as it is quiet. It should get no further frame. */
+    default boolean isClosing() {
+      return false;
+    }
+
+    /** Tells whether it has closed, and may have lost frames. */
+    default boolean isBroken() {
+      return !isOpen();
+    }
 
     /** Tells whether the other side is late in confirming what it has read. */
     boolean isDoubtful();

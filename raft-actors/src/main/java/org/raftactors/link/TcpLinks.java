@@ -114,12 +114,12 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
 
   @Override
   public Link to(LinkAddress other) {
-    return find(links, "replication", other);
+    return find(links, false, other);
   }
 
   @Override
   public @Nullable Carrier carrier(LinkAddress other, String node) {
-    return find(clientLinks, "client", other).carrier(node);
+    return find(clientLinks, true, other).carrier(node);
   }
 
   @Override
@@ -127,7 +127,8 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
     clients = receiver;
   }
 
-  private OutboundLink find(Map<LinkAddress, OutboundLink> links, String kind, LinkAddress other) {
+  private OutboundLink find(
+      Map<LinkAddress, OutboundLink> links, boolean forClients, LinkAddress other) {
     OutboundLink known = links.get(other);
     if (known != null) {
       return known;
@@ -135,7 +136,7 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
     if (links.size() >= MAX_LINKS) {
       links.values().removeIf(link -> !link.isOpen());
     }
-    return links.computeIfAbsent(other, to -> new OutboundLink(kind, to, loop, settings));
+    return links.computeIfAbsent(other, to -> new OutboundLink(forClients, to, loop, settings));
   }
 
   @Override

@@ -12,14 +12,19 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.RaftPartition;
 import org.raftactors.codec.ClientFrame;
 import org.raftactors.codec.PeerFrames;
@@ -42,14 +47,19 @@ class TlsLinksTest {
 
   private final List<TcpLinks> all = new ArrayList<>();
   private final TestInbox<RaftPartition.Command> inbox = TestInbox.create();
+  private TestCa ca;
   private Node n1;
   private Node n2;
   private TcpLinks receiver;
   private OutboundLink link;
 
   private TcpLinks links(@Nullable NodeTls tls) throws IOException {
+    return links(tls, CEILING);
+  }
+
+  private TcpLinks links(@Nullable NodeTls tls, Duration timeout) throws IOException {
     LinkSettings settings =
-        new LinkSettings(true, HOST, HOST, 0, 64 << 20, LinkSettings.LEAST_FRAME_LIMIT, CEILING);
+        new LinkSettings(true, HOST, HOST, 0, 64 << 20, LinkSettings.LEAST_FRAME_LIMIT, timeout);
     TcpLinks made = new TcpLinks(HOST, settings, tls, task -> new Thread(task).start());
     all.add(made);
     return made;
@@ -57,7 +67,7 @@ class TlsLinksTest {
 
   @BeforeEach
   void open(@TempDir Path directory) throws Exception {
-    TestCa ca = new TestCa();
+    ca = new TestCa();
     n1 = ca.node(directory, "n1").expecting("");
     n2 = ca.node(directory, "n2").expecting("");
     receiver = links(n2.tls());
@@ -144,6 +154,35 @@ class TlsLinksTest {
 
     assertThat(all.get(1).carrier(receiver.address(), "n3")).isNull();
     assertThat(n1.refusals()).containsExactly("wrong-name");
+  }
+
+  @Tag("long")
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2"})
+  void newCertificate_replacesAClientLinkWithoutLosingAFrame(String renewed) throws Exception {
+    TcpLinks sender = links(n1.tls(), Duration.ofSeconds(12));
+    Collection<String> arrived = new ConcurrentLinkedQueue<>();
+    ReplicaLinks.Carrier carrier = carrier(sender, arrived);
+    AtomicInteger sent = new AtomicInteger();
+
+    ca.renew(renewed.equals("n1") ? n1 : n2, renewed);
+    await()
+        .atMost(CEILING)
+        .pollInterval(Duration.ofMillis(5))
+        .until(
+            () -> {
+              if (!carrier.isClosing()) {
+                carrier.send(new ClientFrame("n1", "path", "b", new byte[1]));
+                sent.incrementAndGet();
+              }
+              return !carrier.isOpen();
+            });
+
+    assertThat(carrier.isBroken()).isFalse();
+    assertThat(arrived).hasSize(sent.get());
+    assertThat(carrier(sender, arrived).isClosing()).isFalse();
+    carrier.send(new ClientFrame("n1", "path", "b", new byte[1]));
+    assertThat(carrier.isBroken()).as("after a frame that came too late").isTrue();
   }
 
   @Test

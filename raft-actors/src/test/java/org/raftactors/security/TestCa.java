@@ -149,6 +149,12 @@ public final class TestCa {
     return new Node(parent, id, issue(id, 10), this);
   }
 
+  /** Gives a node a new certificate of this CA. */
+  public void renew(Node node, String id) throws Exception {
+    node.install(issue(id, 20));
+    node.reload();
+  }
+
   Issued issue(String node, int days) throws Exception {
     return issue(NodeTls.NODE_URI + node, days, keys("EC"));
   }

@@ -69,12 +69,12 @@ final class WriteWay {
     return false;
   }
 
-  /** Tells whether the chosen way is a link that has closed, or that stalls. */
+  /** Tells whether the chosen way is a link that has broken, or that stalls. */
   boolean isInDoubt() {
     return link != null && !link.isSound();
   }
 
-  /** Tells whether the chosen way is a link that has closed. */
+  /** Tells whether the chosen way is a link that has broken. */
   boolean isBroken() {
     return link != null && link.isBroken();
   }

@@ -122,6 +122,27 @@ class ClientLinkScenariosTest {
     assertThat(frames("answer")).as("the link is used again").isGreaterThan(before);
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {0, 80_000_000})
+  void leaderThatStopsInOrder_losesNoWriteAndNoAnswer(long delay) {
+    fault(follower, leader, 0, delay);
+    fault(leader, follower, 0, delay);
+    long applied = cluster.appliedTo("k");
+    List<CompletableFuture<ProposalResult<String>>> writes = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      writes.add(write("w"));
+      cluster.world.runFor(Duration.ofMillis(5));
+      if (i == 20) {
+        leader.stop();
+      }
+    }
+
+    writes.forEach(this::assertCommitted);
+    cluster.pass(5);
+    assertThat(leader.process()).isNull();
+    assertThat(cluster.appliedTo("k")).isEqualTo(applied + writes.size());
+  }
+
   private Network.Fault fault(Machine from, Machine to, double loss, long delay) {
     var fault =
         new Network.Fault(
