@@ -62,8 +62,22 @@ record RocksRows(RocksDB db, List<ColumnFamilyHandle> handles) implements Rows {
 
   @Override
   public void flush() throws RocksDBException {
+    widen(Family.JOURNAL);
+    widen(Family.SNAPSHOTS);
     try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
       db.flush(options, handles);
+    }
+  }
+
+  /**
+   * Makes the next data file overlap the earlier files, by deleting a lowest key that no row has.
+   * Segments cause many small files, and RocksDB never merges files whose keys only rise. It keeps
+   * each file open, so the process would run out of file descriptors.
+   */
+  private void widen(Family family) throws RocksDBException {
+    if (db.getLongProperty(handles.get(family.number), "rocksdb.num-entries-active-mem-table")
+        > 0) {
+      write(List.of(Change.delete(family, StoreKeys.of(0, 0))));
     }
   }
 }

@@ -36,6 +36,10 @@ final class SegmentKeeper {
 
   private record Freed(String name, long size) {}
 
+  private interface Work {
+    void run() throws RocksDBException, DamagedRecordException;
+  }
+
   private final SegmentDirectory directory;
   private final Rows rows;
   private final SegmentIndex index;
@@ -85,19 +89,39 @@ final class SegmentKeeper {
     }
   }
 
+  /**
+   * Records a failure before another thread can work here. Failed work leaves the memory ahead of
+   * the rows, so a later checkpoint could pass a segment whose events are in no row.
+   */
+  private synchronized void alone(Work work) throws RocksDBException, DamagedRecordException {
+    log.rethrow();
+    try {
+      work.run();
+    } catch (RocksDBException | DamagedRecordException | RuntimeException | Error e) {
+      log.fail(e);
+      throw e;
+    }
+  }
+
   /** Makes a move in progress end soon. */
   void stop() {
     stopped = true;
   }
 
   /** Does what is due, and returns the nanoseconds until more may be due. */
-  synchronized long step(long nanoTime) throws RocksDBException, DamagedRecordException {
-    log.rethrow();
+  long step(long nanoTime) throws RocksDBException, DamagedRecordException {
+    long[] pause = {0};
+    alone(() -> pause[0] = doWhatIsDue(nanoTime));
+    return pause[0];
+  }
+
+  private long doWhatIsDue(long nanoTime) throws RocksDBException, DamagedRecordException {
     now = nanoTime;
     shrinkIfQuiet();
     boolean unflushed = keepUp();
     long usable = directory.files().usableBytes();
-    boolean isShort = usable < limits.minFreeDisk();
+    // Begins before FreeSpace reports pressure, and goes on until after that pressure has ended.
+    boolean isShort = usable < limits.minFreeDisk() + limits.minFreeDisk() / 4;
     List<Sealed> due = dueSegments(quiet || isShort, usable);
     if (!due.isEmpty()) {
       free(due);
@@ -146,6 +170,8 @@ final class SegmentKeeper {
     }
     requireActiveFile();
     long next = log.generation() + 1;
+    List<String> names = directory.files().names();
+    freed.removeIf(file -> !names.contains(file.name())); // An operator may delete such files.
     Optional<Freed> reusable = freed.stream().filter(this::fits).findFirst();
     if (reusable.isPresent()) {
       freed.remove(reusable.get());
@@ -275,8 +301,11 @@ final class SegmentKeeper {
   }
 
   /** Leaves nothing for a start to replay, and no freed file. */
-  synchronized void settle() throws RocksDBException, DamagedRecordException {
-    log.rethrow();
+  void settle() throws RocksDBException, DamagedRecordException {
+    alone(this::endActiveSegment);
+  }
+
+  private void endActiveSegment() throws RocksDBException, DamagedRecordException {
     deleteFreed();
     if (log.usedBytes() > 0) {
       renew(limits.smallest());
@@ -292,8 +321,11 @@ final class SegmentKeeper {
   }
 
   /** Moves all earlier events into plain rows, and durably deletes every file that has held any. */
-  synchronized void moveAll() throws RocksDBException, DamagedRecordException {
-    log.rethrow();
+  void moveAll() throws RocksDBException, DamagedRecordException {
+    alone(this::emptyAllSegments);
+  }
+
+  private void emptyAllSegments() throws RocksDBException, DamagedRecordException {
     deleteFreed();
     renew(limits.smallest());
     reusableFrom = log.generation();

@@ -1,6 +1,9 @@
 package org.raftactors.persistence.rocksdb.internal;
 
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -147,9 +150,27 @@ final class SegmentLog implements AutoCloseable {
     hasSpare = false; // Last, because the keeper reads it first.
   }
 
-  /** Tells whether the keeper should prepare the segment after the active segment. */
+  /**
+   * Tells whether the keeper should prepare the segment after the active segment. A segment from
+   * earlier settings may be so large that the writer would wait before half of it is full.
+   */
   boolean wantsSpare() {
-    return !hasSpare && used > 0 && (2 * used >= capacity || 2 * ids >= MOST_IDS);
+    return !hasSpare
+        && used > 0
+        && (2 * used >= capacity || usedBytes() >= limits.largest() || 2 * ids >= MOST_IDS);
+  }
+
+  /** Fails if the active segment has lost its name, because writes to it would still succeed. */
+  void requireActiveFile() throws NoSuchFileException {
+    lock.lock();
+    try {
+      Path path = directory.path(generation);
+      if (Files.notExists(path)) {
+        throw new NoSuchFileException(path.toString(), null, "deleted while the store was open");
+      }
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** The segment after the active segment exists durably. */

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.persistence.rocksdb.internal.IndexRows.Checkpoint;
@@ -112,7 +113,10 @@ final class SegmentScan {
     return present.contains(generation);
   }
 
-  /** Looks at the last block only. Readers and the scrub check the events. */
+  /**
+   * Looks at the last block only, unless its stamp is unreadable. Readers and the scrub check the
+   * events.
+   */
   private void check(Sealed segment) {
     long last = segment.blocks() - 1;
     try (SegmentReader in = new SegmentReader(directory, segment.generation())) {
@@ -124,7 +128,12 @@ final class SegmentScan {
                 .formatted(in.blocks, segment.blocks()));
       } else if (last >= 0) {
         Stamp stamp = Stamp.read(in.block(last, last), directory.storeId(), last);
-        if (stamp != null
+        if (stamp == null && LongStream.range(0, in.blocks).allMatch(at -> in.stamp(at) == null)) {
+          fault(
+              in.generation,
+              StoreVerdict.Kind.DAMAGED_FILES,
+              "has no block of this store; it was overwritten, or comes from another store");
+        } else if (stamp != null
             && (stamp.generation() != in.generation || stamp.body() != segment.lastBody())) {
           fault(
               in.generation,

@@ -32,12 +32,7 @@ final class StorePurge implements Supplier<String> {
       throws RocksDBException, DamagedRecordException {
     Segments segments = database.segments();
     if (segments != null) {
-      try {
-        segments.keeper().moveAll();
-      } catch (RocksDBException | DamagedRecordException | RuntimeException | Error e) {
-        segments.log().fail(e); // What the index has in memory may be ahead of its rows.
-        throw e;
-      }
+      segments.keeper().moveAll();
     }
     return true;
   }

@@ -117,7 +117,7 @@ final class StoreWriter implements Runnable {
         task = bytes < settings.maxBatchBytes() ? queue.poll() : null;
       }
       commit(current);
-      watchDirectory();
+      watchDirectory(current.database());
       if (current.nanosUntilMark() == 0 || stopping) {
         counters.commitStarts();
         // A stop is not clean while the store has not been read since the last one that was not.
@@ -136,11 +136,15 @@ final class StoreWriter implements Runnable {
     current.reset();
   }
 
-  private void watchDirectory() {
+  private void watchDirectory(Database database) throws IOException {
     long now = System.nanoTime();
     if (now - directoryCheckedAt >= StoreCounters.DISK_INTERVAL_NANOS) {
       directoryCheckedAt = now;
       DirectoryCheck.requireStillThere(settings);
+      Segments segments = database.segments();
+      if (segments != null) {
+        segments.log().requireActiveFile();
+      }
     }
   }
 

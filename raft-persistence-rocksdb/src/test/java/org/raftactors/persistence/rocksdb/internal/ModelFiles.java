@@ -50,6 +50,8 @@ final class ModelFiles implements SegmentFiles {
   /** Is told after each change, and before each read. */
   Consumer<String> observer = operation -> {};
 
+  long usableBytes = Long.MAX_VALUE;
+
   private final Map<String, Content> names = new TreeMap<>();
   private final Map<String, Content> durableNames = new TreeMap<>();
   private final List<Naming> unsynced = new ArrayList<>();
@@ -183,7 +185,7 @@ final class ModelFiles implements SegmentFiles {
 
   @Override
   public long usableBytes() {
-    return Long.MAX_VALUE;
+    return usableBytes;
   }
 
   @Override

@@ -57,6 +57,8 @@ final class ModelledStore {
 
   boolean sync = true;
   boolean isWriting;
+  int blocks = BLOCKS;
+  long minFreeDisk;
 
   private final List<State> states;
   private @Nullable Segments segments;
@@ -99,8 +101,9 @@ final class ModelledStore {
    * Opens the store, checks that it holds exactly what some batch has left, and returns that batch.
    */
   int open(StoreSettings.Form form) throws RocksDBException, DamagedRecordException {
-    long size = BLOCKS * Stamp.BLOCK;
-    SegmentLimits limits = new SegmentLimits(size, size, 3 * size, 2 * size, 0, 1L << 40, sync);
+    long size = (long) blocks * Stamp.BLOCK;
+    SegmentLimits limits =
+        new SegmentLimits(size, size, 3 * size, 2 * size, minFreeDisk, 1L << 40, sync);
     segments = null;
     segments = Segments.open(directory, rows, form, limits, NO_MARK);
     int batch =

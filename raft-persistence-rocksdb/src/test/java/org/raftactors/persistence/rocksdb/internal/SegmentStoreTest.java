@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
@@ -25,6 +26,7 @@ import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.Rows.Family;
 
 /** A real store with segments: its files, its forms, and the readers of its directory. */
 class SegmentStoreTest {
@@ -166,6 +168,60 @@ class SegmentStoreTest {
       assertThatThrownBy(() -> store.replay("p")).hasMessageContaining(file.toString());
       await().atMost(TestSystems.CEILING).until(() -> store.engine.verdict().damaged());
       assertThat(store.engine.verdict().detail()).contains(file.getFileName() + " is missing");
+    }
+  }
+
+  @Test
+  void activeSegmentThatVanishes_closesTheStore_withoutARead() throws IOException {
+    try (TestStore store = new TestStore(directory())) {
+      write(store, "p", 1, 3);
+      Path file = segments(directory()).get(0);
+      Files.delete(file);
+
+      await().atMost(TestSystems.CEILING).until(() -> store.engine.verdict().damaged());
+      assertThat(store.engine.verdict().detail()).contains(file.getFileName() + " is missing");
+    }
+  }
+
+  @Test
+  @DisplayName("F9: a full segment of another store is refused, even if its events would fit")
+  void fullSegmentOfAnotherStore_isRefused() throws IOException {
+    Path other = root.resolve("other");
+    new TestStore(directory()).closeAfter(store -> store.written("p", "w", 1, "pay 100"));
+    new TestStore(other).closeAfter(store -> store.written("p", "w", 1, "pay 900"));
+    String name = SegmentDirectory.name(1);
+    Files.write(directory().resolve(name), Files.readAllBytes(other.resolve(name)));
+
+    try (TestStore store = new TestStore(directory())) {
+      assertThatThrownBy(() -> assertThat(store.replay("p")).isEmpty())
+          .hasMessageContaining(name + " has no block of this store");
+      assertThat(store.engine.verdict().damaged()).isTrue();
+    }
+  }
+
+  @Test
+  void dataFiles_stayFew_whenManySparseSegmentsAreMoved() {
+    try (TestStore store = new TestStore(directory(), SMALL)) {
+      for (int i = 1; i <= 40; i++) {
+        store.written("order-" + i, "w", 1, "placed");
+        byte[] snapshot = StoreKeys.of(i, 1);
+        store.change(
+            db -> {
+              db.rows().write(List.of(Change.put(Family.SNAPSHOTS, snapshot, new byte[1])));
+              Objects.requireNonNull(db.segments()).keeper().moveAll();
+              return true;
+            });
+      }
+
+      await()
+          .atMost(TestSystems.CEILING)
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          store.engine.<Integer>read(
+                              "its files", db -> db.rocks().getLiveFilesMetaData().size()))
+                      .isLessThan(30));
+      assertThat(store.replay("order-1")).containsExactly("placed");
     }
   }
 
