@@ -169,7 +169,7 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
     }
   }
 
-  /** The number in the keys of a persistence id; 0, which no key has, for an unknown one. */
+  /** The number in the keys of a persistence id; 0, which no event has, for an unknown one. */
   private static long number(Database db, String persistenceId)
       throws RocksDBException, DamagedRecordException {
     IdEntry entry = MetaTable.entry(db, persistenceId);
@@ -187,7 +187,8 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
       throws RocksDBException {
     try {
       long id = number(db, persistenceId);
-      Optional<Path> segment = segmentOf(db, id, sequenceNr);
+      // The index uses the number of unknown persistence ids for rows of its own.
+      Optional<Path> segment = id == 0 ? Optional.empty() : segmentOf(db, id, sequenceNr);
       return segment.isPresent()
           ? segment
           : DataFiles.holding(db, db.journal(), StoreKeys.of(id, sequenceNr));
