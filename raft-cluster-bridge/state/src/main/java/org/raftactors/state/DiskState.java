@@ -14,7 +14,10 @@ public interface DiskState {
    *
    * <p>If the partition does not own the key, this throws. The command then has no effect on any
    * replica, even if it catches the exception, and its proposer gets a rejection. A query is
-   * rejected in the same way.
+   * rejected in the same way. To change another key, use {@link Rows#send}.
+   *
+   * <p>A second key of the same partition is accepted. The log then warns once, unless the request
+   * has also called {@link #owns} or listed the keys.
    *
    * @param key the key
    * @return its rows, which are empty if it has none

@@ -35,6 +35,13 @@ final class Call implements DiskState {
   private @Nullable RuntimeException refusal;
   private Sender sender = (from, to, command) -> {};
 
+  private boolean touchedKey;
+  private long lastPosition;
+  private boolean touchedSecondPosition;
+
+  /** True once the application has asked which keys the partition has. */
+  private boolean askedForKeys;
+
   /** The thread of the call, or null after the call. No other thread can find itself here. */
   private @Nullable Thread thread;
 
@@ -110,12 +117,21 @@ final class Call implements DiskState {
 
   @Override
   public Rows of(String key) {
-    if (!owns(key)) {
+    if (!isOwned(key)) {
       KeyNotOwnedException refused = new KeyNotOwnedException(key);
       refusal = Objects.requireNonNullElse(refusal, refused);
       throw refused;
     }
-    return new KeyRows(this, key, prefixOf(key));
+    long position = keySpace.position(key);
+    touchedSecondPosition |= touchedKey && position != lastPosition;
+    touchedKey = true;
+    lastPosition = position;
+    return new KeyRows(this, key, prefixOf(key, position));
+  }
+
+  /** Tells whether the call has touched keys that a split can separate, without a check. */
+  boolean reliesOnSharedPartition() {
+    return touchedSecondPosition && !askedForKeys;
   }
 
   void sendBy(Sender post) {
@@ -134,12 +150,20 @@ final class Call implements DiskState {
 
   @Override
   public boolean owns(String key) {
+    askedForKeys = true;
+    return isOwned(key);
+  }
+
+  private boolean isOwned(String key) {
     checkOpen();
     return owned.test(Objects.requireNonNull(key, "key"));
   }
 
   private byte[] prefixOf(String key) {
-    long position = keySpace.position(key);
+    return prefixOf(key, keySpace.position(key));
+  }
+
+  private byte[] prefixOf(String key, long position) {
     return Layout.prefix(spaces.spaceOf(position), position, Text.encode(key));
   }
 
@@ -155,6 +179,7 @@ final class Call implements DiskState {
 
   private List<String> keysFrom(byte[] start, int limit) {
     checkOpen();
+    askedForKeys = true;
     if (limit < 1) {
       throw new IllegalArgumentException("limit = " + limit + ": must be at least 1");
     }

@@ -23,6 +23,7 @@ public final class DiskMachineFactory<C, Q, R> implements StateMachineFactory<C,
 
   private final Leases leases;
   private final DiskMachine<C, Q, R> machine;
+  private final SecondKeyWarning secondKey = new SecondKeyWarning();
 
   /** Makes a factory, which does not touch the database before its first use. */
   public DiskMachineFactory(Leases leases, DiskMachine<C, Q, R> machine) {
@@ -59,7 +60,8 @@ public final class DiskMachineFactory<C, Q, R> implements StateMachineFactory<C,
         replica.keepResultsIn(results);
       }
       StoredState stored = new StoredState(catalog, name, found, keySpace, results);
-      RowsMachine<C, Q, R> made = new RowsMachine<>(machine, leases, replica, access, stored);
+      RowsMachine<C, Q, R> made =
+          new RowsMachine<>(machine, leases, replica, access, stored, secondKey);
       if (replica instanceof Post.Context host) {
         host.attach(made.post());
       }

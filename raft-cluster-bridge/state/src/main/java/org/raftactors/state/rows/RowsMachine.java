@@ -38,6 +38,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   private final Access access;
   private final StoredState stored;
   private final RowsPost post;
+  private final SecondKeyWarning secondKey;
   private @Nullable OpenBatch batch;
 
   /** Null while a batch is open, since that batch has taken the waiting rows over. */
@@ -53,7 +54,9 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
       Leases leases,
       ReplicaContext replica,
       Access access,
-      StoredState stored) {
+      StoredState stored,
+      SecondKeyWarning secondKey) {
+    this.secondKey = secondKey;
     this.machine = machine;
     this.leases = leases;
     this.replica = replica;
@@ -91,6 +94,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
       open.undoEntry(access);
       throw e;
     }
+    secondKey.check(call);
     context.wrote(open.endCommand(call.finalClock()));
     if (!mayHold(context, open.bytes())) {
       access.run(() -> open.spill(access.catalog().database(), stored));
@@ -118,7 +122,9 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   private synchronized <T> T read(Function<Call, T> query) {
     KeyRange range = owned;
     Call call = call(key -> range == null || range.contains(key), null);
-    return call.run(state -> query.apply(call));
+    T result = call.run(state -> query.apply(call));
+    secondKey.check(call);
+    return result;
   }
 
   private Call call(Predicate<String> owns, @Nullable Overlay writes) {
