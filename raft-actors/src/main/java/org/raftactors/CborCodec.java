@@ -317,6 +317,7 @@ public final class CborCodec<T> implements Codec<T> {
 
   @Override
   public T decode(byte[] bytes, int offset, int length) {
+    boolean succeeded = false;
     try {
       int version = CborVersion.of(bytes, offset, length);
       int header = CborVersion.headerBytes(version);
@@ -325,6 +326,7 @@ public final class CborCodec<T> implements Codec<T> {
       if (value == null) {
         throw new IllegalArgumentException("CBOR holds null instead of " + type.getName());
       }
+      succeeded = true;
       return value;
     } catch (CharacterCodingException e) {
       throw new IllegalArgumentException(
@@ -333,6 +335,8 @@ public final class CborCodec<T> implements Codec<T> {
       String remedy = CborRemedies.of(e, language).map(text -> text + ". ").orElse("");
       throw new IllegalArgumentException(
           length + " bytes are not CBOR of " + type.getName() + ": " + remedy + e.getMessage(), e);
+    } finally {
+      CborMissingFields.decodingEnded(succeeded);
     }
   }
 

@@ -101,5 +101,16 @@ public sealed interface ProposalResult<R> {
    * @param reason reason for the uncertainty
    * @param <R> results of the state machine
    */
-  record Unknown<R>(UnknownReason reason) implements ProposalResult<R> {}
+  record Unknown<R>(UnknownReason reason) implements ProposalResult<R> {
+
+    @Override
+    public String toString() {
+      String detail =
+          reason == UnknownReason.RESULT_LOST
+              ? "The command was applied, and only its result is lost. Do not send it again."
+              : "The command may have been applied, or may still be. A retry can apply it twice,"
+                  + " unless both attempts have the same request id, as with proposeOnce.";
+      return "Unknown[reason=" + reason + ", detail=" + detail + "]";
+    }
+  }
 }

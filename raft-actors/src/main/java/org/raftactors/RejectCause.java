@@ -141,9 +141,9 @@ public final class RejectCause {
       lasting(
           "command-unreadable",
           RejectReason.TOO_LARGE,
-          "The leader's codec cannot decode the command. The client belongs to another"
-              + " application, or to a newer version of the application; or a ticket holds an"
-              + " old form of a command.");
+          "The leader's codec cannot decode the command. A field or a kind of command was added or"
+              + " renamed before all nodes could read it, the client belongs to another"
+              + " application, or a ticket holds an old form of a command.");
 
   /** The bytes of the command changed after it was proposed. */
   public static final RejectCause COMMAND_DAMAGED =

@@ -53,6 +53,28 @@ class MissingFieldsTest {
   }
 
   @Test
+  void renamedField_isNotSaidToBeReadAsZero() {
+    record Renamed(String account, int count) {}
+    byte[] old = CborCodec.evolving(WithNumber.class).encode(new WithNumber("a", 1));
+    Logger logger = (Logger) LoggerFactory.getLogger(CborCodec.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.addAppender(lines);
+    try {
+      assertThatThrownBy(() -> read(CborCodec.evolving(Renamed.class), old))
+          .isInstanceOf(IllegalArgumentException.class);
+    } finally {
+      logger.detachAppender(lines);
+    }
+    assertThat(lines.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .singleElement()
+        .asString()
+        .contains("\"count\"", "cannot be read", "migration")
+        .doesNotContain("read as 0");
+  }
+
+  @Test
   void strictCodec_refusesAMissingField_atAnyDepth() {
     byte[] nested = CborCodec.evolving(Many.class).encode(new Many<>(List.of(new Before("a"))));
 

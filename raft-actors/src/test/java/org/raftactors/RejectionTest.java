@@ -48,6 +48,24 @@ class RejectionTest {
   }
 
   @Test
+  void unreadableCommand_isShownWithoutASize() {
+    var rejected = ProposalResult.Rejected.of(RejectCause.COMMAND_UNREADABLE, Duration.ZERO);
+
+    assertThat(rejected.reason()).isEqualTo(RejectReason.TOO_LARGE);
+    assertThat(rejected.toString())
+        .startsWith("Rejected[cause=command-unreadable, retryCanHelp=false")
+        .doesNotContainIgnoringCase("large");
+  }
+
+  @Test
+  void unknownOutcome_saysWhatARetryCanDo() {
+    assertThat(new ProposalResult.Unknown<>(UnknownReason.TIMED_OUT).toString())
+        .contains("reason=TIMED_OUT", "can apply it twice", "request id");
+    assertThat(new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST).toString())
+        .contains("was applied", "Do not send it again");
+  }
+
+  @Test
   void table_forgetsOnlyCollectedRejections() {
     Rejection kept = ProposalResult.Rejected.of(RejectCause.RESHAPING, Duration.ZERO);
     List<Rejection> dropped = new ArrayList<>();

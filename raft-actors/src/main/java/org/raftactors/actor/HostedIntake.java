@@ -3,6 +3,7 @@ package org.raftactors.actor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RejectCause;
@@ -43,6 +44,7 @@ final class HostedIntake {
 
   private long numbersUsedAt;
   private boolean takesBatches;
+  private OptionalLong firstRefusedAt = OptionalLong.empty();
 
   HostedIntake(
       Incarnation<?, ?, ?> incarnation,
@@ -70,13 +72,7 @@ final class HostedIntake {
       return;
     }
     if (core.role() == Role.LEADER && !isAdmitted(blueprint)) {
-      monitor
-          .failures()
-          .warn(
-              "{} refuses sessions, request ids, tickets and timers until all replicas are known to"
-                  + " read them. Without a node, say so by raft-actors.partition.hosted-entries ="
-                  + " on",
-              blueprint.label());
+      warnIfRefusalLasts(now);
       monitor.rejected(RejectReason.UNAVAILABLE, batch.requests().size());
       CoreAnswers.rejectAll(
           batch, CoreAnswers.rejected(RejectCause.LEVEL_NOT_RAISED, null, answers.afterElection()));
@@ -86,6 +82,22 @@ final class HostedIntake {
         sorting.sort(place);
       }
       sorting.finish();
+    }
+  }
+
+  /** A node's replica may learn of the raised format level a moment after the client does. */
+  private void warnIfRefusalLasts(long now) {
+    if (firstRefusedAt.isEmpty()) {
+      firstRefusedAt = OptionalLong.of(now);
+    } else if (now - firstRefusedAt.getAsLong()
+        > 2 * blueprint.settings().core().electionTimeoutMax()) {
+      monitor
+          .failures()
+          .warn(
+              "{} refuses sessions, request ids, tickets and timers until all replicas are known to"
+                  + " read them. Without a node, say so by raft-actors.partition.hosted-entries ="
+                  + " on",
+              blueprint.label());
     }
   }
 

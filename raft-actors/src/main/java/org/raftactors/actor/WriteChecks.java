@@ -204,7 +204,10 @@ final class WriteChecks implements WriteComparison.Shell {
         .about(text)
         .error(
             "{} {} The state machine is not deterministic, or the nodes run different versions of"
-                + " it. A replica that differs from a majority stops",
+                + " it. A replica stops only if a majority agrees on other writes. Otherwise all"
+                + " replicas go on and may give different answers, and corrected code does not undo"
+                + " the difference. In that case, correct the code, stop the clients, take a backup"
+                + " and restore it on all nodes, which gives them the state of one replica",
             label,
             text);
   }

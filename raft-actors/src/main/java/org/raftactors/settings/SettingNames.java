@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigValueType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds names in the section {@code raft-actors} that nothing reads: typing errors with
- * consequences. Known are the names in the {@code reference.conf} of every module that is there.
+ * consequences. Known are the names in the {@code reference.conf} of every module that is there. It
+ * also finds misspellings of {@code raft-actors} itself.
  *
  * <p>An application may have sections of its own there for what Pekko or a store reads: plugins,
  * dispatchers, stores, and whatever another setting names by its path. Their content is not looked
@@ -97,7 +99,44 @@ public final class SettingNames {
     }
     SettingNames names = new SettingNames(config);
     names.compare(ROOT, config.getObject(ROOT), reference.getObject(ROOT));
+    names.findMisspelledRoots(reference.getObject(ROOT).keySet());
     return List.copyOf(names.problems);
+  }
+
+  /** Finds sections that have nearly the name of ours, and contain one of our sections. */
+  private void findMisspelledRoots(Set<String> sections) {
+    for (String name : new TreeSet<>(config.root().keySet())) {
+      if (!name.equals(ROOT) && config.root().get(name) instanceof ConfigObject top) {
+        checkRoot(name, top, sections);
+        for (String below : new TreeSet<>(top.keySet())) {
+          if (top.get(below) instanceof ConfigObject second) { // as in raft.actors
+            checkRoot(name + "." + below, second, sections);
+          }
+        }
+      }
+    }
+  }
+
+  private void checkRoot(String path, ConfigObject found, Set<String> sections) {
+    if (isNear(path.toLowerCase(Locale.ROOT), ROOT, 2)
+        && found.keySet().stream().anyMatch(sections::contains)) {
+      problems.add(
+          "%s is no setting; the settings of Raft Actors begin with %s%s"
+              .formatted(path, ROOT, SettingValues.placeOf(found)));
+    }
+  }
+
+  /** Tells whether so many inserted, deleted or replaced characters can make two texts equal. */
+  private static boolean isNear(String one, String other, int edits) {
+    if (one.isEmpty() || other.isEmpty()) {
+      return one.length() + other.length() <= edits;
+    } else if (one.charAt(0) == other.charAt(0)) {
+      return isNear(one.substring(1), other.substring(1), edits);
+    }
+    return edits > 0
+        && (isNear(one.substring(1), other, edits - 1)
+            || isNear(one, other.substring(1), edits - 1)
+            || isNear(one.substring(1), other.substring(1), edits - 1));
   }
 
   /** The defaults of every module that is there. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.raftactors.RejectCause;
+import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
 
 /**
@@ -49,9 +50,16 @@ public final class RejectionDetails {
     }
   }
 
-  /** The text that a record would have, followed by the explanation. */
+  /**
+   * The text that a record would have, followed by the explanation. The reason {@code TOO_LARGE} is
+   * left out, because most of its causes have nothing to do with a size.
+   */
   public static String toString(Rejection rejection) {
     Explanation explanation = of(rejection);
+    if (rejection.reason() == RejectReason.TOO_LARGE) {
+      return "Rejected[cause=%s, retryCanHelp=%s, detail=%s]"
+          .formatted(explanation.cause(), explanation.cause().retryCanHelp(), explanation.detail());
+    }
     return "Rejected[reason=%s, leader=%s, retryAfter=%s, cause=%s, detail=%s]"
         .formatted(
             rejection.reason(),

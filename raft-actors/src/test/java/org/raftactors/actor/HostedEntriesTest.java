@@ -2,15 +2,21 @@ package org.raftactors.actor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.raftactors.actor.HostedClient.HOUR;
 import static org.raftactors.actor.HostedClient.body;
 import static org.raftactors.actor.HostedClient.text;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -47,6 +53,7 @@ import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.snapshot.ReadOnlySnapshots;
+import org.slf4j.LoggerFactory;
 
 /** Sessions, request ids, tickets and timers in real replicas, with snapshots in files. */
 class HostedEntriesTest {
@@ -291,6 +298,29 @@ class HostedEntriesTest {
 
     assertThat(word(client.offer(new Open(HOUR).encode()).get(0))).isEqualTo("UNAVAILABLE");
     assertThat(log(ONE)).isEmpty();
+  }
+
+  @Test
+  void leader_warnsOfItsRefusal_whenItLasts() {
+    create(1, "raft-actors.partition.hosted-entries = off", Ledger::new);
+    partition.start(ONE);
+    Logger logger = (Logger) LoggerFactory.getLogger("org.raftactors.actor.events");
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.list = new CopyOnWriteArrayList<>();
+    lines.start();
+    logger.addAppender(lines);
+    BooleanSupplier warnsAtRefusal =
+        () -> {
+          client.offer(new Open(HOUR).encode());
+          return lines.list.stream()
+              .anyMatch(line -> line.getFormattedMessage().contains("hosted-entries"));
+        };
+    try {
+      assertThat(warnsAtRefusal.getAsBoolean()).isFalse();
+      await().atMost(Duration.ofMinutes(1)).until(warnsAtRefusal::getAsBoolean);
+    } finally {
+      logger.detachAppender(lines);
+    }
   }
 
   @Test

@@ -31,6 +31,15 @@ class SettingNamesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"raft-actor", "raftActors", "raft_actors", "raft.actors", "ratf-actors"})
+  void misspelledPrefix_isReported(String prefix) {
+    assertThat(SettingNames.warnings(with(prefix + ".tails.memory = 1 MiB")))
+        .singleElement()
+        .asString()
+        .contains(prefix + " is no setting", "begin with raft-actors");
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "raft-actors.tails.memory = 1 MiB",
@@ -38,7 +47,8 @@ class SettingNamesTest {
         "raft-actors.journal-of-mine { class = some.Journal, anything = 1 }",
         "raft-actors.second-store { directory = /data }",
         "raft-actors { mine.blocking.throughput = 1 }, my.dispatcher = raft-actors.mine.blocking",
-        "raft-actors.old = null"
+        "raft-actors.old = null",
+        "raft-actor.of-mine = 1, reactors.tails.a = 1, my.raft-actors.tails.a = 1"
       })
   void applicationSettings_areAccepted(String text) {
     assertThat(SettingNames.warnings(with(text))).isEmpty();

@@ -12,6 +12,8 @@ import com.fasterxml.jackson.databind.deser.std.StdValueInstantiator;
 import com.fasterxml.jackson.databind.introspect.AnnotatedConstructor;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,12 @@ public final class CborMissingFields extends StdValueInstantiator {
   private static final Logger LOG = LoggerFactory.getLogger(CborCodec.class);
   private static final String STRICT = "raft-actors-strict";
 
+  private record Missing(CborMissingFields of, String field) {}
+
+  /** What the value that this thread decodes lacks. Jackson refuses unknown fields only later. */
+  private static final ThreadLocal<@Nullable Set<Missing>> NOTICED = new ThreadLocal<>();
+
+  private final transient Set<String> reportedUnreadable = ConcurrentHashMap.newKeySet();
   private final transient Set<String> reported = ConcurrentHashMap.newKeySet();
 
   private final transient ScalaDefaults defaults;
@@ -136,14 +144,37 @@ public final class CborMissingFields extends StdValueInstantiator {
           CborLanguage.of(getValueClass())
               .map(language -> "give it a default value and use " + language.factory())
               .orElse("make it an Optional"));
-    } else if (parameter.getType().isPrimitive() && reported.add(parameter.getName())) {
+    } else if (parameter.getType().isPrimitive() && !reported.contains(parameter.getName())) {
+      Set<Missing> noticed = Objects.requireNonNullElseGet(NOTICED.get(), LinkedHashSet::new);
+      noticed.add(new Missing(this, parameter.getName()));
+      NOTICED.set(noticed);
+    }
+  }
+
+  /** Warns of the fields that were missing in the value whose decoding has ended on this thread. */
+  public static void decodingEnded(boolean succeeded) {
+    Set<Missing> noticed = NOTICED.get();
+    if (noticed != null) {
+      NOTICED.remove();
+      noticed.forEach(each -> each.of().warn(each.field(), succeeded));
+    }
+  }
+
+  private void warn(String field, boolean wasRead) {
+    if (!wasRead && reportedUnreadable.add(field)) {
+      LOG.warn(
+          "A value of {} lacks the field \"{}\", and cannot be read. If the field was renamed, go"
+              + " back to the old name, or convert the old values with a migration",
+          getValueClass().getName(),
+          field);
+    } else if (wasRead && reported.add(field)) {
       LOG.warn(
           "A value of {} lacks the field \"{}\", which is read as 0 or false, whatever default the"
               + " class declares. If the field was added, old commands now have another meaning:"
               + " make it an Optional, or fill it in with a migration. CborCodec.strict() refuses"
               + " such values",
           getValueClass().getName(),
-          parameter.getName());
+          field);
     }
   }
 }

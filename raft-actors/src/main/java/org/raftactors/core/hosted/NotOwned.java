@@ -47,6 +47,6 @@ public record NotOwned(long partition, long position) {
         + partition
         + " does not own, so it had no effect. A request may touch only the keys of the partition"
         + " that it is sent to. Use the request's key unchanged in the state machine, without a"
-        + " prefix. The size of the request is not the problem.";
+        + " prefix. To change a different key, use Rows.send().";
   }
 }

@@ -67,13 +67,13 @@ final class Rejections {
    */
   void log(Rejection rejection) {
     RejectCause cause = rejection.cause();
-    String format = "a request is rejected as {} ({}): {}";
+    String format = "a request is rejected as {}: {}";
     boolean isMistake =
         cause.retryCanHelp() ? isBeforeStart(cause) : !cause.equals(RejectCause.NODE_STOPPED);
     if (isMistake) {
-      log.about(cause).warn(format, rejection.reason(), cause, rejection.detail());
+      log.about(cause).warn(format, cause, rejection.detail());
     } else {
-      log.about(cause).info(format, rejection.reason(), cause, rejection.detail());
+      log.about(cause).info(format, cause, rejection.detail());
     }
   }
 }
