@@ -171,6 +171,11 @@ final class HostedRequests<C, R> {
         .thenApply(this::outcomeInFlow);
   }
 
+  /** Returns an id that can be {@linkplain #renew renewed}, which happens without the command. */
+  RequestId renewable(String key, C command, RequestId id) {
+    return id.awaitsCommands() ? id.boundTo(body(key, command)) : id;
+  }
+
   /** Lets the time to live of an id begin anew. That applies nothing, and needs no room. */
   CompletionStage<ProposalResult<Done>> renew(String key, RequestId id, Duration within) {
     if (!mayRenew()) {
@@ -310,7 +315,7 @@ final class HostedRequests<C, R> {
   private CompletionStage<HostedEnd> once(
       String key, Body body, RequestId id, boolean renews, Duration within) {
     long keep = keepMillis(within);
-    long fingerprint = id.fingerprint(body.list());
+    long fingerprint = id.boundTo(body).fingerprint(body.list());
     return send(
         withIds,
         key,

@@ -137,7 +137,8 @@ public final class RaftClient<C, Q, R> {
   }
 
   /**
-   * {@return the outcome of a command that is proposed under the key that the codecs name}
+   * {@return the outcome of a command that is proposed under the key that the codecs name} A retry
+   * after {@code Unknown} can apply the command twice. {@link #proposeOnce} is safe to retry.
    *
    * @param command the command, encoded on the calling thread
    */

@@ -209,7 +209,8 @@ public final class RaftFlow<C, R> {
                         ? null
                         : Objects.requireNonNull(idOf.apply(command, pair.second()), "request id");
                 if (id != null) {
-                  ids.hold(left -> client.hosted().renew(key, id, left));
+                  RequestId held = client.hosted().renewable(key, command, id);
+                  ids.hold(left -> client.hosted().renew(key, held, left));
                 }
                 return proposals.propose(
                     key, left -> client.hosted().proposeInFlow(key, command, id, left));

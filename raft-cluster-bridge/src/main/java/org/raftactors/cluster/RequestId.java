@@ -1,7 +1,10 @@
 package org.raftactors.cluster;
 
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.Id;
 import org.raftactors.util.Hashes;
 
@@ -28,17 +31,44 @@ public final class RequestId {
   private final Id id;
   private final long fingerprint;
 
+  /** True if the fingerprint is still to be computed from the encoded commands. */
+  private final boolean awaitsCommands;
+
   private RequestId(String text, long fingerprint) {
+    this(text, fingerprint, false);
+  }
+
+  private RequestId(String text, long fingerprint, boolean awaitsCommands) {
     if (text.isEmpty()) {
       throw new IllegalArgumentException("a request id must not be empty");
     }
     this.text = text;
     this.id = hash(text);
     this.fingerprint = fingerprint;
+    this.awaitsCommands = awaitsCommands;
   }
 
   /**
-   * Makes an id whose repetitions get the first answer, whatever their commands are.
+   * Makes an id that covers the command with which it is proposed. A retry gets the first result,
+   * and another command with the same key and id fails with {@link RequestIdReusedException}.
+   *
+   * <p>The commands are compared as their codec encodes them. So a retry must send the same
+   * command, without a new timestamp, random number or order of a hashed collection. It also fails
+   * if a new version of the application encodes the command differently, as after the renaming of a
+   * field. Use {@link #of(String, byte[])} if retries must succeed in these cases. All attempts of
+   * a request must make their id with the same method.
+   *
+   * @param id any text that is not empty
+   * @return the id
+   */
+  public static RequestId forCommand(String id) {
+    return new RequestId(id, 0, true);
+  }
+
+  /**
+   * Makes an id whose repetitions get the first answer, whatever their commands are. <b>Another
+   * command with this id is not applied, although it ends as {@code Committed}.</b> {@link
+   * #forCommand} detects that mistake.
    *
    * @param id any text that is not empty
    * @return the id
@@ -49,7 +79,8 @@ public final class RequestId {
 
   /**
    * Makes an id whose repetitions fail with {@link RequestIdReusedException} if their content
-   * differs.
+   * differs. <b>Only the content is compared, and not the command</b>, so the content must include
+   * everything that distinguishes two requests. {@link #forCommand} needs no content.
    *
    * @param id any text that is not empty
    * @param content the request as it came from outside, such as method, path and body; not the
@@ -76,6 +107,23 @@ public final class RequestId {
     return id;
   }
 
+  boolean awaitsCommands() {
+    return awaitsCommands;
+  }
+
+  /** Returns the id whose fingerprint is complete for these commands. Part of the stored format. */
+  RequestId boundTo(Body body) {
+    if (!awaitsCommands) {
+      return this;
+    }
+    MessageDigest digest = Hashes.sha256();
+    for (Command command : body.commands()) {
+      digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(command.length()).array());
+      digest.update(command.bytes(), command.offset(), command.length());
+    }
+    return new RequestId(text, ByteBuffer.wrap(digest.digest()).getLong());
+  }
+
   /** Differs for a batch, whose recorded result has another form than that of one command. */
   long fingerprint(boolean batch) {
     return batch ? ~fingerprint : fingerprint;
@@ -85,7 +133,8 @@ public final class RequestId {
   public boolean equals(@Nullable Object object) {
     return object instanceof RequestId other
         && text.equals(other.text)
-        && fingerprint == other.fingerprint;
+        && fingerprint == other.fingerprint
+        && awaitsCommands == other.awaitsCommands;
   }
 
   @Override

@@ -10,6 +10,7 @@ public final class RequestIdReusedException extends RuntimeException {
   RequestIdReusedException() {
     super(
         "the request id was used for this key with other content, and this request was not applied:"
-            + " each request needs an id of its own");
+            + " each request needs an id of its own. The earlier request with this id may have been"
+            + " applied");
   }
 }

@@ -129,7 +129,7 @@ final class Wallet implements DiskMachine<Wallet.Command, String, Wallet.Result>
           default -> new Transfer(write.group(1), write.group(3), cents);
         };
     try {
-      var sent = client.proposeOnce(command, RequestId.of(id, request.getBytes(UTF_8)));
+      var sent = client.proposeOnce(command, RequestId.forCommand(id));
       return reply(sent.toCompletableFuture().join());
     } catch (CompletionException e) {
       return new Reply(e.getCause() instanceof RequestIdReusedException ? 422 : 500, e.toString());

@@ -1,7 +1,7 @@
 package org.raftactors.examples.embedding;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
@@ -29,6 +29,7 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftSession;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.RequestIdReusedException;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.examples.NodeConfig;
@@ -80,7 +81,7 @@ class AccountRequestsTest {
   @Test
   void deposit_isCommitted() throws Exception {
     // #propose
-    RequestId id = RequestId.of("order-16", "deposit 100".getBytes(UTF_8));
+    RequestId id = RequestId.forCommand("order-16");
     CompletionStage<String> message =
         client
             .proposeOnce(new Deposit("alice", 100), id)
@@ -113,7 +114,7 @@ class AccountRequestsTest {
   @Test
   void requestId_isAppliedOnce() throws Exception {
     // #request-id
-    RequestId id = RequestId.of("order-17", "deposit 100".getBytes(UTF_8));
+    RequestId id = RequestId.forCommand("order-17");
     CompletionStage<ProposalResult<Result>> outcome =
         client.proposeOnce(new Deposit("carol", 100), id);
     // #request-id
@@ -123,9 +124,25 @@ class AccountRequestsTest {
   }
 
   @Test
+  void requestId_refusesAnotherCommand() throws Exception {
+    RequestId id = RequestId.forCommand("order-19");
+    List<Command> batch = List.of(new Deposit("yara", 1), new Deposit("yara", 2));
+    List<Command> other = List.of(new Deposit("yara", 1), new Deposit("yara", 3));
+    resultOf(client.proposeOnce(new Deposit("zoe", 10), id));
+    List<Result> results = resultOf(client.proposeAll("yara", batch, id));
+
+    assertThatThrownBy(() -> get(client.proposeOnce(new Deposit("zoe", 99), id)))
+        .hasCauseInstanceOf(RequestIdReusedException.class);
+    assertThatThrownBy(() -> get(client.proposeAll("yara", other, id)))
+        .hasCauseInstanceOf(RequestIdReusedException.class);
+    assertThat(resultOf(client.proposeAll("yara", batch, id))).isEqualTo(results);
+    assertThat(List.of(balanceOf("zoe"), balanceOf("yara"))).containsExactly(10L, 3L);
+  }
+
+  @Test
   void batch_goesOn_afterARefusedCommand() throws Exception {
     List<Command> commands = List.of(new Withdraw("dave", 5), new Deposit("dave", 100));
-    RequestId id = RequestId.of("order-18", "withdraw 5, deposit 100".getBytes(UTF_8));
+    RequestId id = RequestId.forCommand("order-18");
     CompletionStage<ProposalResult<List<Result>>> outcome = client.proposeAll("dave", commands, id);
     assertThat(resultOf(outcome)).containsExactly(new Result(false, 0), new Result(true, 100));
   }

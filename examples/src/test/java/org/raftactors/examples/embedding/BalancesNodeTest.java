@@ -1,6 +1,5 @@
 package org.raftactors.examples.embedding;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -53,8 +52,8 @@ class BalancesNodeTest {
     node.start(application);
     RaftClient<Deposit, String, Long> client = node.client(application);
 
-    // A write ends as Committed, Rejected or Unknown. Its id makes a retry safe.
-    RequestId id = RequestId.of("order-17", "deposit 100".getBytes(UTF_8));
+    // A write ends as Committed, Rejected or Unknown. Only its id makes a retry safe.
+    RequestId id = RequestId.forCommand("order-17");
     CompletionStage<ProposalResult<Long>> write = client.proposeOnce(new Deposit("alice", 100), id);
 
     // This read sees every write that was acknowledged before it.

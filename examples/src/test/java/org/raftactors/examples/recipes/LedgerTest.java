@@ -1,6 +1,5 @@
 package org.raftactors.examples.recipes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -135,7 +134,7 @@ class LedgerTest {
         cluster.await(client.propose(new Order(account, 100, Optional.empty()))).resultOrThrow();
       }
       // #transfer
-      var id = RequestId.of("pay-17", "30 to bob".getBytes(UTF_8));
+      var id = RequestId.forCommand("pay-17");
       var sent = client.proposeOnce(new Order("alice", 30, Optional.of("bob")), id);
       // #transfer
       assertThat(cluster.await(sent).resultOrThrow()).isEqualTo(70);

@@ -54,7 +54,7 @@ class HeldUpFlowsTest {
                 .asSourceWithContext(command -> command)
                 .via(
                     RaftFlow.of(node.node().client(application))
-                        .<String>commandsWithIds((command, id) -> RequestId.of(id)))
+                        .<String>commandsWithIds((command, id) -> RequestId.forCommand(id)))
                 .asSource()
                 .map(pair -> pair.second())
                 .via(after)
