@@ -27,6 +27,12 @@ final class DatabaseOptions {
    */
   private static final int MOST_MARKERS = 1000;
 
+  /**
+   * Data files that may wait for a compaction before flushes wait, too. RocksDB's 20 are meant for
+   * full write buffers, but each segment adds one or two small files.
+   */
+  private static final int MOST_NEW_FILES = 400;
+
   private DatabaseOptions() {}
 
   private static DBOptions verifyingLogs() {
@@ -67,6 +73,8 @@ final class DatabaseOptions {
         .setAvoidFlushDuringRecovery(false)
         // With segments, RocksDB has no log that would bring its column families into line.
         .setAtomicFlush(mayHaveSegments(settings))
+        // It would otherwise reserve more than a write buffer's size for a log that stays empty.
+        .setAllowFAllocate(!mayHaveSegments(settings))
         // A clean stop flushes by itself. A store that has failed or is refused must not.
         .setAvoidFlushDuringShutdown(true)
         // Recycled log files would make syncs cheaper, but their old bytes must not pass for
@@ -103,7 +111,12 @@ final class DatabaseOptions {
    * deletions, and this store uses both, so the option corrupts memory.
    */
   static ColumnFamilyOptions columnFamily(StoreSettings settings, StoreMemory memory) {
-    return new ColumnFamilyOptions()
+    ColumnFamilyOptions options = new ColumnFamilyOptions();
+    if (mayHaveSegments(settings)) {
+      options.setLevel0SlowdownWritesTrigger(MOST_NEW_FILES);
+      options.setLevel0StopWritesTrigger(2 * MOST_NEW_FILES);
+    }
+    return options
         .setWriteBufferSize(settings.memory().writeBufferSize())
         .setMemtableMaxRangeDeletions(MOST_MARKERS)
         .setCompressionType(settings.compression())
