@@ -1,15 +1,21 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.raftactors.persistence.rocksdb.internal.IndexRows.Sealed;
 import org.raftactors.persistence.rocksdb.internal.Rows.Family;
 import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Does the work on segments that the writer must not wait for. It prepares the spare segment, makes
@@ -21,6 +27,9 @@ import org.rocksdb.RocksDBException;
  *
  * <p>A crash after any step loses nothing, because a file is freed only after RocksDB has flushed
  * the rows that replace it. One thread at a time works here, usually the keeper's own thread.
+ *
+ * <p>A segment whose events the disk refuses to read stays where it is, and the store goes on. Its
+ * events are not recorded as lost, because such an error can pass.
  */
 final class SegmentKeeper {
 
@@ -32,7 +41,26 @@ final class SegmentKeeper {
   /** A store is quiet if it has written less than a quarter of a segment within this time. */
   static final long PERIOD = TimeUnit.MINUTES.toNanos(1);
 
+  /** The time until a move is retried after a read error. Such a read can take many seconds. */
+  static final long RETRY_AFTER = TimeUnit.HOURS.toNanos(1);
+
   private static final int MOVED_AT_ONCE = 1 << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentKeeper.class);
+
+  /** A move has ended at a read error. The rows agree with the memory, so work can go on. */
+  private static final class UnreadableSegmentException extends UncheckedIOException {
+    private static final long serialVersionUID = 1;
+
+    final long generation;
+
+    UnreadableSegmentException(long generation, UncheckedIOException cause) {
+      super(
+          new IOException(
+              SegmentDirectory.name(generation) + " cannot be read: " + cause.getCause(), cause));
+      this.generation = generation;
+    }
+  }
 
   private record Freed(String name, long size) {}
 
@@ -46,6 +74,10 @@ final class SegmentKeeper {
   private final SegmentLog log;
   private final SegmentLimits limits;
   private final List<Freed> freed = new ArrayList<>();
+
+  /** The time of the last read error in each segment that has had any, by generation. */
+  private final Map<Long, Long> readErrors = new TreeMap<>();
+
   private volatile boolean stopped;
 
   private long now;
@@ -83,6 +115,7 @@ final class SegmentKeeper {
     try {
       while (!stopped) {
         LockSupport.parkNanos(step(System.nanoTime()));
+        boolean unused = Thread.interrupted(); // An interrupted thread would never pause.
       }
     } catch (RocksDBException | DamagedRecordException | RuntimeException | Error e) {
       log.fail(e);
@@ -124,7 +157,7 @@ final class SegmentKeeper {
     boolean isShort = usable < limits.minFreeDisk() + limits.minFreeDisk() / 4;
     List<Sealed> due = dueSegments(quiet || isShort, usable);
     if (!due.isEmpty()) {
-      free(due);
+      freeOrPostpone(due);
     } else if (unflushed) {
       rows.flush();
     }
@@ -200,22 +233,43 @@ final class SegmentKeeper {
   /** Returns the segments without events, or else the sparsest segment if too much is unused. */
   private List<Sealed> dueSegments(boolean thrifty, long usable) {
     List<Sealed> empty = index.sealed().stream().filter(each -> each.live() <= 0).toList();
-    long live = index.sealed().stream().mapToLong(Sealed::live).sum();
-    long unused = index.sealed().stream().mapToLong(this::cost).sum() - live;
+    List<Sealed> movable = index.sealed().stream().filter(each -> !isPostponed(each)).toList();
+    long live = movable.stream().mapToLong(Sealed::live).sum();
+    long unused = movable.stream().mapToLong(this::cost).sum() - live;
     if (!empty.isEmpty()
         || unused <= (thrifty ? live / 4 : Math.max(live, limits.reclaimAfter()))) {
       return empty;
     }
-    return index.sealed().stream()
+    return movable.stream()
         .min(Comparator.comparingDouble(each -> (double) each.live() / cost(each)))
         .filter(each -> 2 * each.live() < usable)
         .stream()
         .toList();
   }
 
+  private boolean isPostponed(Sealed segment) {
+    Long failedAt = readErrors.get(segment.generation());
+    return failedAt != null && now - failedAt < RETRY_AFTER;
+  }
+
   /** A small segment counts as larger than it is, which bounds the number of files. */
   private long cost(Sealed segment) {
     return Math.max(segment.size(), limits.largest() / 8);
+  }
+
+  private void freeOrPostpone(List<Sealed> segments)
+      throws RocksDBException, DamagedRecordException {
+    try {
+      free(segments);
+    } catch (UnreadableSegmentException e) {
+      readErrors.put(e.generation, now);
+      rows.flush(); // A checkpoint may wait for it.
+      LOG.error(
+          "The disk cannot read a part of {}. The store goes on, but reads of the events there"
+              + " fail. Check the disk. The store tries again in an hour to free the file.",
+          directory.path(e.generation),
+          e);
+    }
   }
 
   private void free(List<Sealed> segments) throws RocksDBException, DamagedRecordException {
@@ -227,7 +281,8 @@ final class SegmentKeeper {
     index.release(segments);
     for (Sealed segment : segments) {
       String name = SegmentDirectory.name(segment.generation());
-      if (segment.generation() < reusableFrom) {
+      boolean hadReadError = readErrors.remove(segment.generation()) != null;
+      if (hadReadError || segment.generation() < reusableFrom) {
         directory.files().delete(name);
       } else {
         Freed file = new Freed(name + GradualDeletion.SUFFIX, segment.size());
@@ -252,7 +307,13 @@ final class SegmentKeeper {
         if (value != null) {
           Run run = Run.decode(key, value);
           for (long sequenceNr = run.first; sequenceNr <= run.last(); sequenceNr++) {
-            byte[] record = run.read(in, sequenceNr, run.last());
+            byte[] record;
+            try {
+              record = run.read(in, sequenceNr, run.last());
+            } catch (UncheckedIOException e) {
+              write(changes); // The index has already counted the earlier runs as removed.
+              throw new UnreadableSegmentException(generation, e);
+            }
             changes.add(Change.put(Family.JOURNAL, StoreKeys.of(run.id, sequenceNr), record));
             bytes += record.length;
             if (bytes >= MOVED_AT_ONCE) {

@@ -50,6 +50,9 @@ final class ModelFiles implements SegmentFiles {
   /** Is told after each change, and before each read. */
   Consumer<String> observer = operation -> {};
 
+  /** Is told the name of a file before each read of it. */
+  Consumer<String> beforeRead = name -> {};
+
   long usableBytes = Long.MAX_VALUE;
 
   private final Map<String, Content> names = new TreeMap<>();
@@ -198,6 +201,7 @@ final class ModelFiles implements SegmentFiles {
       @Override
       public void read(ByteBuffer target, long position) {
         observer.accept("reading");
+        beforeRead.accept(name);
         int length = (int) Math.min(target.remaining(), content.cached.length - position);
         target.put(content.cached, (int) position, length);
       }

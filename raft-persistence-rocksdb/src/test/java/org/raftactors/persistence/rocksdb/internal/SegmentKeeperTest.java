@@ -3,12 +3,14 @@ package org.raftactors.persistence.rocksdb.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.raftactors.persistence.rocksdb.TestSystems;
 import org.raftactors.persistence.rocksdb.internal.StoreSettings.Form;
 
 /** The keeper of the segments after failures, with little space, and after an operator's work. */
@@ -56,6 +58,22 @@ class SegmentKeeperTest {
 
     assertThat(store.killed().open(Form.AUTO)).isEqualTo(store.acknowledged);
     assertThat(purge).isSameAs(full);
+  }
+
+  @Test
+  void keeper_canPauseAgain_afterAnInterrupt() throws Exception {
+    store.open(Form.AUTO);
+    SegmentKeeper keeper = store.segments().keeper();
+    Thread thread = new Thread(keeper::run);
+    thread.start();
+    try {
+      thread.interrupt();
+      await().atMost(TestSystems.CEILING).until(() -> thread.isAlive() && !thread.isInterrupted());
+    } finally {
+      keeper.stop();
+      thread.interrupt();
+      thread.join();
+    }
   }
 
   @Test
