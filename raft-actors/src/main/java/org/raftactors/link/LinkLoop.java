@@ -280,15 +280,19 @@ final class LinkLoop implements Runnable {
   private void begin(OutboundLink link) {
     LinkAddress address = link.address();
     Connection connection;
+    SocketChannel channel = null;
     try {
-      SocketChannel channel = SocketChannel.open();
+      channel = SocketChannel.open();
       connection =
           new Connection(
               tls == null
                   ? new Wire.Plain(channel)
                   : new TlsWire(channel, tls.connecting(CHANNEL, address.host(), address.port())));
-    } catch (IOException e) {
-      throttled.warn("no socket for a replication link", e);
+    } catch (IOException | OutOfMemoryError e) { // All direct memory may be taken.
+      throttled.warn("no socket or no buffer for a replication link", e);
+      if (channel != null) {
+        closeQuietly(channel);
+      }
       link.notYet(System.nanoTime());
       return;
     }
@@ -441,7 +445,7 @@ final class LinkLoop implements Runnable {
     closeQuietly(selector);
   }
 
-  private static void closeQuietly(Closeable closeable) {
+  static void closeQuietly(Closeable closeable) {
     try {
       closeable.close();
     } catch (IOException e) {

@@ -156,14 +156,21 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
 
   @Override
   public synchronized void accepted(Wire wire) {
-    InboundLink link =
-        new InboundLink(
-            wire,
-            settings.maxFrameBytes(),
-            longFrames,
-            this::deliver,
-            frame -> clients.accept(frame),
-            inbound::remove);
+    InboundLink link;
+    try {
+      link =
+          new InboundLink(
+              wire,
+              settings.maxFrameBytes(),
+              longFrames,
+              this::deliver,
+              frame -> clients.accept(frame),
+              inbound::remove);
+    } catch (OutOfMemoryError e) { // The application may have taken all direct memory.
+      LinkLoop.closeQuietly(wire.channel());
+      throttled.warn("no memory for the buffer of a replication link", e);
+      return;
+    }
     if (inbound.size() >= MAX_INBOUND) {
       link.close();
       throttled.warn("a replication link is refused, because {} are open already", MAX_INBOUND);

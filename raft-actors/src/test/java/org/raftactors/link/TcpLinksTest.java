@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -103,6 +105,28 @@ class TcpLinksTest {
               return all.size() >= count;
             });
     return all;
+  }
+
+  @Test
+  void incomingLink_isClosedAlone_whenThereIsNoMemoryForItsBuffer() throws IOException {
+    SocketChannel channel = SocketChannel.open();
+    resources.add(channel);
+    InvocationHandler withoutMemory =
+        (self, method, arguments) -> {
+          if (method.getName().equals("allocate")) {
+            throw new OutOfMemoryError("Cannot reserve direct buffer memory");
+          }
+          return method.invoke(new Wire.Plain(channel), arguments);
+        };
+    Wire wire =
+        (Wire)
+            Proxy.newProxyInstance(
+                Wire.class.getClassLoader(), new Class<?>[] {Wire.class}, withoutMemory);
+    TcpLinks links = links();
+
+    // The future catches the error, for which JUnit would end the whole run.
+    assertThat(CompletableFuture.runAsync(() -> links.accepted(wire), Runnable::run)).isCompleted();
+    assertThat(channel.isOpen()).isFalse();
   }
 
   @Test
