@@ -24,19 +24,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Works in rounds. A round reads each ready socket once, runs waiting tasks in their order for
- * about a millisecond, and then makes the writes that these steps have asked for. Without work, the
- * loop sleeps in its selector.
+ * Works in rounds. A round reads each ready socket once, runs waiting tasks for about a
+ * millisecond, and then makes the writes that these steps have asked for. Without work, the loop
+ * sleeps in its selector.
  *
- * <p>One thread owns the loop. The run of one task is a <i>turn</i>, and the owner can change only
- * during a turn. The thread whose task returns and a thread that {@link #rescue} has started both
- * try to count the turn as ended. The winner owns the loop, and the loser ends. So two threads are
- * never in the same reader. A replaced thread may still add tasks and writes, as any thread may.
+ * <p>Tasks that run code of the application wait in a queue of their own. While both queues have
+ * tasks, each queue gets half of the time. So heartbeats do not wait for all state machines.
+ *
+ * <p>One thread owns the loop. Each read, task and write is a <i>turn</i>, and the owner can change
+ * only during a turn. The thread whose turn returns and a thread that {@link #rescue} has started
+ * both try to count the turn as ended. The winner owns the loop, and the loser ends. A new owner
+ * leaves a socket alone until its hanging read has returned, so two threads are never in the same
+ * reader. A replaced thread may still add tasks and writes, as any thread may.
  */
 final class Loop {
 
   /** The time after which a round begins no further turn. */
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /** The most time by which the turns of one queue count as being ahead of the other queue. */
+  private static final long MAX_LEAD = TimeUnit.MILLISECONDS.toNanos(50);
 
   private static final long LATER_MILLIS = 5;
 
@@ -51,6 +58,7 @@ final class Loop {
   private final ThreadFactory threads;
   private final Selector selector;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final Queue<Runnable> applicationTasks = new ConcurrentLinkedQueue<>();
   private final Set<Runnable> writes = ConcurrentHashMap.newKeySet();
 
   /** The sockets that the next round reads, whatever the selector says. */
@@ -67,6 +75,12 @@ final class Loop {
 
   /** Of the owner: true if a reader wants the next round at once. */
   private boolean readsAgain;
+
+  /** Of the owner: the socket that the present turn reads. */
+  private @Nullable SelectionKey reading;
+
+  /** Of the owner: the nanoseconds that the application's tasks have had beyond the other tasks. */
+  private long lead;
 
   // Of the caller of rescue.
   private long seenTurn;
@@ -102,10 +116,14 @@ final class Loop {
   }
 
   /** Adds a task. Returns false if the task will not run, because the loop was stopped. */
-  boolean offer(Runnable task) {
-    tasks.add(task);
+  boolean offer(Runnable task, boolean ofApplication) {
+    queue(ofApplication).add(task);
     wake();
-    return !stopped || !tasks.remove(task);
+    return !stopped || !queue(ofApplication).remove(task);
+  }
+
+  private Queue<Runnable> queue(boolean ofApplication) {
+    return ofApplication ? applicationTasks : tasks;
   }
 
   /** Adds a write to the end of the round, unless it is there. Returns as {@link #offer} does. */
@@ -126,7 +144,7 @@ final class Loop {
     if (!selector.isOpen()) {
       throw new IOException("the loop has ended");
     }
-    due.add(channel.register(selector, SelectionKey.OP_READ, reader));
+    due.add(channel.register(selector, 0, reader)); // The selector watches it after its first read.
     return selector.wakeup();
   }
 
@@ -143,18 +161,23 @@ final class Loop {
     long turn = turns.get();
     boolean hangs = turn == seenTurn && turn % 2 != 0;
     seenTurn = turn;
-    if (!hangs || turn == rescuedTurn || extraThreads.get() >= MAX_HANGING) {
+    if (!hangs || turn == rescuedTurn || isOutOfThreads()) {
       return false;
     }
+    extraThreads.incrementAndGet(); // first, so that the new owner knows whether it is the last
     try {
       threads.newThread(() -> takeOver(turn)).start();
     } catch (OutOfMemoryError e) { // The process may have no further thread now.
+      extraThreads.decrementAndGet();
       logger.debug("no thread for a loop whose task hangs", e);
       return false;
     }
-    extraThreads.incrementAndGet();
     rescuedTurn = turn;
     return true;
+  }
+
+  boolean isOutOfThreads() {
+    return extraThreads.get() >= MAX_HANGING;
   }
 
   boolean hasExtraThreads() {
@@ -163,6 +186,14 @@ final class Loop {
 
   private void takeOver(long turn) {
     if (endTurn(turn)) {
+      SelectionKey hung = reading;
+      reading = null;
+      if (hung != null) {
+        due.remove(hung);
+        listen(hung, 0);
+      }
+      readsAgain = true;
+      lead = MAX_LEAD;
       run();
     }
   }
@@ -184,23 +215,20 @@ final class Loop {
 
   private void run() {
     CURRENT.set(this);
-    while (!stopped || hasWork()) {
-      select();
-      readSockets();
-      if (!runTasks()) {
+    while (runWrites()) { // first, because a replaced thread has left its round without them
+      if (stopped && !hasWork()) {
+        end();
         return;
       }
-      for (Iterator<Runnable> each = writes.iterator(); each.hasNext(); ) {
-        Runnable write = each.next();
-        each.remove(); // first, so that a later request for the write is not lost
-        runAndReport(write);
+      select();
+      if (!readSockets() || !runTasks()) {
+        return;
       }
     }
-    end();
   }
 
   private boolean hasWork() {
-    return !tasks.isEmpty() || !writes.isEmpty();
+    return !tasks.isEmpty() || !applicationTasks.isEmpty() || !writes.isEmpty();
   }
 
   private void select() {
@@ -222,66 +250,109 @@ final class Loop {
     }
   }
 
-  private void readSockets() {
+  /** Returns false if another thread has taken the loop over. */
+  private boolean readSockets() {
     readsAgain = false;
     for (Iterator<SelectionKey> each = due.iterator(); each.hasNext(); ) {
       SelectionKey key = each.next();
-      SocketReader reader = (SocketReader) key.attachment();
-      Next next = Next.WHEN_READABLE;
-      try {
-        if (key.isValid()) {
-          next = reader.read();
-          key.interestOps(next == Next.LATER ? 0 : SelectionKey.OP_READ);
-        }
-      } catch (CancelledKeyException e) {
-        logger.debug("a socket of a loop was closed");
-      } catch (RuntimeException | Error e) {
-        reader.close();
-        logger.error("a socket could not be read, and is closed", e);
+      reading = key;
+      long turn = turns.incrementAndGet();
+      Next next = read(key);
+      if (!endTurn(turn)) {
+        offer(() -> readAgain(key), false); // A task runs after the new owner has put it aside.
+        return false;
       }
+      reading = null;
+      listen(key, next == Next.LATER ? 0 : SelectionKey.OP_READ);
       readsAgain |= next == Next.AT_ONCE;
       if (next == Next.WHEN_READABLE) {
         each.remove();
       }
+    }
+    return true;
+  }
+
+  private static Next read(SelectionKey key) {
+    SocketReader reader = (SocketReader) key.attachment();
+    try {
+      return key.isValid() ? reader.read() : Next.WHEN_READABLE;
+    } catch (RuntimeException | Error e) {
+      reader.close();
+      logger.error("a socket could not be read, and is closed", e);
+      return Next.WHEN_READABLE;
+    }
+  }
+
+  private void readAgain(SelectionKey key) {
+    due.add(key);
+    selector.wakeup();
+  }
+
+  private static void listen(SelectionKey key, int operations) {
+    try {
+      key.interestOps(operations);
+    } catch (CancelledKeyException closed) {
+      // The selector drops a closed socket. This is outside a turn, so nothing may be logged.
     }
   }
 
   /** Returns false if another thread has taken the loop over. */
   private boolean runTasks() {
     long began = System.nanoTime();
-    for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-      long turn = turns.incrementAndGet();
-      runAndReport(task);
-      if (!endTurn(turn)) {
+    long now = began;
+    while (now - began < ROUND_NANOS) {
+      boolean ofApplication = !applicationTasks.isEmpty() && (lead <= 0 || tasks.isEmpty());
+      Runnable task = queue(ofApplication).poll();
+      if (task == null) {
+        return true;
+      }
+      if (!runTurn(task)) {
         return false;
       }
-      if (System.nanoTime() - began >= ROUND_NANOS) {
-        shareTasks();
-        break;
+      long took = System.nanoTime() - now;
+      now += took;
+      lead = ofApplication ? Math.min(MAX_LEAD, lead + took) : Math.max(-MAX_LEAD, lead - took);
+    }
+    List<Loop> idle = group.stream().filter(loop -> loop.sleeps.get()).toList();
+    shareTasks(idle, false);
+    shareTasks(idle, true);
+    return true;
+  }
+
+  /** Gives each sleeping loop as many of the waiting tasks of one queue as this loop keeps. */
+  private void shareTasks(List<Loop> idle, boolean ofApplication) {
+    Queue<Runnable> queue = queue(ofApplication);
+    int given = idle.isEmpty() ? 0 : (int) ((long) queue.size() * idle.size() / (idle.size() + 1));
+    for (int i = 0; i < given; i++) {
+      Runnable task = queue.poll();
+      if (task != null && !idle.get(i % idle.size()).offer(task, ofApplication)) {
+        queue.add(task);
+      }
+    }
+  }
+
+  /** Returns false if another thread has taken the loop over. */
+  private boolean runWrites() {
+    for (Iterator<Runnable> each = writes.iterator(); each.hasNext(); ) {
+      Runnable write = each.next();
+      each.remove(); // first, so that a later request for the write is not lost
+      if (!runTurn(write)) {
+        return false;
       }
     }
     return true;
   }
 
-  /** Gives each sleeping loop of the group as many of the waiting tasks as this loop keeps. */
-  private void shareTasks() {
-    List<Loop> idle = group.stream().filter(loop -> loop.sleeps.get()).toList();
-    int given = idle.isEmpty() ? 0 : (int) ((long) tasks.size() * idle.size() / (idle.size() + 1));
-    for (int i = 0; i < given; i++) {
-      Runnable task = tasks.poll();
-      if (task != null && !idle.get(i % idle.size()).offer(task)) {
-        tasks.add(task);
-      }
-    }
-  }
-
-  private static void runAndReport(Runnable task) {
+  /** Returns false if another thread has taken the loop over. */
+  private boolean runTurn(Runnable task) {
+    long turn = turns.incrementAndGet();
     try {
       task.run();
     } catch (Throwable e) { // A mailbox also throws an InterruptedException.
       report(e);
     }
     var unused = Thread.interrupted(); // It was not meant for the next task.
+    return endTurn(turn);
   }
 
   /** Pekko's handler logs a failure, and ends the actor system if the failure is fatal. */

@@ -63,6 +63,12 @@ public final class Loops {
     return Loop.current() != null;
   }
 
+  /** Tells whether the caller's loop would get no new thread if the caller hung. */
+  public static boolean isOnLastThread() {
+    Loop own = Loop.current();
+    return own != null && own.isOutOfThreads();
+  }
+
   /**
    * Runs a write once at the end of the caller's round, however often the round asks for it. If the
    * caller is on no loop, the write runs at once.
@@ -83,10 +89,22 @@ public final class Loops {
    * @throws RejectedExecutionException if the loops were stopped
    */
   public void execute(int hash, Runnable task) {
+    offer(hash, task, false);
+  }
+
+  /**
+   * Runs a task as {@link #execute} does, but lets the other tasks overtake it. However many such
+   * tasks wait, they leave half of a loop's time to the other tasks.
+   */
+  public void executeForApplication(int hash, Runnable task) {
+    offer(hash, task, true);
+  }
+
+  private void offer(int hash, Runnable task, boolean ofApplication) {
     Loop own = Loop.current();
     Loop chosen =
         own != null && own.isIn(loops) ? own : loops.get(Math.floorMod(hash, loops.size()));
-    if (!chosen.offer(task)) {
+    if (!chosen.offer(task, ofApplication)) {
       throw new RejectedExecutionException("the loops were stopped");
     }
   }

@@ -16,6 +16,9 @@ public interface SocketReader {
   /** Reads a bounded amount and passes it on. It must not block, or run code of the application. */
   Next read();
 
-  /** Closes the socket. The loop calls it when the loop ends, or if {@link #read} has thrown. */
+  /**
+   * Closes the socket. The loop calls it if {@link #read} has thrown, and when the loop ends, even
+   * if a read still hangs.
+   */
   void close();
 }

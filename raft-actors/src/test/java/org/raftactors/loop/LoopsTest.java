@@ -42,6 +42,7 @@ class LoopsTest {
     final AtomicInteger calls = new AtomicInteger();
     final Set<Thread> readers = ConcurrentHashMap.newKeySet();
     volatile Next next;
+    volatile Runnable beforeRead = () -> {};
 
     Socket(Loops loops, Next next) throws IOException {
       this.next = next;
@@ -56,6 +57,7 @@ class LoopsTest {
     public Next read() {
       readers.add(Thread.currentThread());
       calls.incrementAndGet();
+      beforeRead.run();
       try {
         bytes.addAndGet(pipe.source().read(ByteBuffer.allocate(1)));
       } catch (IOException e) {
@@ -192,9 +194,10 @@ class LoopsTest {
     Socket quiet = new Socket(loops, SocketReader.Next.WHEN_READABLE);
     quiet.send();
     CompletableFuture<Boolean> written = new CompletableFuture<>();
-    loops.execute(0, () -> Loops.writeAfterRound(() -> written.complete(true)));
+    loops.executeForApplication(0, () -> Loops.writeAfterRound(() -> written.complete(true)));
 
     assertThat(written).succeedsWithin(CEILING);
+    assertThat(run(loops, 0)).succeedsWithin(CEILING);
     until(() -> quiet.bytes.get() == 1);
   }
 
@@ -228,6 +231,25 @@ class LoopsTest {
   }
 
   @Test
+  void severalLoops_shareTheTasksOfTheApplication() throws IOException {
+    Loops loops = start(3);
+    Set<Thread> workers = ConcurrentHashMap.newKeySet();
+    Runnable busy =
+        new Runnable() {
+          @Override
+          public void run() {
+            if (workers.add(Thread.currentThread()) || workers.size() < 3) {
+              loops.executeForApplication(0, this);
+            }
+          }
+        };
+    for (int i = 0; i < 12; i++) {
+      loops.executeForApplication(0, busy);
+    }
+    until(() -> workers.size() == 3);
+  }
+
+  @Test
   void newThread_getsSocketsTasksAndWrites_whenATurnHangs() throws IOException {
     Loops loops = start(1);
     Socket socket = new Socket(loops, SocketReader.Next.WHEN_READABLE);
@@ -252,6 +274,60 @@ class LoopsTest {
 
     gate.complete(true);
     until(() -> writes.get() == 2 && !hung.join().isAlive() && !loops.hasHangingTurns());
+  }
+
+  /** A reader logs a refused certificate or a damaged frame, and logging can block. */
+  @Test
+  void hangingReader_stopsOnlyItsSocket_untilItReturns() throws IOException {
+    Loops loops = start(1);
+    Socket hung = new Socket(loops, SocketReader.Next.WHEN_READABLE);
+    Socket other = new Socket(loops, SocketReader.Next.WHEN_READABLE);
+    AtomicInteger inside = new AtomicInteger();
+    hung.beforeRead = () -> assertThat(inside.incrementAndGet() > 0 && gate.join()).isTrue();
+    hung.send();
+    hung.send();
+    until(() -> inside.get() > 0);
+
+    assertThat(looksTwice(loops)).isTrue();
+    other.send();
+    until(() -> other.bytes.get() == 1);
+    assertThat(run(loops, 0)).succeedsWithin(CEILING);
+    assertThat(inside).as("the threads in the reader").hasValue(1);
+
+    gate.complete(true);
+    until(() -> hung.bytes.get() == 2 && aliveThreads() == 1);
+    hung.send();
+    until(() -> hung.bytes.get() == 3);
+  }
+
+  @Test
+  void hangingWrite_doesNotStopTheLoop() throws IOException {
+    Loops loops = start(1);
+    CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    Runnable write = () -> assertThat(begun.complete(true) && gate.join()).isTrue();
+    loops.execute(0, () -> Loops.writeAfterRound(write));
+    begun.join();
+
+    assertThat(looksTwice(loops)).isTrue();
+    assertThat(run(loops, 0)).succeedsWithin(CEILING);
+  }
+
+  @Test
+  void write_isMade_whenEachRoundEndsInAHangingTurn() throws IOException {
+    Loops loops = start(1);
+    CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    CompletableFuture<Boolean> written = new CompletableFuture<>();
+    loops.execute(
+        0,
+        () -> {
+          Loops.writeAfterRound(() -> written.complete(true));
+          loops.execute(0, gate::join);
+          assertThat(begun.complete(true) && gate.join()).isTrue();
+        });
+    begun.join();
+
+    assertThat(looksTwice(loops)).isTrue();
+    assertThat(written).succeedsWithin(CEILING);
   }
 
   /** Each turn ends just as its rescue begins, so either thread may win the loop. */

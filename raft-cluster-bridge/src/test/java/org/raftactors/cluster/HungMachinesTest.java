@@ -1,27 +1,34 @@
 package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
 import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
+import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.cluster.client.StatusQuestion;
 
 /** A state machine that hangs stops its partition, and no other. */
 class HungMachinesTest {
 
-  private record Hanging(CountDownLatch gate) implements StateMachine<String, String, String> {
+  private record Hanging(CountDownLatch gate, AtomicInteger hung)
+      implements StateMachine<String, String, String> {
     @Override
     public String apply(ApplyContext context, String command) {
       if (command.equals("hang")) {
+        hung.incrementAndGet();
         try {
           gate.await();
         } catch (InterruptedException e) {
@@ -49,6 +56,12 @@ class HungMachinesTest {
 
   @TempDir Path directory;
 
+  private final CountDownLatch gate = new CountDownLatch(1);
+  private final AtomicInteger hung = new AtomicInteger();
+  private final CborCodec<String> text = CborCodec.of(String.class);
+  private final RaftApplication<String, String, String> application =
+      RaftApplication.of(new Codecs<>(text, text, text), partition -> new Hanging(gate, hung));
+
   private static String keyOf(RaftNode node, long partition) {
     int i = 0;
     while (node.partitionFor("k" + i).value() != partition) {
@@ -60,10 +73,6 @@ class HungMachinesTest {
   /** With as many threads as the shipped settings give a machine of two processors. */
   @Test
   void hungStateMachines_leaveTheOthersAlone() {
-    CountDownLatch gate = new CountDownLatch(1);
-    CborCodec<String> text = CborCodec.of(String.class);
-    RaftApplication<String, String, String> application =
-        RaftApplication.of(new Codecs<>(text, text, text), partition -> new Hanging(gate));
     try (TestCluster cluster = new TestCluster(directory, "n1")) {
       TestCluster.Running one =
           cluster.up(
@@ -81,6 +90,34 @@ class HungMachinesTest {
             TestCluster.done(
                 one.client().propose(keyOf(one.node(), 3), "c", Duration.ofSeconds(10)));
         assertThat(third).isInstanceOf(ProposalResult.Committed.class);
+      } finally {
+        gate.countDown();
+      }
+    }
+  }
+
+  /** A replica that can no longer tell its status sends no heartbeats either. */
+  @Test
+  @Tag("long")
+  void replicas_goOn_whenMoreStateMachinesHangThanALoopHasThreads() {
+    int partitions = 132;
+    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+      TestCluster.Running one =
+          cluster.up(
+              "n1",
+              application,
+              "raft-actors.node { loops = 1, partitions = " + partitions + " }",
+              "raft-actors.partition.apply-stall-timeout = 5m");
+      cluster.awaitReady();
+      try {
+        for (long partition = 1; partition <= partitions; partition++) {
+          var unused = one.client().propose(keyOf(one.node(), partition), "hang");
+        }
+        await().atMost(TestCluster.LONG).until(() -> hung.get() > 128);
+
+        var replica = one.node().partition(new PartitionId(1)).orElseThrow();
+        assertThat(StatusQuestion.ask(replica, TestCluster.LONG, one.system()))
+            .succeedsWithin(TestCluster.LONG);
       } finally {
         gate.countDown();
       }

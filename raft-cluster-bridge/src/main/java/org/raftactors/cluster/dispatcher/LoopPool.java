@@ -5,12 +5,17 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.raftactors.loop.Loops;
 
 /**
  * The executor of the node's dispatcher. It runs tasks on {@link Loops}, and protects the loops
  * from tasks that take long. A watcher gives a loop to a new thread if two looks in a row find it
- * in the same turn. {@link SlowTasks} are passed on to a pool.
+ * in the same turn.
+ *
+ * <p>Mailboxes that run code of the application are passed on to a pool if they are {@link
+ * SlowTasks}, or if their loop has no thread to spare. Replicas never go there, because their
+ * heartbeats would wait for the slow and hanging state machines.
  *
  * <p>A hanging disk stops the state machines of many partitions at once, and each of them stops a
  * loop again. So after a rescue, the watcher looks every millisecond at first.
@@ -22,13 +27,19 @@ final class LoopPool extends AbstractExecutorService {
 
   private final Loops loops;
   private final ExecutorService pool;
+  private final Predicate<Runnable> isOfApplication;
   private final SlowTasks slow = new SlowTasks();
   private volatile boolean shutdown;
 
   /** Starts the watcher. The loops and the pool end with this executor. */
-  LoopPool(Loops loops, ExecutorService pool, ThreadFactory threads) {
+  LoopPool(
+      Loops loops,
+      ExecutorService pool,
+      ThreadFactory threads,
+      Predicate<Runnable> isOfApplication) {
     this.loops = loops;
     this.pool = pool;
+    this.isOfApplication = isOfApplication;
     threads.newThread(this::watch).start();
   }
 
@@ -55,12 +66,17 @@ final class LoopPool extends AbstractExecutorService {
 
   @Override
   public void execute(Runnable task) {
-    loops.execute(System.identityHashCode(task), () -> turn(task));
+    int hash = System.identityHashCode(task);
+    if (isOfApplication.test(task)) {
+      loops.executeForApplication(hash, () -> turn(task));
+    } else {
+      loops.execute(hash, task);
+    }
   }
 
   /** Chooses the place only now, because a mailbox submits itself before its turn is counted. */
   private void turn(Runnable task) {
-    if (slow.isSlow(task)) {
+    if (slow.isSlow(task) || Loops.isOnLastThread()) {
       long passedAt = System.nanoTime();
       pool.execute(() -> runAndCount(task, System.nanoTime() - passedAt));
     } else {

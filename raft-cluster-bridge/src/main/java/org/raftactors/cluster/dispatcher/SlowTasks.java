@@ -28,7 +28,7 @@ final class SlowTasks {
 
   /**
    * Counts a turn. If a short turn has waited for the pool, that time pays off debt as well. A
-   * replica whose turn met a garbage collection therefore does not stay among slow state machines.
+   * mailbox whose turn met a garbage collection therefore does not stay among slow state machines.
    */
   void ran(Runnable task, long waitedNanos, long tookNanos, long now) {
     long change = tookNanos - ALLOWANCE - (tookNanos < ALLOWANCE ? waitedNanos : 0);

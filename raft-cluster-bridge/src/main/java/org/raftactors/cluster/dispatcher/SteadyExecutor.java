@@ -5,13 +5,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadFactory;
+import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
 import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.cluster.state.Addresses;
 import org.raftactors.loop.Loops;
 
 /**
@@ -20,6 +23,9 @@ import org.raftactors.loop.Loops;
  * node's dispatcher gets a {@link LoopPool}, and any other dispatcher a {@link SteadyPool}.
  */
 public final class SteadyExecutor extends ExecutorServiceConfigurator {
+
+  /** The names that {@code PartitionParent} gives the actors of state machines begin with this. */
+  private static final String STATE_MACHINE = "state-machine-";
 
   private final Config config;
   private final ActorSystem.Settings system;
@@ -56,7 +62,23 @@ public final class SteadyExecutor extends ExecutorServiceConfigurator {
     ThreadFactory loopThreads = threads.withName(threads.name() + "-loop");
     return loops == 0
         ? pool
-        : () -> new LoopPool(startLoops(loops, loopThreads), pool.createExecutorService(), threads);
+        : () ->
+            new LoopPool(
+                startLoops(loops, loopThreads),
+                pool.createExecutorService(),
+                threads,
+                SteadyExecutor::isOfApplication);
+  }
+
+  /** Tells whether a task is the mailbox of a state machine, or of an actor outside the node. */
+  private static boolean isOfApplication(Runnable task) {
+    ActorPath path = Internals.actorOf(task);
+    return path != null && (path.name().startsWith(STATE_MACHINE) || !isInNode(path));
+  }
+
+  private static boolean isInNode(ActorPath path) {
+    return path.name().equals(Addresses.NODE)
+        || (!(path instanceof RootActorPath) && isInNode(path.parent()));
   }
 
   private Loops startLoops(int count, ThreadFactory threads) {

@@ -3,6 +3,7 @@ package org.raftactors.cluster.pekko;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.ActorCell;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRefProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -14,6 +15,7 @@ import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.dispatch.Mailbox;
 import org.apache.pekko.dispatch.ThreadPoolConfig;
+import org.jspecify.annotations.Nullable;
 import scala.runtime.BoxedUnit;
 
 /** Small things that Pekko can do, but does not offer in its API. */
@@ -29,6 +31,12 @@ public final class Internals {
   /** Tells whether a task of a dispatcher runs an actor. */
   public static boolean isMailbox(Runnable task) {
     return task instanceof Mailbox;
+  }
+
+  /** Returns the path of the actor that a task of a dispatcher runs, or null for another task. */
+  public static @Nullable ActorPath actorOf(Runnable task) {
+    ActorCell actor = task instanceof Mailbox mailbox ? mailbox.actor() : null;
+    return actor == null ? null : actor.self().path();
   }
 
   /** Scales a pool with the number of processors, as Pekko's own executors do. */

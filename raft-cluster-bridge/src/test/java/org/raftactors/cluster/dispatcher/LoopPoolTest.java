@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.raftactors.loop.Loops;
@@ -18,12 +20,16 @@ import org.raftactors.loop.Loops;
 /** Tasks that hang or are slow do not keep a loop from its other work. */
 class LoopPoolTest {
 
+  /** The mailbox of a state machine. Any other task stands for a replica. */
+  private interface Machine extends Runnable {}
+
   private static final Duration CEILING = Duration.ofSeconds(60);
   private static final long MILLI = 1_000_000;
 
   private final CompletableFuture<Boolean> gate = new CompletableFuture<>();
+  private final ExecutorService workers = Executors.newSingleThreadExecutor();
   private final LoopPool pool =
-      new LoopPool(new Loops(1, Thread::new), Executors.newCachedThreadPool(), Thread::new);
+      new LoopPool(new Loops(1, Thread::new), workers, Thread::new, Machine.class::isInstance);
   private final SlowTasks slow = new SlowTasks();
   private final Runnable mailbox = gate::join;
 
@@ -50,13 +56,13 @@ class LoopPoolTest {
   void mailbox_movesToThePoolAndBack_afterItHasHung() {
     List<Boolean> onLoop = new CopyOnWriteArrayList<>();
     AtomicInteger turns = new AtomicInteger();
-    Runnable hanging =
+    Machine hanging =
         () -> {
           gate.join();
           onLoop.add(Loops.isOnLoop());
         };
     pool.execute(hanging);
-    pool.execute(() -> gate.complete(true));
+    pool.execute((Machine) () -> gate.complete(true));
 
     for (boolean wanted : List.of(false, true)) {
       await()
@@ -72,6 +78,54 @@ class LoopPoolTest {
               });
     }
     assertThat(onLoop).startsWith(true).contains(false);
+  }
+
+  /** A garbage collection, or a suspension of the process, makes any turn long. */
+  @Test
+  void replica_doesNotWaitForThePool_afterALongTurn() {
+    workers.execute(gate::join);
+    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+    AtomicInteger turns = new AtomicInteger();
+    Runnable replica =
+        () -> {
+          resumed.join();
+          turns.incrementAndGet();
+        };
+    pool.execute(replica);
+    pool.execute(() -> resumed.complete(true));
+
+    for (int turn = 1; turn <= 5; turn++) {
+      int wanted = turn;
+      await().atMost(CEILING).until(() -> turns.get() == wanted);
+      pool.execute(replica);
+    }
+  }
+
+  /** No state machine hangs, and none is slow by itself, but together they take a second. */
+  @Test
+  void heartbeat_overtakesAThousandStateMachines() {
+    AtomicInteger turns = new AtomicInteger();
+    CompletableFuture<Integer> turnsBefore = new CompletableFuture<>();
+    Machine machine =
+        () -> {
+          turns.incrementAndGet();
+          for (long began = System.nanoTime();
+              !turnsBefore.isDone() && System.nanoTime() - began < MILLI; ) {
+            Thread.onSpinWait();
+          }
+        };
+    pool.execute(
+        () -> {
+          for (int i = 0; i < 1000; i++) {
+            pool.execute(machine);
+          }
+          pool.execute(() -> turnsBefore.complete(turns.get()));
+        });
+
+    assertThat(turnsBefore)
+        .succeedsWithin(CEILING, InstanceOfAssertFactories.INTEGER)
+        .isLessThan(500);
+    await().atMost(CEILING).until(() -> turns.get() == 1000);
   }
 
   private void run(int turns, long millis) {
