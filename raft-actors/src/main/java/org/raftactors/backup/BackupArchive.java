@@ -148,7 +148,7 @@ public final class BackupArchive {
     for (BackupName other : present) {
       if (!other.clusterId().equals(name.clusterId())) {
         throw new BackupRefusedException(
-            "%s holds backups of cluster %s, but this one is of cluster %s: give each cluster a place of its own"
+            "%s holds backups of cluster %s, but this one is of cluster %s: give each cluster a place of its own. A restored or recovered cluster has a new id, so keep the backups that are there, and name an empty directory or prefix, for example in raft-actors.periodic-backups.directory on every node"
                 .formatted(store, other.clusterId(), name.clusterId()));
       }
     }

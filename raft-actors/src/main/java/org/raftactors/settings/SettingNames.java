@@ -45,8 +45,11 @@ public final class SettingNames {
           .resolve()
           .withOnlyPath(ROOT);
 
-  /** Each of them is in any section of a plugin, a dispatcher or a store. */
-  private static final Set<String> MARKS = Set.of("class", "executor", "directory");
+  /**
+   * Any section of a plugin or a dispatcher has one of these. A store is known by the setting that
+   * names it, and not by its {@code directory}, which a misspelled {@code log-archive} has, too.
+   */
+  private static final Set<String> MARKS = Set.of("class", "executor");
 
   private static final List<String> OF_DISPATCHERS =
       List.of("pekko.actor.default-dispatcher", "pekko.actor.default-mailbox");

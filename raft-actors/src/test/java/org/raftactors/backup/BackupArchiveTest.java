@@ -191,7 +191,8 @@ class BackupArchiveTest {
                     .add(() -> new ByteArrayInputStream(backup("c", 2).open().readNBytes(150))))
         .isInstanceOf(UnusableBackupException.class);
     assertThatThrownBy(() -> archive(1).add(backup("other", 2)))
-        .hasMessageContaining("holds backups of cluster c, but this one is of cluster other");
+        .hasMessageContaining("holds backups of cluster c, but this one is of cluster other")
+        .hasMessageContaining("name an empty directory or prefix");
     store.truncates = true;
     assertThatThrownBy(() -> archive(1).add(backup("c", 2)))
         .hasMessageContaining("gives back other bytes");

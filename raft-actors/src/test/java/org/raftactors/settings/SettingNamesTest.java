@@ -20,6 +20,8 @@ class SettingNamesTest {
     "snapshot.max-concurrent-writes, raft-actors.snapshot is no setting",
     "snapshots.max-concurent-writes, raft-actors.snapshots.max-concurent-writes is no setting",
     "starts.max-concurent, the settings of raft-actors.starts are max-concurrent",
+    "log-archiv.directory, raft-actors.log-archiv is no setting",
+    "backups.directory, raft-actors.backups is no setting",
     "tails.memry, raft-actors.tails.memry",
     "replication-link.prt, raft-actors.replication-link.prt"
   })
@@ -45,7 +47,7 @@ class SettingNamesTest {
         "raft-actors.tails.memory = 1 MiB",
         "raft-actors.mine { type = Dispatcher, executor = fork-join-executor }",
         "raft-actors.journal-of-mine { class = some.Journal, anything = 1 }",
-        "raft-actors.second-store { directory = /data }",
+        "raft-actors.second-store { directory = /data }, my.store = raft-actors.second-store",
         "raft-actors { mine.blocking.throughput = 1 }, my.dispatcher = raft-actors.mine.blocking",
         "raft-actors.old = null",
         "raft-actor.of-mine = 1, reactors.tails.a = 1, my.raft-actors.tails.a = 1"

@@ -126,12 +126,18 @@ final class BootstrapErrors {
   }
 
   static String partlyRestored(NodeIdentity own, Greeting greeting) {
-    return "node %s %s, but node %s %s: the new cluster would begin without what some of its nodes were given. Restore the same backup for every initial node, or for none, before the first start of any of them"
+    return "node %s %s, but node %s %s: the new cluster would begin without what some of its nodes were given. Restore the same backup for every initial node, or for none, before the first start of any of them. A node that was started without the backup has made a store, so move its data directory aside before you restore the backup there"
         .formatted(
             greeting.from(),
             restored(greeting.origin()),
             own.node(),
             restored(own.origin()) + " beside " + own.place());
+  }
+
+  /** For a node that has a backup and no record, and meets a cluster that has begun without it. */
+  static String oldClusterRuns(NodeIdentity own, String other, String cluster) {
+    return "node %1$s has the restored backup %2$s in %3$s, but node %4$s still runs the old cluster %5$s, which may still accept writes. A backup begins a new cluster, and cannot be restored into single nodes, so node %1$s does not start. To go back to the backup and give up all later writes, stop all nodes and clients of the old cluster, move the data directory of every node aside, also this one, restore the backup for every initial node, and only then start them. To keep the old cluster with all its writes instead, give node %1$s its earlier data directory, or replace the node if that data is lost"
+        .formatted(own.node(), own.origin(), own.place(), other, cluster);
   }
 
   static String otherOrigin(NodeIdentity own, Greeting greeting, NodeRecord shown) {

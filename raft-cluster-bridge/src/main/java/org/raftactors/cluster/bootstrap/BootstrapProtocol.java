@@ -336,7 +336,9 @@ public final class BootstrapProtocol implements ClusterEntry {
    */
   private void adopt(Greeting greeting, NodeRecord shown) {
     String known = shown.stores().get(own.node());
-    if (shown.wasRecovered()) {
+    if (!own.origin().isEmpty() && greeting.activated() && !own.store().equals(known)) {
+      refuse(BootstrapErrors.oldClusterRuns(own, greeting.from(), shown.clusterId()));
+    } else if (shown.wasRecovered()) {
       refuse(BootstrapErrors.emptyAfterRecovery(own, greeting, shown));
     } else if (!shown.stores().keySet().equals(Set.copyOf(own.nodes()))
         || shown.partitions() != own.partitions()) {

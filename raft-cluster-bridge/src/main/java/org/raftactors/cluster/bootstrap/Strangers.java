@@ -51,6 +51,9 @@ public final class Strangers {
   }
 
   private static String claimed(NodeIdentity own, Greeting mine, Greeting other, String store) {
+    if (mine.record().isEmpty() && !own.origin().isEmpty()) {
+      return BootstrapErrors.oldClusterRuns(own, other.from(), clusterOf(other));
+    }
     String consequence =
         mine.record().isEmpty()
             ? "it would create a second cluster, so it does not start. If a new cluster is wanted,"

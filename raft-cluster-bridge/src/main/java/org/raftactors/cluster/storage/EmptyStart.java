@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.raftactors.cluster.NodeStartException;
 import org.raftactors.cluster.settings.ExpectedCluster;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -19,6 +20,7 @@ public final class EmptyStart {
 
   /**
    * Refuses a node that finds no store where a cluster must have been, or is said to have been.
+   * Also refuses an initial node whose backup was restored one directory too high or too low.
    *
    * @param settings of the node
    * @param store its directory
@@ -40,6 +42,9 @@ public final class EmptyStart {
   private static void checkWithoutStore(NodeSettings settings, Path store) throws IOException {
     String self = settings.self().value();
     NodeDirectory node = new NodeDirectory(store);
+    if (!settings.join().wanted()) {
+      refuseMisplacedBackup(self, node);
+    }
     if (!settings.expected().allowsEmpty() && !settings.join().wanted()) {
       throw new NodeStartException(refusal(settings.expected(), self, store, node));
     }
@@ -57,6 +62,30 @@ public final class EmptyStart {
       }
     }
     return expected.refusalOfEmpty(self, place);
+  }
+
+  private static void refuseMisplacedBackup(String self, NodeDirectory node) throws IOException {
+    for (Path other : parentAndChildren(node.store())) {
+      Path backup = new NodeDirectory(other).restored().file();
+      // The other directory may belong to another user, so a failure to look there is no refusal.
+      if (Files.isRegularFile(backup)
+          && !node.restored().isFilled()
+          && !node.earlierRestored().isFilled()) {
+        throw new NodeStartException(
+            "node %1$s finds no data and no restored backup in %2$s, but a backup was restored into %3$s. The node would begin without that backup, so it does not start. On every initial node, delete %4$s, and restore the backup again with --data-dir %2$s, which is the value of raft-actors.persistence.rocksdb.store.directory. If that backup is not meant for this node, move %4$s away"
+                .formatted(self, node.store(), other, backup.getParent()));
+      }
+    }
+  }
+
+  private static List<Path> parentAndChildren(Path store) {
+    Stream<Path> children;
+    try {
+      children = NodeDirectory.entries(store).stream().map(store::resolve);
+    } catch (IOException e) {
+      children = Stream.empty(); // The opening of the store reports an unreadable directory.
+    }
+    return Stream.concat(Stream.ofNullable(store.getParent()), children).toList();
   }
 
   private static void refuseSnapshots(String self, Path store, Path snapshots) throws IOException {

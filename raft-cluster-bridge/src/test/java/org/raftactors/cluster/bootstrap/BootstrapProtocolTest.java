@@ -453,6 +453,20 @@ class BootstrapProtocolTest {
   }
 
   @Test
+  void backupAtOneNodeOfARunningCluster_isRefused_withTheStepsOfARestore() {
+    bootstrap();
+    world.crash("n1", false);
+    world.wipe("n1");
+    restored("b");
+    world.up("n1");
+    world.settle();
+    assertThat(world.node("n1").refused)
+        .contains("restored backup b in /data/n1", "still runs the old cluster", "stop all nodes")
+        .contains("restore the backup for every initial node")
+        .doesNotContain("Its data was lost");
+  }
+
+  @Test
   void backupBesideTheDataOfACluster_isRefused() {
     bootstrap();
     world.crash("n1", false);

@@ -55,6 +55,21 @@ class StrangersTest {
   }
 
   @Test
+  void founderWithABackup_isToldToStopTheOldCluster() {
+    List<String> nodes = List.of("n1");
+    Optional<String> reason =
+        Strangers.claim(
+            new NodeIdentity(
+                "n1", nodes, 1, "new", "/data", "b", "", new ExpectedCluster(true, "")),
+            new Greeting("n1", "new", nodes, 1, NONE, false, false, "b"),
+            new Greeting("n2", "s2", nodes, 1, record("first", "n1", "old"), true, false, ""),
+            Optional.empty());
+
+    assertThat(reason.orElseThrow())
+        .contains("restored backup b", "n2 still runs the old cluster first");
+  }
+
+  @Test
   void secondCluster_stops_unlessItsSettingsSayThatItExists() {
     Optional<NodeRecord> first = record("first", "n1", "old");
 

@@ -54,8 +54,8 @@ public final class Starter extends AbstractExtensionId<Starter> implements Exten
     advice.ifPresent(
         text ->
             LOG.warn(
-                "The replicated journal does not start with this actor system, because {} To end"
-                    + " this warning in a test, set {} = off.",
+                "{} The replicated journal does not start with this actor system. To end this"
+                    + " warning in a test, set {} = off.",
                 text,
                 START));
     return advice.isPresent();

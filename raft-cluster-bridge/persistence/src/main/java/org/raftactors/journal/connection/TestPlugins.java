@@ -35,15 +35,22 @@ final class TestPlugins {
     String rest =
         lines.isEmpty()
             ? ""
-            : " Other default plugins are still replicated, and need a node. If the test uses them, also set %s. Every event-sourced actor uses the snapshot store."
+            : " Other default plugins are still replicated, and need a node. If this is a test that uses them, also set %s. Every event-sourced actor uses the snapshot store."
                 .formatted(String.join(" and ", lines));
     return Stream.of(JOURNAL, STATE)
         .filter(setting -> isForTests(config.getString(setting)))
         .findFirst()
-        .map(
-            setting ->
-                "%s = %s is a plugin for tests, which keeps its data only in memory.%s"
-                    .formatted(setting, config.getString(setting), rest));
+        .map(setting -> consequence(config, setting) + rest);
+  }
+
+  // The line may be a leftover in production, so the advice for tests comes last.
+  private static String consequence(Config config, String setting) {
+    return "%s are not stored by the replicated journal, and are lost when this process ends. Unless this is a test, remove the line %s = %s (%s), which selects a plugin that keeps its data only in memory."
+        .formatted(
+            setting.equals(JOURNAL) ? "Events" : "Durable states",
+            setting,
+            config.getString(setting),
+            config.getValue(setting).origin().description());
   }
 
   private static boolean isForTests(String plugin) {
@@ -55,7 +62,7 @@ final class TestPlugins {
   static Optional<JournalCluster> insteadOfARefusedNode(Config config) {
     return advice(config)
         .filter(any -> lacksData(config))
-        .map(text -> new NoNode("the replicated journal has no node in this test. " + text));
+        .map(text -> new NoNode("the replicated journal has no node in this process. " + text));
   }
 
   private static boolean lacksData(Config config) {

@@ -131,6 +131,17 @@ class SettingsTest {
         .startsWith(list);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "pekko.persistence.journal.plugin = pekko.persistence.journal.inmem, Events",
+    "pekko.persistence.state.plugin = pekko.persistence.testkit.state, Durable states"
+  })
+  void leftoverPluginForTests_isNamedWithItsLine(String line, String lost) {
+    assertThat(TestPlugins.advice(load(NODE, line)).orElseThrow())
+        .startsWith(lost + " are not stored by the replicated journal")
+        .contains("remove the line " + line + " (String: 2)");
+  }
+
   private static List<String> warnings(Config config) {
     // The tests have the JDBC plugin on their class path.
     Config withoutJdbc =
