@@ -243,7 +243,7 @@ final class Loop {
       }
       selector.selectNow(due::add);
     } catch (IOException | RuntimeException | Error e) {
-      report(e);
+      tasks.add(() -> report(e)); // The handler may wait for actors, and only a turn is rescued.
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LATER_MILLIS));
     } finally {
       sleeps.set(false);
@@ -276,11 +276,14 @@ final class Loop {
     SocketReader reader = (SocketReader) key.attachment();
     try {
       return key.isValid() ? reader.read() : Next.WHEN_READABLE;
-    } catch (RuntimeException | Error e) {
+    } catch (RuntimeException | StackOverflowError e) { // Bytes from outside may be the cause.
       reader.close();
       logger.error("a socket could not be read, and is closed", e);
-      return Next.WHEN_READABLE;
+    } catch (Error e) {
+      reader.close();
+      report(e);
     }
+    return Next.WHEN_READABLE;
   }
 
   private void readAgain(SelectionKey key) {
@@ -348,8 +351,11 @@ final class Loop {
     long turn = turns.incrementAndGet();
     try {
       task.run();
-    } catch (Throwable e) { // A mailbox also throws an InterruptedException.
-      report(e);
+    } catch (Throwable e) {
+      // A mailbox throws this after it has told the actor's supervisor. Pekko's pools ignore it.
+      if (!(e instanceof InterruptedException)) {
+        report(e);
+      }
     }
     var unused = Thread.interrupted(); // It was not meant for the next task.
     return endTurn(turn);

@@ -374,6 +374,37 @@ class LoopsTest {
   }
 
   @Test
+  void errorOfAReader_isReported_unlessItsBytesMayBeTheCause() throws IOException {
+    Loops loops = start(1);
+    Error fatal = new OutOfMemoryError("planted");
+    for (Error failure : List.of(new StackOverflowError("planted"), fatal)) {
+      Socket socket = new Socket(loops, SocketReader.Next.LATER);
+      socket.beforeRead =
+          () -> {
+            throw failure;
+          };
+      until(() -> !socket.pipe.source().isOpen());
+    }
+    assertThat(run(loops, 0)).succeedsWithin(CEILING);
+    assertThat(reported).containsExactly(fatal);
+    reported.clear();
+  }
+
+  @Test
+  void interruptedMailbox_isNotReported() throws IOException {
+    Loops loops = start(1);
+    loops.execute(
+        0, () -> LoopsTest.<RuntimeException>throwAsScalaDoes(new InterruptedException()));
+    assertThat(run(loops, 0)).succeedsWithin(CEILING);
+    assertThat(reported).isEmpty();
+  }
+
+  @SuppressWarnings("unchecked")
+  private static <T extends Exception> void throwAsScalaDoes(Exception checked) throws T {
+    throw (T) checked;
+  }
+
+  @Test
   void stoppedLoops_runAcceptedTasksAndCloseTheirSockets() throws Exception {
     Loops loops = start(2);
     Socket socket = new Socket(loops, SocketReader.Next.WHEN_READABLE);
