@@ -13,9 +13,9 @@ import org.raftactors.loop.Loops;
  * from tasks that take long. A watcher gives a loop to a new thread if two looks in a row find it
  * in the same turn.
  *
- * <p>Mailboxes that run code of the application are passed on to a pool if they are {@link
- * SlowTasks}, or if their loop has no thread to spare. Replicas never go there, because their
- * heartbeats would wait for the slow and hanging state machines.
+ * <p>Tasks that run code of the application are passed on to a pool if they are {@link SlowTasks},
+ * or if their loop has no thread to spare. Replicas never go there, because their heartbeats would
+ * wait for the slow and hanging state machines.
  *
  * <p>A hanging disk stops the state machines of many partitions at once, and each of them stops a
  * loop again. So after a rescue, the watcher looks every millisecond at first.
@@ -24,6 +24,8 @@ final class LoopPool extends AbstractExecutorService {
 
   private static final long LOOK_EVERY = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long LOOK_AFTER_RESCUE = TimeUnit.MILLISECONDS.toNanos(1);
+
+  private static final ThreadLocal<Boolean> IN_APPLICATION = ThreadLocal.withInitial(() -> false);
 
   private final Loops loops;
   private final ExecutorService pool;
@@ -41,6 +43,11 @@ final class LoopPool extends AbstractExecutorService {
     this.pool = pool;
     this.isOfApplication = isOfApplication;
     threads.newThread(this::watch).start();
+  }
+
+  /** Tells whether the calling thread is running a task of the application. */
+  static boolean isCalledByApplication() {
+    return IN_APPLICATION.get();
   }
 
   private void watch() {
@@ -86,7 +93,12 @@ final class LoopPool extends AbstractExecutorService {
 
   private void runAndCount(Runnable task, long waitedNanos) {
     long began = System.nanoTime();
-    task.run();
+    IN_APPLICATION.set(true);
+    try {
+      task.run();
+    } finally {
+      IN_APPLICATION.set(false);
+    }
     long now = System.nanoTime();
     slow.ran(task, waitedNanos, now - began, now);
   }

@@ -3,12 +3,14 @@ package org.raftactors.cluster.dispatcher;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.raftactors.cluster.pekko.Internals;
 
 /**
  * Finds the mailboxes that are too slow for a loop. Pekko submits the same task for each turn of a
  * mailbox. The time that a turn takes beyond an allowance becomes the task's <i>debt</i>, and
  * shorter turns pay the debt off. So a task is slow after one very long turn, and as long as its
- * turns exceed the allowance on average. Thread-safe.
+ * turns exceed the allowance on average. Other tasks, such as futures, run only once, so all tasks
+ * of one class share a debt. Thread-safe.
  */
 final class SlowTasks {
 
@@ -19,10 +21,10 @@ final class SlowTasks {
   private static final long MAX_DEBT = TimeUnit.SECONDS.toNanos(1);
   private static final long FORGET_AFTER = TimeUnit.MINUTES.toNanos(1);
 
-  private final Map<Runnable, Debt> debts = new ConcurrentHashMap<>();
+  private final Map<Object, Debt> debts = new ConcurrentHashMap<>();
 
   boolean isSlow(Runnable task) {
-    Debt debt = debts.get(task);
+    Debt debt = debts.get(Internals.kindOf(task));
     return debt != null && debt.nanos() > SLOW_DEBT;
   }
 
@@ -32,9 +34,10 @@ final class SlowTasks {
    */
   void ran(Runnable task, long waitedNanos, long tookNanos, long now) {
     long change = tookNanos - ALLOWANCE - (tookNanos < ALLOWANCE ? waitedNanos : 0);
-    if (change > 0 || debts.containsKey(task)) {
+    Object kind = Internals.kindOf(task);
+    if (change > 0 || debts.containsKey(kind)) {
       debts.compute(
-          task,
+          kind,
           (same, before) -> {
             long nanos = Math.min(MAX_DEBT, change + (before == null ? 0 : before.nanos()));
             return nanos > 0 ? new Debt(nanos, now) : null;

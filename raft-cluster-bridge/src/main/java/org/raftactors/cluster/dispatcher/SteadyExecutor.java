@@ -13,6 +13,7 @@ import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
 import org.raftactors.cluster.pekko.Internals;
+import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.loop.Loops;
@@ -70,14 +71,23 @@ public final class SteadyExecutor extends ExecutorServiceConfigurator {
                 SteadyExecutor::isOfApplication);
   }
 
-  /** Tells whether a task is the mailbox of a state machine, or of an actor outside the node. */
+  /**
+   * Tells whether a task is the mailbox of a state machine or of an actor outside the node, or is a
+   * future that such an actor or its futures have started.
+   */
   private static boolean isOfApplication(Runnable task) {
     ActorPath path = Internals.actorOf(task);
-    return path != null && (path.name().startsWith(STATE_MACHINE) || !isInNode(path));
+    return path == null
+        ? LoopPool.isCalledByApplication()
+        : path.name().startsWith(STATE_MACHINE) || !isInNode(path);
   }
 
+  /**
+   * Pekko names a plugin's actor by its setting. A replica's writes wait for the snapshot store.
+   */
   private static boolean isInNode(ActorPath path) {
     return path.name().equals(Addresses.NODE)
+        || path.name().equals(NodePlugins.SNAPSHOT)
         || (!(path instanceof RootActorPath) && isInNode(path.parent()));
   }
 

@@ -36,6 +36,7 @@ final class SteadyPool extends AbstractExecutorService {
   private void watch() {
     while (!shutdown) {
       LockSupport.parkNanos(LOOK_EVERY);
+      boolean unused = Thread.interrupted(); // An interrupted thread would never pause.
       look();
     }
   }

@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.dispatch.Mailbox;
+import org.apache.pekko.dispatch.TaskInvocation;
 import org.apache.pekko.dispatch.ThreadPoolConfig;
 import org.jspecify.annotations.Nullable;
 import scala.runtime.BoxedUnit;
@@ -37,6 +38,14 @@ public final class Internals {
   public static @Nullable ActorPath actorOf(Runnable task) {
     ActorCell actor = task instanceof Mailbox mailbox ? mailbox.actor() : null;
     return actor == null ? null : actor.self().path();
+  }
+
+  /**
+   * Returns what the runs of a task have in common: an actor's mailbox, or else the class of the
+   * task. Pekko wraps such a task anew each time, in an object that calls its {@code hashCode}.
+   */
+  public static Object kindOf(Runnable task) {
+    return task instanceof TaskInvocation wrapper ? wrapper.runnable().getClass() : task;
   }
 
   /** Scales a pool with the number of processors, as Pekko's own executors do. */
