@@ -84,7 +84,7 @@ class PlantedWriteBugsTest {
         bug(
             BadInputTest.class,
             "event_fails_whenItsAdapterThrows",
-            "plugin/RaftJournal",
+            "pekko/UnrejectingJournal",
             "!NonFatal.apply(e)",
             "true"));
   }
