@@ -37,7 +37,7 @@ class AccountClientTest {
       // #client
       ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), name, config);
       var client = RaftRemote.get(system).client(Wallet.CODECS);
-      var id = RequestId.of("order-17", "deposit 100".getBytes(UTF_8));
+      var id = RequestId.forCommand("order-17");
       var outcome = client.proposeOnce(new Wallet.Deposit("alice", 100), id);
       // #client
 

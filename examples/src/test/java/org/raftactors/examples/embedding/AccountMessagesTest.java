@@ -1,6 +1,5 @@
 package org.raftactors.examples.embedding;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -61,7 +60,7 @@ class AccountMessagesTest {
     ActorRef<ProposalResult<Result>> replyTo = replies.ref;
     // #tell
     ActorRef<RaftRequest<Command, String, Result>> accounts = client.ref();
-    RequestId id = RequestId.of("order-17", "deposit 100".getBytes(UTF_8));
+    RequestId id = RequestId.forCommand("order-17");
     accounts.tell(RaftRequest.writeOnce(new Deposit("alice", 100), id, replyTo));
     // #tell
     assertThat(replies.next()).isInstanceOf(ProposalResult.Committed.class);
@@ -76,12 +75,11 @@ class AccountMessagesTest {
       ActorRef<RaftRequest<Command, String, Result>> accounts,
       String payment,
       Deposit deposit) {
-    byte[] content = ("deposit " + deposit.cents()).getBytes(UTF_8);
     context.ask(
         ProposalResult.<Result>messageClass(),
         accounts,
         Duration.ofSeconds(35), // longer than the deadline of the request
-        replyTo -> RaftRequest.writeOnce(deposit, RequestId.of(payment, content), replyTo),
+        replyTo -> RaftRequest.writeOnce(deposit, RequestId.forCommand(payment), replyTo),
         (outcome, timeout) -> new Paid(payment, outcome instanceof ProposalResult.Committed));
   }
 
@@ -115,8 +113,7 @@ class AccountMessagesTest {
         SourceWithContext.fromPairs(Source.from(List.of(depositAt(0, 1), depositAt(1, 2))));
     // #flow
     BiFunction<Command, Message, RequestId> idOf =
-        (command, message) ->
-            RequestId.of("queue-" + message.offset(), message.body().getBytes(UTF_8));
+        (command, message) -> RequestId.forCommand("queue-" + message.offset());
     Source<Long, NotUsed> appliedOffsets =
         queue // of commands, each with its message as the context
             .via(RaftFlow.of(client).commandsWithIds(idOf))

@@ -1,6 +1,5 @@
 package org.raftactors.examples.embedding;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -53,7 +52,7 @@ class WalletWithPointsTest {
       var wallet = Wallet.application(system);
       node.start(wallet, List.of(points));
 
-      var id = RequestId.of("order-17", "deposit 10".getBytes(UTF_8));
+      var id = RequestId.forCommand("order-17");
       var outcome = node.client(points).proposeOnce(new Deposit("alice", 10), id);
       // #named
 

@@ -303,12 +303,12 @@ class RecipesTest {
             List.of(
                 new Edit("/draft", 1, Optional.empty()), // if it still has version 1
                 new Edit("/final", 0, Optional.of("blob-1")))); // if it does not exist
-    var renamed = client.proposeOnce(rename, RequestId.of("rename-17"));
+    var renamed = client.proposeOnce(rename, RequestId.forCommand("rename-17"));
     // #rename
     cluster.kill(leader);
 
     assertThat(cluster.await(renamed).resultOrThrow().changed()).isTrue();
-    var retried = client.proposeOnce(rename, RequestId.of("rename-17"));
+    var retried = client.proposeOnce(rename, RequestId.forCommand("rename-17"));
     assertThat(cluster.await(retried).resultOrThrow())
         .isEqualTo(new Catalog.Result(true, 2, List.of()));
     assertThat(

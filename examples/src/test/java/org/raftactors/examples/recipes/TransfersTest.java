@@ -1,6 +1,5 @@
 package org.raftactors.examples.recipes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.examples.recipes.Faults.eventually;
 
@@ -118,7 +117,7 @@ class TransfersTest {
   private void assertBalances(TestCluster cluster, RaftClient<Command, Query, Result> client) {
     for (int retry = 0; retry < 2; retry++) {
       // #send
-      var id = RequestId.of("pay-17", "send 1 to account-2".getBytes(UTF_8));
+      var id = RequestId.forCommand("pay-17");
       var sent = client.proposeOnce(new Send("account-1", "account-2", 1), id);
       // #send
       Outcome outcome = (Outcome) cluster.await(sent).resultOrThrow();
