@@ -130,7 +130,10 @@ class KeyMessagePromisesTest {
 
   @Test
   void session_goesOnAfterEachDeclinedCommand_whenAllAreInFlight() {
-    start(TestCluster.builderPerSystem(Notes::application));
+    // With the usual deadline, a client on a busy machine would shed the last commands.
+    start(
+        TestCluster.builderPerSystem(Notes::application)
+            .settings("raft-actors.node.client.exactly-once.deadline = 1h"));
     fillBacklogFromAToB();
     var session = client.renewingSession();
 

@@ -99,7 +99,7 @@ class LimitsPageTest {
 
       A connection is *new* until it has sent its first message. The comment of [`RemotingConnections`](../raft-cluster-bridge/src/main/java/org/raftactors/cluster/node/RemotingConnections.java) explains
       what happens at each limit. Each other node, and each [client without a replica](clients.md#limits), opens up to three
-      connections of remoting.
+      connections of remoting. Each other node also opens up to two links, for its replicas and for its clients.
 
       | What | Pekko's remoting | Replication links |
       |---|---|---|
