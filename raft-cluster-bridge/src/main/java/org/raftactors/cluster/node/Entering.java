@@ -44,6 +44,10 @@ import org.slf4j.LoggerFactory;
  */
 final class Entering {
 
+  private static final String IF_NOT_NEW =
+      " If there should be data already, stop all nodes now: a path was changed, volumes are not"
+          + " mounted, or a restore was left out or has failed.";
+
   /** Requests to join after which each further request also has remoting connect anew. */
   private static final int RECONNECT_AFTER = 8;
 
@@ -227,14 +231,15 @@ final class Entering {
   }
 
   private String created(NodeRecord cluster) {
-    return "a new cluster was created: %s, of nodes %s, with %d partitions that begin %s. Node %s keeps its data in %s. If there should be data already, stop all nodes now: a path was changed, or volumes are not mounted. From now on set raft-actors.node.bootstrap = off: then a node without its data refuses to start, and no new cluster begins unasked"
+    return "a new cluster was created: %s, of nodes %s, with %d partitions that begin %s. Node %s keeps its data in %s.%s From now on set raft-actors.node.bootstrap = off: then a node without its data refuses to start, and no new cluster begins unasked"
         .formatted(
             cluster.clusterId(),
             cluster.stores().keySet(),
             cluster.partitions(),
             cluster.origin().isEmpty() ? "empty" : "with backup " + cluster.origin(),
             settings.self(),
-            setup.storePlace());
+            setup.storePlace(),
+            cluster.origin().isEmpty() ? IF_NOT_NEW : "");
   }
 
   private void takeOver(NodeRecord cluster) {
