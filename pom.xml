@@ -48,6 +48,9 @@
     <errorprone.exclusion>-XepExcludedPaths:.*/src/test/java/.*</errorprone.exclusion>
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
+    <!-- The folder in "target" for the main classes. The profile "unchecked" has its own. -->
+    <classes.folder>classes</classes.folder>
+
     <!-- The Automatic-Module-Name. Each published module sets the name that Java derives from its artifact's name. -->
     <module.name>raft.actors.unpublished</module.name>
 
@@ -362,6 +365,7 @@
   </dependencies>
 
   <build>
+    <outputDirectory>${project.build.directory}/${classes.folder}</outputDirectory>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -766,6 +770,68 @@
                     </requireProperty>
                   </rules>
                 </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Builds only the jars, for the scripts in examples/bin: no tests, no static checks and no class archive.
+           Maven does not compile unchanged sources again. So this profile has its own folder of classes and its own
+           execution of the compiler, and a later build without the profile still checks every source. -->
+      <id>unchecked</id>
+      <properties>
+        <classes.folder>unchecked-classes</classes.folder>
+        <maven.test.skip>true</maven.test.skip>
+        <exec.skip>true</exec.skip>
+        <enforcer.skipRules>dependencyConvergence,requirePluginVersions</enforcer.skipRules>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <phase>none</phase>
+                </execution>
+                <execution>
+                  <id>unchecked-compile</id>
+                  <phase>compile</phase>
+                  <goals>
+                    <goal>compile</goal>
+                  </goals>
+                </execution>
+              </executions>
+              <configuration>
+                <failOnWarning>false</failOnWarning>
+                <proc>none</proc>
+                <compilerArgs combine.self="override">
+                  <arg>-XDstringConcat=inline</arg>
+                </compilerArgs>
+                <annotationProcessorPaths combine.self="override"/>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <!-- Maven would download and load these plugins even to skip them. -->
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>none</phase>
               </execution>
             </executions>
           </plugin>

@@ -65,8 +65,8 @@ need_built() {
 
 build() {
   command -v mvn >/dev/null || fail "there is no Maven ('mvn') to build the project with: install Maven 3.8.6 or later"
-  echo "Building the project (a few minutes the first time) ..." >&2
-  (cd "$project" && mvn -q -B -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip ${build_options[@]+"${build_options[@]}"} package) >&2 || fail "the build failed"
+  echo "Building the project (about a minute, plus any downloads) ..." >&2
+  (cd "$project" && mvn -q -B -Punchecked ${build_options[@]+"${build_options[@]}"} package) >&2 || fail "the build failed"
   touch "$target/built"
 }
 
