@@ -2,6 +2,8 @@ package org.raftactors.cluster.archive;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,7 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The work of a node whose settings name an archive. While it leads the system partition, it is the
  * archiver. It also checks every five minutes that it can read the newest segment. That finds an
- * unshared directory or wrong credentials before this node leads.
+ * unshared directory or wrong credentials before this node leads. Every node warns if the restore
+ * points stop, because there may be no archiver that could.
  *
  * <p>Belongs to the {@link ArchiveAgent}. Each of the three threads has one task at a time, so a
  * store that hangs piles up nothing.
@@ -33,6 +36,11 @@ final class ArchiveDuties {
   private static final Duration CHECK_EVERY = Duration.ofMinutes(5);
   private static final Duration CHECK_AGAIN = Duration.ofSeconds(15);
   private static final Duration CHECK_PATIENCE = Duration.ofMinutes(1);
+
+  /** A node warns once the points have lacked for this time, and for {@link #MISSED_ROUNDS}. */
+  private static final Duration WARN_AFTER = Duration.ofMinutes(1);
+
+  private static final int MISSED_ROUNDS = 4;
 
   private interface Loop {
     void run() throws InterruptedException;
@@ -48,6 +56,11 @@ final class ArchiveDuties {
   private CompletableFuture<?> bases = CompletableFuture.completedFuture(true);
   private CompletableFuture<Boolean> check = CompletableFuture.completedFuture(false);
   private long checkedAt;
+
+  /** The time of the node's start or of its last warning. */
+  private long quietSince;
+
+  private boolean hasWarned;
   private volatile @Nullable Tenure tenure;
   private @Nullable Upkeep upkeep;
 
@@ -62,6 +75,7 @@ final class ArchiveDuties {
     this.store = open(node.system(), node.settings());
     this.watch = ArchiveWatch.get(node.system());
     this.checkedAt = process.nanoTime() - CHECK_EVERY.toNanos();
+    this.quietSince = process.nanoTime();
     watch.switchOn();
     var unused = node.state().stopped().thenRun(this::close);
   }
@@ -95,8 +109,10 @@ final class ArchiveDuties {
   void tick() {
     NodeState state = node.state();
     if (!state.started().isDone() || state.stopped().isDone()) {
+      quietSince = process.nanoTime(); // The wait for the other nodes is no reason to warn.
       return;
     }
+    warnIfPointsLack();
     state.deferred().needAll(); // A replica that has not started has no log end.
     LevelGate gate = state.releases().gate();
     if (state.map().level() < LEVEL) {
@@ -108,6 +124,22 @@ final class ArchiveDuties {
     Archive archive = new Archive(store, state.clusterId());
     lead(archive, node.leadingTerm());
     check(archive);
+  }
+
+  private void warnIfPointsLack() {
+    Duration age =
+        Collections.max(List.of(WARN_AFTER, node.settings().every().multipliedBy(MISSED_ROUNDS)));
+    if (process.nanoTime() - quietSince < age.toNanos()) {
+      return;
+    }
+    Optional<String> lack = watch.lackOfPoints(age);
+    if (lack.isPresent()) {
+      quietSince = process.nanoTime();
+      log.warn("{}. Newer writes cannot be restored from the archive. See explain", lack.get());
+    } else if (hasWarned) {
+      log.info("the log archive stores restore points again");
+    }
+    hasWarned = lack.isPresent();
   }
 
   private void lead(Archive archive, long term) {

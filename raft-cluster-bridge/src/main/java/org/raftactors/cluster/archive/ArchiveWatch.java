@@ -111,6 +111,21 @@ public final class ArchiveWatch implements Extension {
             isOn ? unreadable : ArchiveSettings.PATH + " names neither a directory nor a store"));
   }
 
+  /** Describes the lack of restore points, if the newest point is older than the given time. */
+  synchronized Optional<String> lackOfPoints(Duration time) {
+    long now = process.nanoTime();
+    if (now - pointAt <= time.toNanos()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "%s, because %s"
+            .formatted(
+                newestPoint()
+                    .map(point -> "the log archive has stored no restore point since " + point)
+                    .orElse("this node has heard of no restore point since its start"),
+                cause(now)));
+  }
+
   private String cause(long now) {
     if (!obstacle.isEmpty()) {
       return obstacle;

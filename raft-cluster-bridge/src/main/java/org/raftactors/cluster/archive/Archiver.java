@@ -40,6 +40,12 @@ final class Archiver implements LogCopy.Sink {
   private static final Duration DOUBT = Duration.ofSeconds(15);
 
   private static final BackOff RETRIES = BackOff.of(Duration.ofSeconds(1), Duration.ofSeconds(30));
+
+  /**
+   * The number of points whose rounds may pause for longer after the nodes have answered too late.
+   */
+  private static final int SLOW_ROUNDS = 6;
+
   private static final long MOST_SEGMENT_BYTES = 32 << 20;
 
   /** A segment is in memory twice while it is read back. */
@@ -68,6 +74,7 @@ final class Archiver implements LogCopy.Sink {
   private long pointMillis;
   private long pointNanos;
   private long resumedAt;
+  private int slowRoundsLeft;
 
   /** Describes how the archive is ahead of this cluster. It lasts for the rest of the tenure. */
   private Optional<String> ahead = Optional.empty();
@@ -88,9 +95,15 @@ final class Archiver implements LogCopy.Sink {
     resumedAt = process.nanoTime();
     while (!tenure.isOver() && ahead.isEmpty()) {
       Layout before = Layout.of(node.state().map());
-      Pausing.Result paused =
-          node.join(new Pausing(node.system(), settings.maxPause()).run(node.agents()));
+      Duration limit = settings.pauseLimit(slowRoundsLeft > 0);
+      Pausing.Result paused = node.join(new Pausing(node.system(), limit).run(node.agents()));
       Optional<String> obstacle = archive(before, paused);
+      if (obstacle.isEmpty()) {
+        slowRoundsLeft = Math.max(0, slowRoundsLeft - 1);
+      } else if (lines.find(paused.cut()::cameTooLate).isPresent()) {
+        slowRoundsLeft = SLOW_ROUNDS;
+        obstacle = Optional.of(tooSlow(limit) + ", and " + obstacle.get());
+      }
       if (!tenure.isOver()) {
         monitor.count(
             obstacle.isEmpty() ? Counter.ARCHIVE_POINTS : Counter.ARCHIVE_ROUNDS_WITHOUT_POINT);
@@ -105,6 +118,11 @@ final class Archiver implements LogCopy.Sink {
       tell(ahead.orElseThrow());
       tenure.sleep(settings.every());
     }
+  }
+
+  private static String tooSlow(Duration limit) {
+    return "the nodes are overloaded or too far apart to answer within a pause of %d ms"
+        .formatted(limit.toMillis());
   }
 
   private void standDown(String evidence) {

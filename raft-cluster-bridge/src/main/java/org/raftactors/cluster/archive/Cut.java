@@ -42,11 +42,15 @@ final class Cut {
 
   private final Map<PartitionId, List<LogEnd>> reported = new HashMap<>();
   private final Map<PartitionId, List<LogEnd>> counting = new HashMap<>();
+  private final Map<PartitionId, List<LogEnd>> countingOrLate = new HashMap<>();
 
   Cut(List<WriteGate.Opened> answers) {
     for (WriteGate.Opened node : answers) {
       for (LogEnd end : node.ends()) {
         reported.computeIfAbsent(end.partition(), any -> new ArrayList<>()).add(end);
+        if (!node.unbroken() || end.isSure()) {
+          countingOrLate.computeIfAbsent(end.partition(), any -> new ArrayList<>()).add(end);
+        }
         if (node.unbroken() && end.isSure()) {
           counting.computeIfAbsent(end.partition(), any -> new ArrayList<>()).add(end);
         }
@@ -79,6 +83,18 @@ final class Cut {
         && Quorum.reached(
             line.end().configuration(),
             voter -> counted.stream().anyMatch(end -> end.replica().equals(voter)));
+  }
+
+  /** Tells whether a majority could have counted, if more nodes had paused in time. */
+  boolean cameTooLate(Line line) {
+    return hasMajority(countingOrLate, line) && !hasMajority(counting, line);
+  }
+
+  private static boolean hasMajority(Map<PartitionId, List<LogEnd>> ends, Line line) {
+    List<LogEnd> found = ends.getOrDefault(line.id(), List.of());
+    return Quorum.reached(
+        line.end().configuration(),
+        voter -> found.stream().anyMatch(end -> end.replica().equals(voter)));
   }
 
   boolean endsBefore(Line line) {

@@ -9,10 +9,11 @@
  * <ol>
  *   <li>{@code Pausing} asks each node to close its {@code WriteGate}. The news that a write is
  *       durable then waits at the gate, so no replica acknowledges anything further. A timer of the
- *       gate ends the pause after {@code max-pause}.
- *   <li>When all nodes have answered, or after half of {@code max-pause}, it asks them to resume.
- *       This moment is the instant. Each node answers with its log ends, and says whether its pause
- *       has lasted.
+ *       gate ends the pause after {@code max-pause}, or after {@code max-pause-when-slow} if the
+ *       nodes have lately answered too late.
+ *   <li>When all nodes have answered, or after half of that limit, it asks them to resume. This
+ *       moment is the instant. Each node answers with its log ends, and says whether its pause has
+ *       lasted.
  *   <li>{@code LogCopy} reads each log that has moved, up to the highest of its ends. Any replica
  *       may answer ({@code LogCopier}). Reads from other nodes follow a {@code Pace}, so that they
  *       do not hold up heartbeats.

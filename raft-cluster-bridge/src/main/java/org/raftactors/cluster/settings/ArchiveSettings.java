@@ -20,7 +20,8 @@ public record ArchiveSettings(
     Duration every,
     Duration keep,
     Duration baseEvery,
-    Duration maxPause) {
+    Duration maxPause,
+    Duration maxPauseWhenSlow) {
 
   /** The section of the settings. */
   public static final String PATH = "raft-actors.log-archive";
@@ -36,7 +37,8 @@ public record ArchiveSettings(
             every,
             in.duration("keep", every.multipliedBy(10), Duration.ofDays(400)),
             in.duration("base-every", every, Duration.ofDays(30)),
-            in.duration("max-pause", Duration.ofMillis(10), WriteGate.LONGEST_PAUSE));
+            in.duration("max-pause", Duration.ofMillis(10), WriteGate.LONGEST_PAUSE),
+            in.duration("max-pause-when-slow", Duration.ofMillis(10), WriteGate.LONGEST_PAUSE));
     in.check(
         settings.directory.isEmpty() || settings.store.isEmpty(),
         "store",
@@ -47,6 +49,11 @@ public record ArchiveSettings(
 
   public boolean isOn() {
     return !directory.isEmpty() || !store.isEmpty();
+  }
+
+  /** Returns the limit of a pause, which depends on whether the nodes have lately been slow. */
+  public Duration pauseLimit(boolean areNodesSlow) {
+    return areNodesSlow ? Collections.max(List.of(maxPause, maxPauseWhenSlow)) : maxPause;
   }
 
   /** Returns the time between two full segments, and between two prunings. */

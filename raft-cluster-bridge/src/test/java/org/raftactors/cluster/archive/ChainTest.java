@@ -35,7 +35,8 @@ class ChainTest {
           Duration.ofSeconds(10),
           Duration.ofSeconds(100),
           Duration.ofDays(1),
-          Duration.ofMillis(100));
+          Duration.ofMillis(100),
+          Duration.ofMillis(500));
 
   private final History history = new History();
 
@@ -243,7 +244,8 @@ class ChainTest {
             Duration.ofSeconds(1),
             SETTINGS.keep(),
             SETTINGS.baseEvery(),
-            SETTINGS.maxPause());
+            SETTINGS.maxPause(),
+            SETTINGS.maxPauseWhenSlow());
 
     List<Object> unneeded = new ArrayList<>();
 

@@ -34,6 +34,7 @@ class ArchiveSettingsTest {
         "every = 500ms | every",
         "keep = 1m | keep",
         "max-pause = 1s | max-pause",
+        "max-pause-when-slow = 1s | max-pause-when-slow",
         "direktory = /mnt | direktory"
       })
   void wrongSetting_isRefusedByName(String text, String key) {
