@@ -51,6 +51,10 @@ public final class Restore {
    * Restores a backup for one node. Blocks. May be called again if it was interrupted. If root
    * calls this, the backup is given to the owner of the directory.
    *
+   * <p>Do not start the node if this call fails, because it could begin an empty cluster. The
+   * operators' command {@code restore} prevents that by a mark in the directory, and this method
+   * leaves no such mark.
+   *
    * @param backup the file
    * @param storeDirectory value of {@code raft-actors.persistence.rocksdb.store.directory} for the
    *     node; must be empty, or not exist

@@ -141,7 +141,7 @@ class BucketCommandsTest {
     assertThat(report.get("path").asText()).isEqualTo(location + "/bad");
     assertThat(report.get("sound").asBoolean()).isFalse();
     assertThat(err.toString(UTF_8)).contains("backup " + location + "/bad is unusable");
-    assertThat(directory.resolve("n1")).doesNotExist();
+    assertThat(directory.resolve("n1/restored").toFile().list()).containsExactly("pending");
   }
 
   @ParameterizedTest

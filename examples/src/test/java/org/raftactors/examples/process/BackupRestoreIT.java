@@ -144,7 +144,7 @@ class BackupRestoreIT {
     String dataDir = restored.dataDir(1).toString();
     Ended none = admin(directory, "restore", "--from", damaged.toString(), "--data-dir", dataDir);
     assertThat(none.status()).isEqualTo(1);
-    assertThat(Path.of(dataDir, "restored")).doesNotExist();
+    assertThat(Path.of(dataDir, "restored").toFile().list()).containsExactly("pending");
   }
 
   private void killsAndReadsANode(Path directory) throws Exception {

@@ -20,7 +20,8 @@ public final class EmptyStart {
 
   /**
    * Refuses a node that finds no store where a cluster must have been, or is said to have been.
-   * Also refuses an initial node whose backup was restored one directory too high or too low.
+   * Also refuses an initial node whose restore has failed, or whose backup was restored one
+   * directory too high or too low.
    *
    * @param settings of the node
    * @param store its directory
@@ -44,6 +45,7 @@ public final class EmptyStart {
     NodeDirectory node = new NodeDirectory(store);
     if (!settings.join().wanted()) {
       refuseMisplacedBackup(self, node);
+      refuseFailedRestore(self, node);
     }
     if (!settings.expected().allowsEmpty() && !settings.join().wanted()) {
       throw new NodeStartException(refusal(settings.expected(), self, store, node));
@@ -75,6 +77,14 @@ public final class EmptyStart {
             "node %1$s finds no data and no restored backup in %2$s, but a backup was restored into %3$s. The node would begin without that backup, so it does not start. On every initial node, delete %4$s, and restore the backup again with --data-dir %2$s, which is the value of raft-actors.persistence.rocksdb.store.directory. If that backup is not meant for this node, move %4$s away"
                 .formatted(self, node.store(), other, backup.getParent()));
       }
+    }
+  }
+
+  private static void refuseFailedRestore(String self, NodeDirectory node) throws IOException {
+    if (RestoreMark.isLeftIn(node)) {
+      throw new NodeStartException(
+          "node %1$s does not start, because a restore into %2$s has failed or was interrupted, and the node would begin without any data. Run the restore again until it succeeds, or delete %3$s if the node is to begin without a backup"
+              .formatted(self, node.store(), node.restored().directory()));
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import org.raftactors.backup.BackupFile;
 
 /**
- * The place where a backup waits for the first start of a node: a directory with one file. The file
+ * The place where a backup waits for the first start of a node: a directory with its file. The file
  * has its name only once it is whole and durable; before, another one.
  *
  * @param directory of that file
@@ -29,6 +29,11 @@ public record RestoreArea(Path directory) {
     return directory.resolve(NAME + BackupFile.UNFINISHED);
   }
 
+  /** An empty file that says that a command has begun to restore, and has not succeeded. */
+  public Path mark() {
+    return directory.resolve("pending");
+  }
+
   /** Tells whether a backup was restored here. */
   public boolean isFilled() throws IOException {
     return FileLookup.exists(file());
@@ -44,8 +49,12 @@ public record RestoreArea(Path directory) {
    * read it. This matters when root restores a backup for the user of a service.
    */
   public void giveToOwnerOf(Path store) throws IOException {
+    giveToOwnerOf(store, file());
+  }
+
+  void giveToOwnerOf(Path store, Path file) throws IOException {
     UserPrincipal owner = Files.getOwner(store);
-    for (Path each : List.of(file(), directory)) {
+    for (Path each : List.of(file, directory)) {
       if (!Files.getOwner(each, LinkOption.NOFOLLOW_LINKS).equals(owner)) {
         Files.getFileAttributeView(each, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
             .setOwner(owner);
@@ -61,6 +70,9 @@ public record RestoreArea(Path directory) {
   public void remove() throws IOException {
     if (Files.deleteIfExists(unfinished())) {
       BackupFile.syncDirectory(directory);
+    }
+    if (FileLookup.exists(mark())) {
+      Files.delete(mark());
     }
     Files.deleteIfExists(file());
     Files.deleteIfExists(directory);

@@ -9,6 +9,7 @@ import java.util.List;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.cluster.Restore;
+import org.raftactors.cluster.storage.RestoreMark;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -114,7 +115,11 @@ final class Commands {
       @Mixin WorkDirectory work,
       @Mixin TextOutput output)
       throws IOException {
-    BackupContents contents = place.read(work.path(), file -> Restore.restore(file, dataDir));
+    BackupContents contents =
+        RestoreMark.around(
+            dataDir,
+            output::complain,
+            () -> place.read(work.path(), file -> Restore.restore(file, dataDir)));
     output.say("restored for the first start of the node that keeps its data in " + dataDir);
     output.say(
         "once this is done for every initial node, start them all, this time with"

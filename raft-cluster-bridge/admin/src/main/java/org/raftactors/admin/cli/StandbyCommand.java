@@ -13,6 +13,7 @@ import org.raftactors.backup.BackupLabel;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.Standby;
 import org.raftactors.cluster.StandbyStatus;
+import org.raftactors.cluster.storage.RestoreMark;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -143,7 +144,13 @@ final class StandbyCommand {
       throws IOException {
     Standby standby = new Standby(Values.path("DIR", directory));
     BackupLabel label =
-        (backup.isPresent() ? standby.promote(dataDir, backup.get()) : standby.promote(dataDir))
+        RestoreMark.around(
+                dataDir,
+                output::complain,
+                () ->
+                    backup.isPresent()
+                        ? standby.promote(dataDir, backup.get())
+                        : standby.promote(dataDir))
             .label();
     standby.status().problems().forEach(output::complain);
     if (json) {

@@ -32,7 +32,7 @@ class WrongPlacesTest {
   private String restoreOfTheDirectory() throws InterruptedException {
     Path data = directory.resolve("data");
     String text = failure("restore", "--from", directory.toString(), "--data-dir", data.toString());
-    assertThat(data).doesNotExist();
+    assertThat(data.resolve("restored/backup")).doesNotExist();
     return text;
   }
 
@@ -73,5 +73,11 @@ class WrongPlacesTest {
     assertThat(failure("log-archive", "status", "--from", "s3:/bucket/log"))
         .contains("s3://bucket/prefix")
         .doesNotContain("create it");
+  }
+
+  @Test
+  void placeWithoutALogArchive_namesTheSetting() throws Exception {
+    assertThat(failure("log-archive", "status", "--from", directory.toString()))
+        .contains("has no log archive", "raft-actors.log-archive.directory", "periodic backup");
   }
 }
