@@ -192,9 +192,44 @@ public final class LogArchive {
             .flatMap(Optional::stream)
             .map(Instant::toString)
             .collect(Collectors.joining(" and "));
-    return nearest.isEmpty()
-        ? "No point of cluster " + listing.archive().cluster() + " can be restored"
-        : "The nearest points that can be restored are: " + nearest;
+    if (nearest.isEmpty()) {
+      return withoutPoints();
+    }
+    String place =
+        points.stream().allMatch(time::isBefore)
+            ? "That time is before the first point, so check its date and zone. "
+            : points.stream().allMatch(time::isAfter) && time.isBefore(Instant.MAX)
+                ? "That time is after the last point, so check its date and zone. "
+                : "";
+    return "%sThe nearest points that can be restored are: %s. To restore one, give its time to --at. It has all writes up to that time"
+        .formatted(place, nearest);
+  }
+
+  /** Says what the store holds instead of a whole point, and what to do. */
+  private String withoutPoints() {
+    List<SegmentName> chain = listing.chain();
+    String holds =
+        "No point of cluster %s can be restored. The store holds %d segments of its logs%s"
+            .formatted(
+                listing.archive().cluster(),
+                chain.size(),
+                chain.isEmpty()
+                    ? ""
+                    : ", from %s to %s"
+                        .formatted(chain.get(0).time(), chain.get(chain.size() - 1).time()));
+    String cause =
+        chain.stream().anyMatch(SegmentName::isPoint)
+            ? ", but objects that their points need are lost or damaged. If the store is a copy,"
+                + " copy all its objects"
+            : ", but none of them is a restore point. A point needs a majority of every partition"
+                + " that answers in time, and the first snapshots in the store, so a cluster that"
+                + " is starting or overloaded may store none. The logs of the nodes and explain"
+                + " name the cause. If the cluster still runs, remove that cause, and wait until"
+                + " log-archive status shows a point";
+    return holds
+        + cause
+        + ". Otherwise, restore a periodic backup with the command restore, and keep the data"
+        + " directories of the nodes until that has worked";
   }
 
   /**

@@ -36,6 +36,11 @@ final class LogArchiveCommand {
 
   private static final String LATEST = "latest";
 
+  private static final String NO_ARCHIVE =
+      " has no log archive. Name the place in raft-actors.log-archive.directory of the nodes, which"
+          + " gets its first object some seconds after the cluster has begun to serve. For a"
+          + " periodic backup, use the command restore without log-archive";
+
   /** The options that name the archive. */
   static final class Source {
     @Option(names = "--from", paramLabel = "ARCHIVE")
@@ -232,7 +237,7 @@ final class LogArchiveCommand {
         var others = LogArchive.in(store, any -> true, output::complain).keySet();
         output.complain(
             others.isEmpty()
-                ? store + " has no log archive"
+                ? store + NO_ARCHIVE
                 : "--cluster is '%s', but must be the whole id of a cluster in %s: %s"
                     .formatted(source.cluster, store, others));
       }
