@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.monitoring.ApplicationFailures;
@@ -50,7 +51,7 @@ public final class PeriodicBackups implements AutoCloseable {
   private static final Logger logger = LoggerFactory.getLogger(PeriodicBackups.class);
   private static final Duration FIRST_RETRY = Duration.ofSeconds(10);
 
-  private static final class Logging implements Listener {
+  private record Logging(Predicate<Exception> isExpected) implements Listener {
     @Override
     public void added(BackupName name) {
       logger.info("Archived the backup {}", name);
@@ -58,7 +59,11 @@ public final class PeriodicBackups implements AutoCloseable {
 
     @Override
     public void failed(Exception cause) {
-      logger.warn("A periodic backup has failed, and is tried again: {}", cause.toString());
+      if (isExpected.test(cause)) {
+        logger.info("A periodic backup begins again, because the cluster has changed meanwhile");
+      } else {
+        logger.warn("A periodic backup has failed, and is tried again: {}", cause.toString());
+      }
     }
   }
 
@@ -106,7 +111,7 @@ public final class PeriodicBackups implements AutoCloseable {
    */
   public static PeriodicBackups start(
       BackupArchive archive, BackupArchive.Source source, Duration every) {
-    return start(archive, source, every, new Logging());
+    return start(archive, source, every, new Logging(cause -> false));
   }
 
   /**
@@ -131,6 +136,7 @@ public final class PeriodicBackups implements AutoCloseable {
    * @param source of each backup
    * @param every time between two backups
    * @param isInCharge tells whether this node is in charge now
+   * @param isExpected tells the failures that a healthy cluster has, and that need no warning
    * @return the running schedule, which logs each attempt
    */
   @InternalApi
@@ -138,8 +144,10 @@ public final class PeriodicBackups implements AutoCloseable {
       BackupArchive archive,
       BackupArchive.Source source,
       Duration every,
-      BooleanSupplier isInCharge) {
-    return new PeriodicBackups(archive, source, every, new Logging(), isInCharge).started();
+      BooleanSupplier isInCharge,
+      Predicate<Exception> isExpected) {
+    return new PeriodicBackups(archive, source, every, new Logging(isExpected), isInCharge)
+        .started();
   }
 
   private PeriodicBackups started() {

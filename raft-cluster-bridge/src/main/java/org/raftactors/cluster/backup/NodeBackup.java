@@ -52,6 +52,8 @@ public final class NodeBackup implements BackupSelection {
   /** From this format level on, the header of a backup keeps earlier releases out. */
   private static final int FIRST_RECORDED_LEVEL = ClusterMap.FOURTH_RELEASE_LEVEL;
 
+  private static final String OVERTAKEN = "the cluster's format level has risen";
+
   /**
    * The cluster around the node.
    *
@@ -246,9 +248,18 @@ public final class NodeBackup implements BackupSelection {
 
   private CompletionStage<Optional<Taken>> overtaken(ClusterMap map) {
     String text =
-        "the cluster's format level has risen from %d to %d, which the header of this backup does"
-            + " not show. Take the backup again";
+        OVERTAKEN
+            + " from %d to %d, which the header of this backup does not show. Take the backup"
+            + " again";
     return CompletableFuture.failedStage(new IOException(text.formatted(level, map.level())));
+  }
+
+  /**
+   * Tells whether a backup was given up because the level has risen, as it does once in the first
+   * seconds of many clusters. The stream of a backup carries only the text of its failure.
+   */
+  static boolean wasOvertaken(Exception failure) {
+    return String.valueOf(failure.getMessage()).contains(OVERTAKEN);
   }
 
   private CompletionStage<Optional<Taken>> check(

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.backup;
 
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupStore;
@@ -60,10 +61,18 @@ public final class ScheduledBackups {
       NodeBackups backups,
       Duration every) {
     PeriodicBackups running =
-        PeriodicBackups.startOnNode(
+        start(
             archive, () -> backups.begin(SNAPSHOT), every, () -> SystemLeadership.bySample(system));
     Monitor.get(system).watchBackups(running::overdue, running::lastingFailure);
     var unused = state.stopped().thenRun(running::close);
     unused = Stages.plain(system.getWhenTerminated()).thenRun(running::close).toCompletableFuture();
+  }
+
+  static PeriodicBackups start(
+      BackupArchive archive,
+      BackupArchive.Source source,
+      Duration every,
+      BooleanSupplier inCharge) {
+    return PeriodicBackups.startOnNode(archive, source, every, inCharge, NodeBackup::wasOvertaken);
   }
 }

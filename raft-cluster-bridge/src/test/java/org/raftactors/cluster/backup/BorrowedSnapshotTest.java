@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +40,9 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotSettings;
 import org.raftactors.SnapshotView;
+import org.raftactors.backup.BackupArchive;
+import org.raftactors.backup.BackupStore;
+import org.raftactors.backup.PeriodicBackups;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.backup.LendingMessage.Lent;
 import org.raftactors.cluster.bootstrap.NodeRecord;
@@ -49,6 +57,7 @@ import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.Snapshots;
+import org.slf4j.LoggerFactory;
 
 /** Snapshots that one node lends and another one copies, with the nodes that lend ending. */
 class BorrowedSnapshotTest {
@@ -116,11 +125,15 @@ class BorrowedSnapshotTest {
 
   /** The bytes of a snapshot with a state of 10,000 bytes. */
   private byte[] snapshot(String cluster, long index) throws IOException {
+    return snapshot(cluster, PARTITION, index);
+  }
+
+  private byte[] snapshot(String cluster, PartitionId partition, long index) throws IOException {
     ReplicaId one = new ReplicaId(1);
-    ReplicaSpec spec = new ReplicaSpec(cluster, PARTITION, one, List.of(one));
+    ReplicaSpec spec = new ReplicaSpec(cluster, partition, one, List.of(one));
     SnapshotBase base =
         new SnapshotBase(new LogPosition(index, 1), Configuration.ofVoters(List.of(one)));
-    SnapshotHeader header = new SnapshotHeader(cluster, PARTITION, base, 0, OptionalLong.empty());
+    SnapshotHeader header = new SnapshotHeader(cluster, partition, base, 0, OptionalLong.empty());
     PartitionSettings there =
         PartitionSettings.of(
             ConfigFactory.parseString(
@@ -284,25 +297,60 @@ class BorrowedSnapshotTest {
 
   @Test
   void backup_fails_whenTheLevelHasRisenUnknownToThisNode() throws IOException {
-    NodeRecord record = new NodeRecord("c", 1, Map.of("n1", "s1"), "");
-    ClusterMap stale = ClusterMap.initial(record, Roster.parse("nodes", List.of("n1@h1:1")));
-    var confirmed = new AtomicReference<>(stale);
-    byte[] snapshot = snapshot("c", 5);
-    NodeBackup backup =
-        new NodeBackup(
-            kit.system(),
-            settings.snapshots(),
-            new NodeBackup.Cluster(
-                new NodeId("n1"), "c", () -> stale, node -> true, node -> lender(snapshot)),
-            () -> CompletableFuture.completedStage(confirmed.get()),
-            (partition, within) -> {
-              confirmed.set(stale.withLevel(5));
-              return CompletableFuture.completedStage(new Bytes(snapshot));
-            },
-            LONG);
+    NodeBackup backup = overtakenBackup();
 
     assertThat(backup.next().toCompletableFuture().join()).isPresent();
     assertThatThrownBy(backup.next().toCompletableFuture()::join)
         .hasMessageContaining("level has risen");
+  }
+
+  @Test
+  void periodicBackup_isRetriedWithoutAWarning_whenTheLevelHasRisen() throws Exception {
+    var logger = (Logger) LoggerFactory.getLogger(PeriodicBackups.class);
+    var lines = new ListAppender<ILoggingEvent>();
+    lines.list = new CopyOnWriteArrayList<>();
+    lines.start();
+    logger.addAppender(lines);
+    var attempts = new AtomicInteger();
+    BackupArchive.Source source =
+        () -> {
+          if (attempts.getAndIncrement() > 0) {
+            throw new IOException("another failure");
+          }
+          return overtakenBackup().stream();
+        };
+    var store = BackupStore.inDirectory(Files.createDirectory(directory.resolve("backups")));
+    var archive = new BackupArchive(store, 1, directory);
+    PeriodicBackups running =
+        ScheduledBackups.start(archive, source, Duration.ofMillis(50), () -> true);
+    try (running) {
+      await().atMost(LONG).until(() -> attempts.get() > 2);
+    } finally {
+      running.awaitEnd();
+      logger.detachAppender(lines);
+    }
+
+    assertThat(lines.list)
+        .filteredOn(line -> line.getLevel().equals(Level.WARN))
+        .isNotEmpty()
+        .allMatch(line -> line.getFormattedMessage().contains("another failure"));
+  }
+
+  private NodeBackup overtakenBackup() throws IOException {
+    NodeRecord record = new NodeRecord("c", 1, Map.of("n1", "s1"), "");
+    ClusterMap stale = ClusterMap.initial(record, Roster.parse("nodes", List.of("n1@h1:1")));
+    var confirmed = new AtomicReference<>(stale);
+    byte[] snapshot = snapshot("c", new PartitionId(1), 5);
+    return new NodeBackup(
+        kit.system(),
+        settings.snapshots(),
+        new NodeBackup.Cluster(
+            new NodeId("n1"), "c", () -> stale, node -> true, node -> lender(snapshot)),
+        () -> CompletableFuture.completedStage(confirmed.get()),
+        (partition, within) -> {
+          confirmed.set(stale.withLevel(5));
+          return CompletableFuture.completedStage(new Bytes(snapshot));
+        },
+        LONG);
   }
 }
