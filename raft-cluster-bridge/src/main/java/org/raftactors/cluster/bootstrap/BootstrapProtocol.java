@@ -251,6 +251,12 @@ public final class BootstrapProtocol implements ClusterEntry {
         others().stream()
             .filter(node -> state == State.EMPTY ? !isPresent(node, now) : !holdsRecord(node))
             .toList();
+    if (missing.isEmpty()) {
+      return state == State.EMPTY && !own.isCoordinator()
+          ? "all initial nodes are up, and node %s is to create the cluster once it hears them all"
+              .formatted(own.nodes().get(0))
+          : "";
+    }
     return state == State.EMPTY
         ? "all initial nodes must be up to create the cluster; not heard from: " + missing
         : "all initial nodes must have written down the cluster; not known from: " + missing;

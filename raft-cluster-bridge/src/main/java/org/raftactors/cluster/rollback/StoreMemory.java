@@ -293,7 +293,7 @@ public final class StoreMemory {
 
   /** The nodes that the replicas wait for before they start, in words; empty if they do not. */
   public String waitsFor() {
-    if (state != State.ASKING || !wanted) {
+    if (state != State.ASKING || !wanted || inquiry.silent().isEmpty()) {
       return "";
     }
     return RollbackErrors.asking(inquiry.silent());

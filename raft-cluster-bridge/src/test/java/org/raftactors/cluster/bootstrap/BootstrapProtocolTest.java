@@ -54,6 +54,18 @@ class BootstrapProtocolTest {
   }
 
   @Test
+  void nodeThatHearsAll_namesTheNodeThatIsToCreateTheCluster() {
+    world.up("n2");
+    world.up("n1");
+    world.up("n3");
+    var second = world.node("n2").protocol;
+    var unused = second.heard(world.node("n1").protocol.greeting(), world.now);
+    unused = second.heard(world.node("n3").protocol.greeting(), world.now);
+
+    assertThat(second.waitsFor(world.now)).contains("node n1 is to create").doesNotContain("[]");
+  }
+
+  @Test
   void nodeThatWasThereOnce_doesNotCountAsPresent() {
     world.up("n1");
     world.up("n2");

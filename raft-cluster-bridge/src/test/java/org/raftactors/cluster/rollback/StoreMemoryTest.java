@@ -38,6 +38,7 @@ class StoreMemoryTest {
   void loneNode_startsAtOnce() {
     Machines alone = new Machines("n1");
     Incarnation process = alone.start("n1", first, "a1");
+    assertThat(process.memory.waitsFor()).isEmpty();
     process.written();
     assertThat(process.running).isTrue();
   }
