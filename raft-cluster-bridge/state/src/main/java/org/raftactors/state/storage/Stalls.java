@@ -43,7 +43,7 @@ final class Stalls {
       long errors = rocks.getLongProperty(ERRORS);
       boolean hopeless;
       do {
-        LockSupport.parkNanos(STOP_PAUSE);
+        pause(STOP_PAUSE);
         // The write comes after this reading, so that it reports any error but a lack of room.
         hopeless = rocks.getLongProperty(ERRORS) > errors;
         if (tryWrite(rocks, options, changes)) {
@@ -72,8 +72,21 @@ final class Stalls {
     if (steps > 0
         && Integer.parseInt(rocks.getProperty("rocksdb.num-files-at-level0")) >= FILES_THAT_SLOW) {
       synchronized (this) {
-        LockSupport.parkNanos(steps * SLOW_PAUSE);
+        pause(steps * SLOW_PAUSE);
       }
+    }
+  }
+
+  /** Pauses for the whole time, and leaves an interrupt to the caller. */
+  static void pause(long nanos) {
+    boolean interrupted = false;
+    long end = System.nanoTime() + nanos;
+    for (long left = nanos; left > 0; left = end - System.nanoTime()) {
+      interrupted |= Thread.interrupted(); // An interrupted thread would never pause.
+      LockSupport.parkNanos(left);
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 }
