@@ -7,7 +7,6 @@ import org.raftactors.ProposalResult
 import org.raftactors.cluster.{RaftRequest, RequestId}
 import org.raftactors.examples.languages.scaladsl.Ledger._
 
-import java.nio.charset.StandardCharsets.UTF_8
 import scala.concurrent.duration._
 import scala.util.{Failure, Success}
 
@@ -26,9 +25,8 @@ object Teller {
   def apply(ledger: ActorRef[Request]): Behavior[Message] =
     Behaviors.receive {
       case (context, PayOut(id, withdraw, replyTo)) =>
-        val content = s"withdraw ${withdraw.amount}".getBytes(UTF_8)
         context.ask[Request, ProposalResult[Reply]](
-            ledger, RaftRequest.writeOnce(withdraw, RequestId.of(id, content), _)) {
+            ledger, RaftRequest.writeOnce(withdraw, RequestId.forCommand(id), _)) {
           case Success(outcome) => Answer(describe(outcome), replyTo)
           case Failure(_)       => Answer("unknown: send it again", replyTo)
         }
