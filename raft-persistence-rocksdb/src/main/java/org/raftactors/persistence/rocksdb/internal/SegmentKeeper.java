@@ -1,6 +1,5 @@
 package org.raftactors.persistence.rocksdb.internal;
 
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -55,9 +54,7 @@ final class SegmentKeeper {
     final long generation;
 
     UnreadableSegmentException(long generation, UncheckedIOException cause) {
-      super(
-          new IOException(
-              SegmentDirectory.name(generation) + " cannot be read: " + cause.getCause(), cause));
+      super(cause.getCause());
       this.generation = generation;
     }
   }

@@ -1,5 +1,7 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;
@@ -23,6 +25,7 @@ final class SegmentReader implements AutoCloseable {
   private final UUID storeId;
   private ByteBuffer window = ByteBuffer.allocate(0);
   private long windowAt;
+  private int mostBlocks = MOST_BLOCKS;
 
   SegmentReader(SegmentDirectory directory, long generation) {
     this.generation = generation;
@@ -40,13 +43,28 @@ final class SegmentReader implements AutoCloseable {
   ByteBuffer block(long number, long ahead) {
     if (number < windowAt || number >= windowAt + window.limit() / Stamp.BLOCK) {
       long wanted = Math.min(Math.max(number, ahead), blocks - 1) - number + 1;
-      int bytes = (int) Math.min(MOST_BLOCKS, wanted) * Stamp.BLOCK;
-      window = window.capacity() < bytes ? ByteBuffer.allocate(bytes) : window.clear().limit(bytes);
-      windowAt = number;
-      file.read(window, number * Stamp.BLOCK);
-      Arrays.fill(window.array(), window.position(), bytes, (byte) 0);
+      load(number, (int) Math.min(mostBlocks, wanted) * Stamp.BLOCK);
     }
     return window.slice((int) (number - windowAt) * Stamp.BLOCK, Stamp.BLOCK);
+  }
+
+  /** Reads single blocks after an error, so that a bad block fails only the reads that need it. */
+  private void load(long number, int bytes) {
+    window = window.capacity() < bytes ? ByteBuffer.allocate(bytes) : window.clear().limit(bytes);
+    windowAt = number;
+    try {
+      file.read(window, number * Stamp.BLOCK);
+      Arrays.fill(window.array(), window.position(), bytes, (byte) 0);
+    } catch (UncheckedIOException e) {
+      window.limit(0);
+      mostBlocks = 1;
+      if (bytes == Stamp.BLOCK) {
+        String place =
+            SegmentDirectory.name(generation) + " cannot be read at byte " + number * Stamp.BLOCK;
+        throw new UncheckedIOException(new IOException(place + ": " + e.getCause(), e));
+      }
+      load(number, Stamp.BLOCK);
+    }
   }
 
   /** Returns null if the block is missing or its stamp is damaged. */

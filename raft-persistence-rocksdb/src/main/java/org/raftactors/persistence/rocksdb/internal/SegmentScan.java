@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +12,8 @@ import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.persistence.rocksdb.internal.IndexRows.Checkpoint;
 import org.raftactors.persistence.rocksdb.internal.IndexRows.Sealed;
 import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares the segments with what RocksDB has, and reads the frames after the checkpoint. It
@@ -27,6 +30,9 @@ import org.rocksdb.RocksDBException;
  *       frame. Such an end is doubtful, see {@link TornEnds}.
  *   <li>Any trace of a later frame proves that an acknowledged frame is damaged.
  * </ul>
+ *
+ * <p>A read error fails the scan, because the block may hold an acknowledged frame and the error
+ * may pass. A few read errors after the end of the log do not matter. Such a file is not reused.
  */
 final class SegmentScan {
 
@@ -45,6 +51,11 @@ final class SegmentScan {
     void accept(Frames.Frame frame) throws RocksDBException;
   }
 
+  /** Bounds the time of a start, because each failed read can take many seconds. */
+  private static final int MOST_READ_ERRORS = 16;
+
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentScan.class);
+
   final Checkpoint checkpoint;
   final List<Fault> faults = new ArrayList<>();
   HistoryEntry end;
@@ -56,6 +67,7 @@ final class SegmentScan {
   private final SegmentDirectory directory;
   private final HistoryEntry applied;
   private boolean hasStopped;
+  private int readErrors;
 
   SegmentScan(SegmentDirectory directory, Rows rows, SegmentIndex index, Sink sink)
       throws RocksDBException, DamagedRecordException {
@@ -179,7 +191,7 @@ final class SegmentScan {
     long frameEnd = -1;
     boolean isDoubtful = false;
     for (long block = from; block < in.blocks; block++) {
-      Stamp stamp = in.stamp(block);
+      Stamp stamp = unwritten > 0 && block > frameEnd ? unusedStamp(in, block) : in.stamp(block);
       if (stamp != null && stamp.generation() < in.generation) {
         unwritten++;
       } else if (stamp == null
@@ -209,6 +221,22 @@ final class SegmentScan {
       hasStopped = true;
     }
     return unwritten == in.blocks - from;
+  }
+
+  /** Reads a stamp after the end of the log, where a read error counts as a damaged stamp. */
+  private @Nullable Stamp unusedStamp(SegmentReader in, long block) {
+    try {
+      return in.stamp(block);
+    } catch (UncheckedIOException e) {
+      if (++readErrors > MOST_READ_ERRORS) {
+        throw e;
+      }
+      LOG.warn(
+          "The disk cannot read an unused block of {}. Nothing is lost, but check the disk ({}).",
+          directory.path(in.generation),
+          e.getMessage());
+      return null;
+    }
   }
 
   private void gap(SegmentReader in, long from, long later) {

@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -52,6 +54,9 @@ final class ModelFiles implements SegmentFiles {
 
   /** Is told the name of a file before each read of it. */
   Consumer<String> beforeRead = name -> {};
+
+  /** Tells which blocks of which files read as an error. */
+  BiPredicate<String, Long> isUnreadable = (name, block) -> false;
 
   long usableBytes = Long.MAX_VALUE;
 
@@ -203,6 +208,11 @@ final class ModelFiles implements SegmentFiles {
         observer.accept("reading");
         beforeRead.accept(name);
         int length = (int) Math.min(target.remaining(), content.cached.length - position);
+        for (long at = position; at < position + length; at += Stamp.BLOCK) {
+          if (isUnreadable.test(name, at / Stamp.BLOCK)) {
+            throw new UncheckedIOException(new IOException("Input/output error"));
+          }
+        }
         target.put(content.cached, (int) position, length);
       }
 

@@ -59,7 +59,8 @@ class UnreadableBlockTest {
   void store_goesOnAndLosesNothing_whenAMoveMeetsAReadError(int goodReads) throws Exception {
     failReadsAfter(goodReads);
     letQuietMinutesPass(3);
-    assertThat(errors).isEqualTo(1);
+    int ofOneMove = errors;
+    assertThat(ofOneMove).as("with and without reading ahead").isBetween(1, 2);
     Sealed inMemory = store.segments().index().sealed().iterator().next();
     assertThat(store.rows.get(Family.META, StoreKeys.segment(1)))
         .isEqualTo(inMemory.encode().value());
@@ -69,7 +70,7 @@ class UnreadableBlockTest {
       store.keep(1);
     }
     assertThat(store.directory.generations()).as("others are freed").doesNotContain(2L);
-    assertThat(errors).isEqualTo(1);
+    assertThat(errors).isEqualTo(ofOneMove);
 
     store.files.beforeRead = name -> {};
     store.check();
@@ -90,6 +91,64 @@ class UnreadableBlockTest {
     assertThat(store.files.names()).doesNotContain(FIRST);
     assertThat(operations).noneMatch(each -> each.contains(GradualDeletion.SUFFIX));
     store.check();
+  }
+
+  @Test
+  void start_failsAndNamesTheBlock_whenItMayHoldAFrame() throws Exception {
+    SegmentLog log = store.segments().log();
+    String active = SegmentDirectory.name(log.generation());
+    int opened = 0;
+    while (log.usedBytes() < 4 * Stamp.BLOCK) {
+      store.write(random);
+      for (long block = 0; block < ModelledStore.BLOCKS; block++) {
+        long bad = block;
+        ModelledStore worn = store.killed();
+        worn.files.isUnreadable = (name, at) -> name.equals(active) && at == bad;
+        if (bad * Stamp.BLOCK <= log.usedBytes()) {
+          assertThatThrownBy(() -> worn.open(Form.AUTO))
+              .hasMessageContaining(active + " cannot be read at byte " + bad * Stamp.BLOCK);
+          worn.files.isUnreadable = (name, at) -> false;
+        } else {
+          opened++;
+        }
+        assertThat(worn.open(Form.AUTO)).isEqualTo(store.acknowledged);
+        assertThat(worn.files.names()).doesNotContain(active);
+      }
+    }
+    assertThat(opened).isPositive();
+  }
+
+  @Test
+  void unwrittenSegment_isNotUsed_whenItHasAnUnreadableBlock() throws Exception {
+    String blank = SegmentDirectory.name(store.segments().log().generation());
+    ModelledStore worn = store.killed();
+    worn.files.isUnreadable = (name, at) -> name.equals(blank) && at == 3;
+
+    assertThat(worn.open(Form.AUTO)).isEqualTo(store.acknowledged);
+    assertThat(worn.files.names()).doesNotContain(blank);
+  }
+
+  @Test
+  void start_fails_whenManyUnusedBlocksAreUnreadable() throws Exception {
+    ModelledStore large = new ModelledStore(true);
+    large.blocks = 64;
+    large.open(Form.AUTO);
+    ModelledStore worn = large.killed();
+    worn.files.isUnreadable = (name, at) -> at > 0;
+
+    assertThatThrownBy(() -> worn.open(Form.AUTO)).hasMessageContaining("cannot be read at byte");
+  }
+
+  @Test
+  void reader_neverGivesAnotherBlock_afterAReadError() {
+    store.files.isUnreadable = (name, at) -> at == 1;
+    try (SegmentReader in = new SegmentReader(store.directory, 1)) {
+      assertThat(in.isIntact(0)).isTrue();
+      for (int attempt = 0; attempt < 2; attempt++) {
+        assertThatThrownBy(() -> in.block(1, 1)).isInstanceOf(UncheckedIOException.class);
+      }
+      assertThat(in.isIntact(2)).isTrue();
+    }
   }
 
   @Test
