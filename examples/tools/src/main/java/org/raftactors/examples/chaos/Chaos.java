@@ -377,6 +377,7 @@ public final class Chaos {
             .put("snapshots", cluster.snapshots())
             .put("snapshotsSent", cluster.snapshotsSent())
             .put("damage", damage(run))
+            .put("filesPutBack", cluster.nodes().stream().mapToInt(ChaosNode::filesPutBack).sum())
             .put("losses", String.join("; ", cluster.losses()))
             .put("leaseReads", run.reads(Level.Kind.LEASE))
             .put("atLeastReads", run.reads(Level.Kind.AT_LEAST))

@@ -3,6 +3,7 @@ package org.raftactors.examples.chaos;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -15,14 +16,17 @@ import org.raftactors.examples.process.NodeProcess;
  * over. Thread-safe by its monitor, which is held while a signal is sent, but not while a node
  * takes its time to stop.
  *
- * <p>One whose files were damaged may refuse to run with them, once it has said so. Then it is
- * lost, and nobody starts it again.
+ * <p>One whose files were damaged may refuse to run with them, once it has said so. It then gets
+ * one damaged file back at a time. If it still refuses, it is lost, and nobody starts it again.
  *
  * <p>Where members change, another node may take over the place, which is vacant in between.
  */
 final class ChaosNode {
 
   private static final int START_AGAIN = 75;
+
+  /** The number of damaged files whose originals stay in memory. */
+  private static final int MOST_WOUNDS = 9;
 
   private final List<NodeProcess> processes = new CopyOnWriteArrayList<>();
   private final Path home;
@@ -31,6 +35,10 @@ final class ChaosNode {
   private int paused;
   private int soundLines = Integer.MAX_VALUE;
   private @Nullable String lost;
+  private final List<Damage.Wound> wounds = new ArrayList<>();
+  private int linesBeforeRepair;
+  private int filesPutBack;
+  private boolean isFull;
   private boolean struck;
   private boolean leaves;
   private boolean vacant;
@@ -123,8 +131,7 @@ final class ChaosNode {
   synchronized Strike.Effect damage(Random random) throws IOException, InterruptedException {
     String killed = kill().text();
     boolean onlyState = Files.isDirectory(stateDatabase()) && random.nextBoolean();
-    List<String> done =
-        onlyState ? Damage.strikeState(stateDatabase(), random) : Damage.strike(home, random);
+    List<String> done = onlyState ? Damage.strikeState(stateDatabase(), random) : wound(random);
     if (done.isEmpty()) {
       return Strike.Effect.none(killed + ", there was nothing to damage");
     } else if (!onlyState) {
@@ -134,6 +141,30 @@ final class ChaosNode {
     return Strike.Effect.full(killed + ", " + String.join(", ", done));
   }
 
+  private List<String> wound(Random random) throws IOException {
+    List<Damage.Wound> fresh = Damage.strike(home, random);
+    wounds.addAll(0, fresh);
+    wounds.subList(Math.min(MOST_WOUNDS, wounds.size()), wounds.size()).clear();
+    return fresh.stream().map(Damage.Wound::toString).toList();
+  }
+
+  /** Undoes one damage, as an operator with a sound copy would. Tells whether there was any. */
+  private boolean putAFileBack(String refusal) throws IOException {
+    for (Damage.Wound wound : List.copyOf(wounds)) {
+      if (wound.undo()) {
+        wounds.remove(wound);
+        filesPutBack++;
+        System.err.println("chaos: " + this + " gets a file back (" + wound + "): " + refusal);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  synchronized int filesPutBack() {
+    return filesPutBack;
+  }
+
   /** Leaves hardly any room on its disk, or none. */
   synchronized Strike.Effect fill(long leave) throws IOException {
     OwnDisk full = disk;
@@ -141,6 +172,7 @@ final class ChaosNode {
       throw new IllegalStateException(process().id() + " has no disk of its own");
     }
     struck = true;
+    isFull = true;
     return Strike.Effect.full(full.fill(leave) + " bytes left to " + process().id());
   }
 
@@ -148,6 +180,7 @@ final class ChaosNode {
   synchronized void free() throws IOException {
     if (disk != null) {
       disk.free();
+      isFull = false;
     }
   }
 
@@ -221,8 +254,17 @@ final class ChaosNode {
       return Optional.empty();
     }
     if (isDamaged() && status != START_AGAIN) {
-      lost = NodeLogs.refusal(NodeLogs.lines(process())).orElse(null);
-      if (lost != null) {
+      List<String> lines = NodeLogs.lines(process());
+      Optional<String> refusal = NodeLogs.refusal(lines.subList(linesBeforeRepair, lines.size()));
+      if (refusal.isPresent()) {
+        if (isFull) {
+          return Optional.empty(); // The original of a file may need room.
+        } else if (putAFileBack(refusal.get())) {
+          linesBeforeRepair = lines.size();
+          process().start();
+        } else {
+          lost = refusal.get();
+        }
         return Optional.empty();
       }
     }

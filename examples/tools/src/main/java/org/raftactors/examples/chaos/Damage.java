@@ -2,9 +2,11 @@ package org.raftactors.examples.chaos;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
@@ -16,7 +18,12 @@ import java.util.stream.Stream;
  */
 final class Damage {
 
-  private static final List<String> KINDS = List.of(".log", ".segment", ".sst", ".snapshot");
+  private static final String SEGMENT = ".segment";
+  private static final int BLOCK = 4096;
+  private static final List<String> KINDS = List.of(".log", SEGMENT, ".sst", ".snapshot");
+
+  /** Beside segments, RocksDB's log holds only a new store's id, whose loss cannot be undone. */
+  private static final List<String> KINDS_BESIDE_FRAMES = List.of(SEGMENT, ".sst", ".snapshot");
 
   /** The database of a state store has no log. Its manifest lists its data files. */
   private static final List<String> KINDS_OF_STATE = List.of(".sst", "MANIFEST-");
@@ -25,41 +32,103 @@ final class Damage {
 
   private Damage() {}
 
+  /** A damaged file, with its content before and after the damage. */
+  static final class Wound {
+    private final Path file;
+    private final String text;
+    private final byte[] before;
+    private final byte[] after;
+
+    private Wound(Path file, String text, byte[] before) throws IOException {
+      this.file = file;
+      this.text = text;
+      this.before = before;
+      this.after = Files.readAllBytes(file);
+    }
+
+    /** Puts the original back, unless the node has changed the file: it would be an older copy. */
+    boolean undo() throws IOException {
+      boolean unchanged = Files.exists(file) && Arrays.equals(Files.readAllBytes(file), after);
+      if (unchanged) {
+        Files.write(file, before);
+      }
+      return unchanged;
+    }
+
+    /** Describes the damage, for people. */
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+
   /**
-   * Damages one to three files.
+   * Damages one to three files. The first damage lies in the frames of a segment, if there are any,
+   * because most other bytes of a segment are never read.
    *
    * @param directory directory of all files of the node
    * @param random says which files, and how
-   * @return a description of each damage, for people; empty if there was nothing to damage
+   * @return each damage; empty if there was nothing to damage
    * @throws IOException if that fails
    */
-  static List<String> strike(Path directory, Random random) throws IOException {
-    return strike(directory, KINDS, random);
-  }
-
-  /** Does the same to the files of the database in a state store. */
-  static List<String> strikeState(Path database, Random random) throws IOException {
-    return strike(database, KINDS_OF_STATE, random).stream().map(text -> "state: " + text).toList();
-  }
-
-  private static List<String> strike(Path directory, List<String> kinds, Random random)
-      throws IOException {
-    List<String> done = new ArrayList<>();
+  static List<Wound> strike(Path directory, Random random) throws IOException {
+    List<Wound> done = new ArrayList<>();
+    List<Path> written = new ArrayList<>();
+    for (Path segment : files(directory, List.of(SEGMENT))) {
+      if (bytesOfFrames(segment) > 0) {
+        written.add(segment);
+      }
+    }
     int count = 1 + random.nextInt(AT_MOST);
+    if (!written.isEmpty()) {
+      Path segment = written.get(random.nextInt(written.size()));
+      done.add(wound(directory, segment, bytesOfFrames(segment), random));
+    }
+    List<String> kinds = written.isEmpty() ? KINDS : KINDS_BESIDE_FRAMES;
+    done.addAll(strike(directory, kinds, count - done.size(), random));
+    return done;
+  }
+
+  /** Damages one to three files of the database in a state store. */
+  static List<String> strikeState(Path database, Random random) throws IOException {
+    return strike(database, KINDS_OF_STATE, 1 + random.nextInt(AT_MOST), random).stream()
+        .map(wound -> "state: " + wound)
+        .toList();
+  }
+
+  private static List<Wound> strike(Path directory, List<String> kinds, int count, Random random)
+      throws IOException {
+    List<Wound> done = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       List<Path> files = files(directory, List.of(kinds.get(random.nextInt(kinds.size()))));
       files = files.isEmpty() ? files(directory, kinds) : files;
-      int which = random.nextInt(Integer.MAX_VALUE);
-      boolean cut = random.nextInt(3) == 0;
-      double where = random.nextDouble();
-      int bit = random.nextInt(8);
       if (!files.isEmpty()) {
-        Path file = files.get(which % files.size());
-        String name = directory.relativize(file).toString();
-        done.add(cut ? cut(file, name, where) : flip(file, name, where, bit));
+        Path file = files.get(random.nextInt(files.size()));
+        done.add(wound(directory, file, Files.size(file), random));
       }
     }
     return done;
+  }
+
+  private static Wound wound(Path directory, Path file, long firstBytes, Random random)
+      throws IOException {
+    byte[] before = Files.readAllBytes(file);
+    String name = directory.relativize(file).toString();
+    long at = random.nextLong(firstBytes);
+    String text =
+        random.nextInt(3) == 0 ? cut(file, name, at) : flip(file, name, at, random.nextInt(8));
+    return new Wound(file, text, before);
+  }
+
+  /** Each block of a frame begins with the number in the segment's name. */
+  private static long bytesOfFrames(Path segment) throws IOException {
+    long generation = Long.parseLong(String.valueOf(segment.getFileName()).replace(SEGMENT, ""));
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(segment));
+    int end = 0;
+    while (end + BLOCK <= bytes.limit() && bytes.getLong(end) == generation) {
+      end += BLOCK;
+    }
+    return end;
   }
 
   /** Removes all that is in a directory, as a new disk would. */
@@ -89,18 +158,16 @@ final class Damage {
     return found;
   }
 
-  private static String cut(Path file, String name, double where) throws IOException {
+  private static String cut(Path file, String name, long left) throws IOException {
     try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
       long size = open.length();
-      long left = (long) (where * size);
       open.setLength(left);
       return "%s cut from %d to %d bytes".formatted(name, size, left);
     }
   }
 
-  private static String flip(Path file, String name, double where, int bit) throws IOException {
+  private static String flip(Path file, String name, long at, int bit) throws IOException {
     try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-      long at = (long) (where * open.length());
       open.seek(at);
       int before = open.read();
       open.seek(at);

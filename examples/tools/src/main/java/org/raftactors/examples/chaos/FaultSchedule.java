@@ -16,7 +16,8 @@ import java.util.stream.IntStream;
  *
  * <p>Changes of members are not among them: {@link Members} goes by what the last one came to.
  *
- * <p>A damaged node may be lost for good, so only a minority is damaged, each node once.
+ * <p>A damaged node may be lost for good, so only a minority is damaged. A long run damages the
+ * same nodes again, at most once a minute.
  */
 final class FaultSchedule {
 
@@ -24,13 +25,15 @@ final class FaultSchedule {
   private static final long BEFORE_THE_FIRST = 2_000;
   private static final long START_MILLIS = 6_000;
   private static final long AFTER_THE_LAST = 2_000;
+  private static final long BETWEEN_DAMAGES = 60_000;
 
   private final Random random;
   private final int nodes;
   private final int longestKill;
   private final List<Fault.Kind> kinds;
   private final List<Fault.Kind> bag = new ArrayList<>();
-  private final List<Integer> toBeDamaged;
+  private final List<Integer> minority;
+  private List<Integer> toBeDamaged;
 
   private FaultSchedule(long seed, int nodes, Set<Fault.Kind> kinds, int longestKill) {
     this.longestKill = longestKill;
@@ -40,7 +43,8 @@ final class FaultSchedule {
     // From a generator of its own: without damage, a seed gives what it always gave.
     List<Integer> all = new ArrayList<>(IntStream.range(0, nodes).boxed().toList());
     Collections.shuffle(all, new Random(~seed));
-    this.toBeDamaged = new ArrayList<>(all.subList(0, (nodes - 1) / 2));
+    this.minority = all.subList(0, (nodes - 1) / 2);
+    this.toBeDamaged = minority;
   }
 
   static List<Fault> draw(long seed, int nodes, Set<Fault.Kind> kinds, long millis) {
@@ -77,6 +81,7 @@ final class FaultSchedule {
   private void lane(List<Fault> faults, long from, long until, int minGap, int maxGap) {
     long now = from;
     for (int count = 1; ; count++) {
+      toBeDamaged = undamagedAround(Math.min(now, until), faults);
       Optional<Fault.Kind> kind = kind();
       if (kind.isEmpty()) {
         return;
@@ -86,9 +91,6 @@ final class FaultSchedule {
         return;
       }
       faults.add(fault);
-      if (fault.kind() == Fault.Kind.DAMAGE) {
-        toBeDamaged.remove(fault.nodes().get(0));
-      }
       now += fault.forMillis() + between(minGap, maxGap);
       // Mostly, a node should be there again before it is struck again.
       if (fault.kind() == Fault.Kind.KILL
@@ -100,6 +102,17 @@ final class FaultSchedule {
         now += between(8_000, 12_000);
       }
     }
+  }
+
+  private List<Integer> undamagedAround(long millis, List<Fault> faults) {
+    List<Integer> undamaged = new ArrayList<>(minority);
+    for (Fault fault : faults) {
+      if (fault.kind() == Fault.Kind.DAMAGE
+          && Math.abs(fault.atMillis() - millis) < BETWEEN_DAMAGES) {
+        undamaged.removeAll(fault.nodes());
+      }
+    }
+    return undamaged;
   }
 
   /** Every kind comes once before any comes again; none if there is nothing left to strike. */

@@ -3,6 +3,7 @@ package org.raftactors.examples.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -41,7 +42,8 @@ class DamageTest {
       for (String file : FILES) {
         write(file);
       }
-      List<String> done = Damage.strike(home, new Random(seed));
+      List<String> done =
+          Damage.strike(home, new Random(seed)).stream().map(String::valueOf).toList();
       assertThat(done).as("seed %s", seed).isNotEmpty();
       for (String file : FILES) {
         boolean named = done.stream().anyMatch(text -> text.startsWith(file + " "));
@@ -57,6 +59,40 @@ class DamageTest {
       assertThat(home.resolve("data/MANIFEST-000004")).hasBinaryContent(other);
     }
     assertThat(struck).containsExactlyInAnyOrderElementsOf(FILES);
+  }
+
+  /** Writes a recycled segment whose first two blocks hold frames, and a spare segment. */
+  private byte[] writeSegments() throws IOException {
+    ByteBuffer blocks = ByteBuffer.allocate(64 * 4096).putLong(0, 3).putLong(4096, 3);
+    Files.write(home.resolve("000000000004.segment"), blocks.array());
+    Files.write(home.resolve("000000000003.segment"), blocks.putLong(2 * 4096, 1).array());
+    return blocks.array();
+  }
+
+  @Test
+  void strike_alwaysHitsTheFramesOfASegment() throws IOException {
+    for (long seed = 0; seed < 30; seed++) {
+      byte[] before = writeSegments();
+      Damage.strike(home, new Random(seed));
+      byte[] after = Files.readAllBytes(home.resolve("000000000003.segment"));
+      assertThat(Arrays.mismatch(before, after)).as("seed %s", seed).isBetween(0, 2 * 4096 - 1);
+    }
+  }
+
+  @Test
+  void undo_putsTheOriginalBack_unlessTheFileHasChanged() throws IOException {
+    Path segment = home.resolve("000000000003.segment");
+    byte[] before = writeSegments();
+    List<Damage.Wound> wounds = Damage.strike(home, new Random(1));
+    for (int i = wounds.size() - 1; i >= 0; i--) {
+      assertThat(wounds.get(i).undo()).isTrue();
+    }
+    assertThat(segment).hasBinaryContent(before);
+
+    Damage.Wound wound = Damage.strike(home, new Random(2)).get(0);
+    Files.write(segment, new byte[] {1});
+    assertThat(wound.undo()).isFalse();
+    assertThat(segment).hasBinaryContent(new byte[] {1});
   }
 
   @Test

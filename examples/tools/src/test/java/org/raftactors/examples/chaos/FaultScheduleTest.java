@@ -43,7 +43,7 @@ class FaultScheduleTest {
 
   /** Damage can cost a node its data for good, so it must leave a majority untouched. */
   @Test
-  void damage_strikesAMinorityAndEachNodeOnce() {
+  void damage_strikesTheSameMinorityAgainAndAgain() {
     for (long seed = 0; seed < 50; seed++) {
       for (int nodes : List.of(3, 5)) {
         List<Fault> faults = FaultSchedule.draw(seed, nodes, ALL, 600_000);
@@ -52,8 +52,14 @@ class FaultScheduleTest {
                 .filter(fault -> fault.kind() == Fault.Kind.DAMAGE)
                 .flatMap(fault -> fault.nodes().stream())
                 .toList();
-        assertThat(damaged).as("seed %s", seed).hasSize(nodes / 2).doesNotHaveDuplicates();
+        assertThat(Set.copyOf(damaged)).as("seed %s", seed).hasSize(nodes / 2);
+        assertThat(damaged).as("seed %s", seed).hasSizeGreaterThan(nodes / 2);
         assertThat(faults).extracting(Fault::kind).containsAll(ALL);
+        assertThat(FaultSchedule.draw(seed, nodes, ALL, 60_000))
+            .filteredOn(fault -> fault.kind() == Fault.Kind.DAMAGE)
+            .extracting(Fault::nodes)
+            .as("the damage within a minute")
+            .doesNotHaveDuplicates();
       }
       assertThat(FaultSchedule.draw(seed, 3, EnumSet.of(Fault.Kind.DAMAGE), 600_000)).hasSize(1);
     }
