@@ -6,6 +6,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -107,10 +108,11 @@ final class OwnDisk implements AutoCloseable {
    */
   long fill(long leave) throws IOException {
     FileStore disk = Files.getFileStore(root);
-    byte[] block = new byte[BLOCK];
-    try (OutputStream out = Files.newOutputStream(ballast)) {
-      while (disk.getUsableSpace() > leave) {
-        out.write(block);
+    byte[] piece = new byte[256 * BLOCK];
+    try (OutputStream out =
+        Files.newOutputStream(ballast, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+      for (long room = disk.getUsableSpace(); room > leave; room = disk.getUsableSpace()) {
+        out.write(piece, 0, room - leave > 2L * piece.length ? piece.length : BLOCK);
       }
     } catch (IOException e) {
       if (disk.getUsableSpace() > BLOCK) {
