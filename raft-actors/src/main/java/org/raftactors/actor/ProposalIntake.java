@@ -31,6 +31,7 @@ import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.remoting.BatchFences;
 import org.raftactors.remoting.LargeMessages;
 
 /**
@@ -47,6 +48,7 @@ final class ProposalIntake {
   private final FullDiskTransfer fullDisk;
   private final CommandCheck commandCheck;
   private final LargeMessages large;
+  private final BatchFences fences;
   private final Peers peers;
 
   ProposalIntake(
@@ -60,6 +62,7 @@ final class ProposalIntake {
     this.answers = answers;
     this.monitor = monitor;
     this.large = LargeMessages.get(system);
+    this.fences = BatchFences.get(system);
     this.peers = peers;
     this.fullDisk = new FullDiskTransfer(blueprint.settings().core().electionTimeoutMax());
     this.commandCheck = new CommandCheck(blueprint, monitor.failures());
@@ -98,7 +101,8 @@ final class ProposalIntake {
   }
 
   void propose(RaftCore core, ProposeBatch batch, long now) {
-    if (isFencedOff(core, batch, batch.id(), batch.generation(), batch.replyTo())) {
+    if (!fences.admits(blueprint.spec().partition(), batch)
+        || isFencedOff(core, batch, batch.id(), batch.generation(), batch.replyTo())) {
       return;
     }
     if (admits(core)) {

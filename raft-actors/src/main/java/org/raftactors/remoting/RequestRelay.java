@@ -146,7 +146,7 @@ public final class RequestRelay {
   }
 
   private void passBack(String encoded, Object answer) {
-    ActorRef<Object> client = resolver.resolveActorRef(decode(encoded));
+    ActorRef<Object> client = resolver.resolveActorRef(decode(encoded, deadLetters));
     if (answer instanceof BatchResults some) {
       Object lost = new BatchResults(some.batch(), some.first(), asLost(some.results()));
       if (!offerResults(client, answer, some.results(), lost)) {
@@ -167,12 +167,21 @@ public final class RequestRelay {
   }
 
   /** An exception would restart remoting's inbound stream, so a wrong path is a dead letter. */
-  private String decode(String encoded) {
+  private static String decode(String encoded, ActorPath otherwise) {
     try {
       return new String(Base64.getUrlDecoder().decode(encoded), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException noAddress) {
-      return deadLetters.toSerializationFormat();
+      return otherwise.toSerializationFormat();
     }
+  }
+
+  /**
+   * Returns the path of the actor that finally gets the answers, also if a relay passes them on.
+   */
+  static String askerOf(ActorPath replyTo) {
+    return replyTo.parent().parent().name().equals("temp")
+        ? decode(replyTo.name(), replyTo)
+        : replyTo.toSerializationFormat();
   }
 
   /** Returns false if nothing was sent. A result that exceeds a frame comes alone. */

@@ -3,6 +3,7 @@ package org.raftactors.cluster.client;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -17,6 +18,7 @@ import org.raftactors.BatchResults;
 import org.raftactors.HostedResult;
 import org.raftactors.WrongGeneration;
 import org.raftactors.clientlink.ClientLinks;
+import org.raftactors.remoting.BatchFences;
 
 /**
  * Receiver of the answers to the batches of an actor system's clients: an ask, whose promise is for
@@ -39,6 +41,7 @@ public final class BatchReplies implements Extension {
 
   private final Map<Long, Awaited> open = new ConcurrentHashMap<>();
   private final AtomicLong lastId = new AtomicLong();
+  private final AtomicInteger lastLane = new AtomicInteger();
   private final ActorRef<Object> actor;
   private volatile Consumer<WrongGeneration> refusals = any -> {};
 
@@ -47,7 +50,7 @@ public final class BatchReplies implements Extension {
         system.systemActorOf(
             Behaviors.supervise(Behaviors.<Object>receiveMessage(this::passOn))
                 .onFailure(SupervisorStrategy.resume()), // one answer is lost, not all
-            "raft-batch-replies",
+            BatchFences.REPLIES,
             Props.empty());
     ClientLinks.get(system).bypass(actor, this::take);
   }
@@ -122,15 +125,21 @@ public final class BatchReplies implements Extension {
     return actor.narrow();
   }
 
+  /** Returns the {@linkplain BatchFences lane} for a new pipeline. */
+  int newLane() {
+    return lastLane.incrementAndGet();
+  }
+
   /**
    * Begins to wait.
    *
+   * @param marks for the id, from {@link BatchFences#marks}; 0 for requests that need no order
    * @param requests number of requests in the batch
    * @param answered gets each answer until {@link #forget}; must be quick
    * @return the id of the batch that it is for
    */
-  long await(int requests, Consumer<BatchResults> answered) {
-    long id = lastId.incrementAndGet();
+  long await(long marks, int requests, Consumer<BatchResults> answered) {
+    long id = marks | lastId.incrementAndGet();
     open.put(id, new Awaited(requests, answered));
     return id;
   }

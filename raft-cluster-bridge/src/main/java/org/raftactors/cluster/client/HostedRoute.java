@@ -144,7 +144,8 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
       return;
     }
     BatchReplies replies = environment.replies();
-    batch.id = replies.await(entries.size(), some -> answered(batch, some.first(), some.results()));
+    batch.id =
+        replies.await(0, entries.size(), some -> answered(batch, some.first(), some.results()));
     ProposeHosted message = message(batch.id, entries);
     // A copy that overtakes others is safe and costs only a retry, so no copy waits for a change of
     // way.

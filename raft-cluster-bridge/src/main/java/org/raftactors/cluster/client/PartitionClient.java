@@ -38,6 +38,7 @@ final class PartitionClient {
   private final ProposalPipeline pipeline;
   private final PipelineTimer timer;
   private final LeaderSearch search;
+  private final GivenUpBatches givenUp;
   private long mapVersion;
   private ReplicaId nearest;
 
@@ -70,6 +71,7 @@ final class PartitionClient {
     this.mapVersion = map.version();
     this.nearest = environment.standIns().nearest(partition);
     this.hosted = environment.routes().isHere(partition);
+    this.givenUp = new GivenUpBatches(environment.replies());
     this.timer = new PipelineTimer(environment, this::ring);
     this.search = new LeaderSearch(environment, partition.id(), this::sawLeader);
     this.pipeline =
@@ -187,6 +189,7 @@ final class PartitionClient {
       isNew |= !next.equals(nearest);
       nearest = next;
       hosted = environment.routes().isHere(present);
+      givenUp.follow(present);
     }
     if (isNew) {
       mapVersion = map.version();
@@ -277,7 +280,9 @@ final class PartitionClient {
         BatchReplies replies = environment.replies();
         batch.id =
             replies.await(
-                batch.proposals.size(), some -> answered(batch, some.first(), some.results()));
+                givenUp.marksFor(batch.to),
+                batch.proposals.size(),
+                some -> answered(batch, some.first(), some.results()));
         List<Payload> commands = batch.proposals.stream().map(each -> each.command).toList();
         ProposeBatch message = new ProposeBatch(batch.id, commands, replies.actor(), fence);
         if (isAlone) {
@@ -293,6 +298,7 @@ final class PartitionClient {
       batch.sent.settled().run();
       if (batch.id != 0) {
         environment.replies().forget(batch.id);
+        givenUp.settled(batch);
       }
     }
 
@@ -325,6 +331,7 @@ final class PartitionClient {
       Runnable input =
           () -> {
             batch.sent.arrived().run();
+            givenUp.answered(batch, results);
             pipeline.answered(batch, first, results, environment.now());
           };
       environment.inbox().put(() -> step(input));

@@ -17,6 +17,9 @@ final class ProposalBatch {
   /** Under which its answers come; 0 if it could not be sent. The sender's. */
   long id;
 
+  /** True once any of its proposals is answered. The sender's. */
+  boolean hasArrived;
+
   /** Gives back its room on the way to the replica. The sender's. */
   WriteWay.Sent sent = WriteWay.Sent.NOTHING;
 

@@ -9,11 +9,13 @@ import org.raftactors.RaftPartition;
 import org.raftactors.clientlink.ClientLink;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.remoting.BatchFences;
 
 /**
  * Sends the messages of one pipeline, either by a {@link ClientLink} or by remoting. A message on
  * one of them could overtake the messages on the other, so all messages go the same way until the
- * pipeline {@linkplain #choose chooses} again. Guarded by the lock of the pipeline's owner.
+ * pipeline {@linkplain #choose chooses} again. {@link BatchFences} stop the batches that the
+ * pipeline has given up by then. Guarded by the lock of the pipeline's owner.
  */
 final class WriteWay {
 

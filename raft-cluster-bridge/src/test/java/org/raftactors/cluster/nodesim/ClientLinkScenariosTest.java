@@ -97,6 +97,38 @@ class ClientLinkScenariosTest {
     assertCommitted(write("next"));
   }
 
+  /** The size of a write chooses its way, and the first write is delayed beyond its deadline. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenUpWrite_isNotAppliedAfterAWriteOnTheOtherWay(boolean isOnTheLink) {
+    String large = "x".repeat(200_000);
+    long applied = cluster.appliedTo("k");
+    long before = frames("write");
+    var delay =
+        new Network.Fault(
+            Set.of(follower.name()),
+            Set.of(leader.name()),
+            Set.of(isOnTheLink ? Network.Port.LINKS : Network.Port.REMOTING),
+            0,
+            0,
+            isOnTheLink ? 600 : 500_000); // bytes a second, so that the write takes about 0.4 s
+    cluster.site.network().add(delay);
+    String first = isOnTheLink ? "k late" : "k " + large;
+    var late = in(client, () -> client.client("k").propose("k", first, Duration.ofMillis(1)));
+    var next =
+        late.thenCompose(
+            any -> client.client("k").propose("k", isOnTheLink ? "k " + large : "k next", LONG));
+    cluster.world.runFor(Duration.ofMillis(1));
+    cluster.site.network().remove(delay);
+
+    assertCommitted(next);
+    assertThat(late).isCompletedWithValue(TIMED_OUT);
+    assertThat(frames("write")).isEqualTo(before + 1);
+    cluster.pass(2);
+    assertThat(cluster.appliedTo("k")).isEqualTo(applied + 1);
+    assertCommitted(write("later"));
+  }
+
   /** The client's own connection stays open if only the answer is lost. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
