@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.KeySpace;
@@ -31,6 +32,7 @@ final class PlainRequests<C, Q, R> {
   private final ClientEngine engine;
   private final Codecs<C, Q, R> codecs;
   private final ResultDecoding<R> results;
+  private final Function<ProposalResult<byte[]>, ProposalResult<R>> outcomes;
   private final RequestKeys<C, Q> keys;
 
   /** The partition that gets all requests; null if their keys select the partition. */
@@ -45,6 +47,7 @@ final class PlainRequests<C, Q, R> {
     this.engine = engine;
     this.codecs = codecs;
     this.results = new ResultDecoding<>(codecs.result());
+    this.outcomes = results::decoded;
     this.keys = new RequestKeys<>(codecs, named != null || !host.needsKeys());
     this.named = named;
   }
@@ -85,9 +88,9 @@ final class PlainRequests<C, Q, R> {
     host.check(command, bytes);
     Duration deadline = RaftClient.checked(within);
     if (named != null) {
-      return engine.propose(named.id(), bytes, deadline).thenApply(results::decoded);
+      return engine.propose(named.id(), bytes, deadline, outcomes);
     }
-    return engine.propose(space, position, bytes, deadline).thenApply(results::decoded);
+    return engine.propose(space, position, bytes, deadline, outcomes);
   }
 
   CompletionStage<ReadResult<R>> read(String key, Q query, ReadLevel level, Duration within) {

@@ -2,9 +2,11 @@ package org.raftactors.cluster.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
@@ -97,51 +99,111 @@ public final class ClientEngine {
     counters.watch(admission.underWay());
   }
 
+  /** Proposes a command to the owner of a key. The stage never fails. */
+  public CompletionStage<ProposalResult<byte[]>> propose(
+      KeySpace keys, long position, byte[] command, Duration deadline) {
+    return propose(keys, position, command, deadline, Function.identity());
+  }
+
+  /** Proposes a command to a partition. The stage never fails. */
+  public CompletionStage<ProposalResult<byte[]>> propose(
+      PartitionId partition, byte[] command, Duration deadline) {
+    return propose(partition, command, deadline, Function.identity());
+  }
+
   /**
-   * Proposes a command. The stage never fails.
+   * Proposes a command.
    *
    * @param keys the key space, as far as the node knows it
    * @param position of its key there
+   * @param decoder turns the outcome into the value of the stage, which fails only if this throws
    */
-  public CompletionStage<ProposalResult<byte[]>> propose(
-      KeySpace keys, long position, byte[] command, Duration deadline) {
+  public <T> CompletionStage<T> propose(
+      KeySpace keys,
+      long position,
+      byte[] command,
+      Duration deadline,
+      Function<ProposalResult<byte[]>, T> decoder) {
     traffic.accept(position);
-    return propose(
-        ownerOf(position),
-        new PendingProposal(
-            keys, position, Payload.of(command), environment.now() + deadline.toNanos()));
+    return propose(keys, position, null, command, deadline, decoder);
   }
 
-  /** Proposes a command to a partition, whatever its keys are. The stage never fails. */
-  public CompletionStage<ProposalResult<byte[]>> propose(
-      PartitionId partition, byte[] command, Duration deadline) {
-    return propose(
-        partition,
-        new PendingProposal(
-            partition, Payload.of(command), environment.now() + deadline.toNanos()));
+  /** Proposes a command to a partition, whatever its keys are. */
+  public <T> CompletionStage<T> propose(
+      PartitionId partition,
+      byte[] command,
+      Duration deadline,
+      Function<ProposalResult<byte[]>, T> decoder) {
+    return propose(Addressed.NO_KEYS, 0, partition, command, deadline, decoder);
   }
 
-  private CompletionStage<ProposalResult<byte[]>> propose(
-      PartitionId owner, PendingProposal proposal) {
-    int bytes = proposal.command.length();
-    Rejection refusal = admit(owner, bytes, RejectCause.COMMAND_TOO_LARGE);
+  private <T> CompletionStage<T> propose(
+      KeySpace keys,
+      long position,
+      @Nullable PartitionId partition,
+      byte[] command,
+      Duration deadline,
+      Function<ProposalResult<byte[]>, T> decoder) {
+    PartitionId owner = partition == null ? ownerOf(position) : partition;
+    Payload payload = Payload.of(command);
+    long now = environment.now();
+    Rejection refusal = admit(owner, command.length, RejectCause.COMMAND_TOO_LARGE);
     if (refusal != null) {
-      return CompletableFuture.completedFuture(counted(owner, refusal.asProposalResult()));
+      return CompletableFuture.completedFuture(counted(owner, refusal.asProposalResult()))
+          .thenApply(decoder);
     }
-    CompletableFuture<ProposalResult<byte[]>> answer = proposal.answer;
+    CompletableFuture<T> stage = new CompletableFuture<>();
+    var proposal =
+        new Proposal<>(
+            keys, position, partition, payload, now + deadline.toNanos(), owner, decoder, stage);
     if (rounds == null) {
       routing.propose(proposal);
     } else {
-      rounds.propose(proposal, owner);
+      rounds.propose(proposal, owner, now);
     }
-    return answer.thenApply(
-        result -> {
-          if (rounds != null) {
-            rounds.answered(proposal);
-          }
-          release(owner, bytes, result);
-          return counted(owner, result);
-        });
+    return stage;
+  }
+
+  /**
+   * An admitted proposal. It completes its caller's stage itself, since each further stage costs.
+   */
+  private final class Proposal<T> extends PendingProposal {
+    private final PartitionId owner;
+    private final Function<ProposalResult<byte[]>, T> decoder;
+
+    /** Null after the delivery, because a batch keeps its proposals until its last answer. */
+    private @Nullable CompletableFuture<T> stage;
+
+    Proposal(
+        KeySpace keys,
+        long position,
+        @Nullable PartitionId partition,
+        Payload command,
+        long deadline,
+        PartitionId owner,
+        Function<ProposalResult<byte[]>, T> decoder,
+        CompletableFuture<T> stage) {
+      super(keys, position, partition, command, deadline);
+      this.owner = owner;
+      this.decoder = decoder;
+      this.stage = stage;
+    }
+
+    @Override
+    void deliver(ProposalResult<byte[]> result) {
+      CompletableFuture<T> waiting = Objects.requireNonNull(stage);
+      stage = null;
+      try {
+        if (rounds != null) {
+          rounds.answered(this);
+        }
+        release(owner, command.length(), result);
+        waiting.complete(decoder.apply(counted(owner, result)));
+      } catch (Throwable e) { // The stage fails as it would in thenApply.
+        waiting.completeExceptionally(
+            e instanceof CompletionException ? e : new CompletionException(e));
+      }
+    }
   }
 
   /** The partition that has a key's position at present. */

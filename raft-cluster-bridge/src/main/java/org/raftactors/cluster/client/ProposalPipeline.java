@@ -1,12 +1,9 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
@@ -61,7 +58,7 @@ final class ProposalPipeline {
   private final PartitionLoad load = new PartitionLoad();
 
   private final WaitingProposals waiting = new WaitingProposals();
-  private final Set<PendingProposal> inFlight = new LinkedHashSet<>();
+  private final ProposalsInFlight inFlight = new ProposalsInFlight();
   private final InflightLimit inflight = new InflightLimit();
   private boolean flushAsked;
   private long lastNumber;
@@ -334,9 +331,8 @@ final class ProposalPipeline {
 
   /** It is answered, or will not be. Returns whether that is so for all of its batch. */
   private boolean land(PendingProposal proposal) {
-    inFlight.remove(proposal);
     ProposalBatch batch = batchOf(proposal);
-    if (--batch.open > 0) {
+    if (!inFlight.removeOneOf(batch)) {
       return false;
     }
     effects.settled(batch);
@@ -364,6 +360,7 @@ final class ProposalPipeline {
     ReplicaId sender = batchOf(proposal).to;
     leader.hintFrom(rejected, sender);
     proposal.state = PendingProposal.State.WAITING;
+    proposal.batch = null; // Another pipeline may send it while its old batch is still open.
     waiting.putBack(proposal);
     stop();
     stay = rejected.reason() == RejectReason.OVERLOADED;
@@ -463,11 +460,7 @@ final class ProposalPipeline {
     }
     probing = false;
     inflight.sent(batch, now);
-    for (PendingProposal proposal : batch.proposals) {
-      proposal.state = PendingProposal.State.IN_FLIGHT;
-      proposal.batch = batch;
-      inFlight.add(proposal);
-    }
+    inFlight.add(batch);
     effects.send(batch);
   }
 
@@ -479,7 +472,7 @@ final class ProposalPipeline {
     earliestDeadline = NEVER;
     waiting.takeIf(proposal -> isDue(proposal, now)).forEach(due -> rejectUnsent(due, now));
     List<PendingProposal> sent =
-        inFlight.stream().filter(proposal -> isDue(proposal, now)).toList();
+        inFlight.toList().stream().filter(proposal -> isDue(proposal, now)).toList();
     if (!sent.isEmpty()) {
       trialWasTooOld = !leader.isSure() && sent.get(0).halfTime <= leader.silentSince();
       lose(sent, UnknownReason.TIMED_OUT);
@@ -511,7 +504,7 @@ final class ProposalPipeline {
 
   private void giveUp(UnknownReason reason) {
     load.forget();
-    lose(new ArrayList<>(inFlight), reason);
+    lose(inFlight.toList(), reason);
   }
 
   private void lose(List<PendingProposal> sent, UnknownReason reason) {

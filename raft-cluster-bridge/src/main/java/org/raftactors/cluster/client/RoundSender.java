@@ -27,8 +27,8 @@ final class RoundSender {
     this.rounds = new Rounds(settings.linger().toNanos(), settings.adaptsLinger());
   }
 
-  void propose(PendingProposal proposal, PartitionId owner) {
-    if (environment.now() < restUntil) {
+  void propose(PendingProposal proposal, PartitionId owner, long calledAt) {
+    if (calledAt < restUntil) {
       routing.propose(proposal);
     } else {
       step(now -> rounds.add(proposal, owner, now)).run();

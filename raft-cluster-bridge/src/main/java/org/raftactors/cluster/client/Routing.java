@@ -110,7 +110,7 @@ final class Routing {
       if (partition == null) {
         ProposalResult<byte[]> no =
             closed ? Rejections.NODE_STOPPED : Rejections.withoutPartition(environment.routes());
-        completions.add(() -> proposal.answer.complete(no));
+        completions.add(() -> proposal.deliver(no));
       } else {
         batches
             .computeIfAbsent(clientFor(proposal, partition, map), to -> new ArrayList<>())

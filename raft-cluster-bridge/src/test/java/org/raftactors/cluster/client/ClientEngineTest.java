@@ -9,11 +9,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -162,6 +166,32 @@ class ClientEngineTest {
     if (half > 0) {
       batch.replyTo().tell(echo(batch, 0, half));
     }
+  }
+
+  @Test
+  void failedDecoderAndCancelledStage_giveTheirRoomBack() {
+    BlockingQueue<RaftPartition.Command> held = new LinkedBlockingQueue<>();
+    replica(ONE, held::add);
+    ClientEngine client = client(1);
+    var broken = new IllegalStateException("unreadable");
+    CompletionStage<Object> failing =
+        client.propose(
+            KEYS,
+            0,
+            bytes("x"),
+            LONG,
+            any -> {
+              throw broken;
+            });
+    commit(await().until(held::poll, Objects::nonNull));
+    Throwable failure = done(failing.handle((any, thrown) -> thrown));
+    assertThat(failure).isInstanceOf(CompletionException.class).hasCause(broken);
+
+    assertThat(client.propose(KEYS, 0, bytes("y"), LONG).toCompletableFuture().cancel(false))
+        .isTrue();
+    assertThat(client.refusalWhileFull(TOKEN.partition())).isPresent();
+    commit(await().until(held::poll, Objects::nonNull));
+    await().until(() -> client.refusalWhileFull(TOKEN.partition()).isEmpty());
   }
 
   private static boolean hasSeveral(RaftPartition.Command message) {

@@ -37,7 +37,7 @@ abstract class PipelineFixture {
   static final int MAX_REQUEST = 2 * 32 * 10;
 
   final List<String> log = new ArrayList<>();
-  final List<PendingProposal> proposals = new ArrayList<>();
+  final List<AwaitedProposal> proposals = new ArrayList<>();
   final ProposalPipeline pipeline =
       new ProposalPipeline(
           settings(),
@@ -68,7 +68,7 @@ abstract class PipelineFixture {
 
             @Override
             public void complete(PendingProposal proposal, ProposalResult<byte[]> result) {
-              assertThat(proposal.answer.complete(result)).isTrue();
+              assertThat(((AwaitedProposal) proposal).answer.complete(result)).isTrue();
             }
 
             @Override
@@ -110,13 +110,13 @@ abstract class PipelineFixture {
     return String.valueOf((char) ('a' + proposal.number - 1));
   }
 
-  PendingProposal submit() {
+  AwaitedProposal submit() {
     return submit(5_000);
   }
 
-  PendingProposal submit(long deadlineMillis) {
-    PendingProposal proposal =
-        new PendingProposal(new KeySpace(1), 0, Payload.EMPTY, now + deadlineMillis * MILLI);
+  AwaitedProposal submit(long deadlineMillis) {
+    AwaitedProposal proposal =
+        new AwaitedProposal(new KeySpace(1), 0, Payload.EMPTY, now + deadlineMillis * MILLI);
     proposals.add(proposal);
     pipeline.submit(proposal, now);
     return proposal;
@@ -174,7 +174,7 @@ abstract class PipelineFixture {
     log();
   }
 
-  static ProposalResult<byte[]> answer(PendingProposal proposal) {
+  static ProposalResult<byte[]> answer(AwaitedProposal proposal) {
     assertThat(proposal.answer).isDone();
     return proposal.answer.join();
   }

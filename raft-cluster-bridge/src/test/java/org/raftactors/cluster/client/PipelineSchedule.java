@@ -106,7 +106,7 @@ final class PipelineSchedule implements PipelineEffects {
     Set<ProposalBatch> lost = new HashSet<>(open);
     lost.removeIf(batch -> batch.to.equals(LOCAL));
     PendingProposal proposal =
-        new PendingProposal(new KeySpace(1), 0, Payload.EMPTY, now + 60_000 * MILLI);
+        new AwaitedProposal(new KeySpace(1), 0, Payload.EMPTY, now + 60_000 * MILLI);
     submitted.add(proposal);
     pipeline.submit(proposal, now);
     while (!outcomes.containsKey(proposal)) {
@@ -142,7 +142,7 @@ final class PipelineSchedule implements PipelineEffects {
   private void submit() {
     for (int i = random.nextInt(4); i >= 0; i--) {
       PendingProposal next =
-          new PendingProposal(
+          new AwaitedProposal(
               new KeySpace(1), 0, Payload.EMPTY, now + random.nextInt(5_000) * MILLI);
       submitted.add(next);
       pipeline.submit(next, now);

@@ -80,7 +80,7 @@ class ProposalBatchesTest extends PipelineFixture {
   void messagesOlderThanAnAnsweredOne_doNotCount() {
     flowTo(SECOND);
     sendWithoutAnswers(InflightLimit.MAX);
-    PendingProposal after = submit();
+    AwaitedProposal after = submit();
     pass(10);
     assertThat(log()).containsExactly("f>r2");
     commit(after);
@@ -101,7 +101,7 @@ class ProposalBatchesTest extends PipelineFixture {
     sendWithoutAnswers(3);
     pass(1_000);
     assertThat(log()).containsExactly("look");
-    PendingProposal e = submit(60_000);
+    AwaitedProposal e = submit(60_000);
     submit(60_000);
     assertThat(log()).isEmpty();
     pipeline.sawLeader(SECOND, 3, false, now);
@@ -174,8 +174,8 @@ class ProposalBatchesTest extends PipelineFixture {
     for (int i = 0; i < 11; i++) {
       submit();
     }
-    PendingProposal large =
-        new PendingProposal(
+    AwaitedProposal large =
+        new AwaitedProposal(
             new KeySpace(1), 0, Payload.of(new byte[MAX_REQUEST]), now + 5_000 * MILLI);
     pipeline.submit(large, now);
     submit();
@@ -188,9 +188,9 @@ class ProposalBatchesTest extends PipelineFixture {
   void partlyAnsweredBatch_isSentAgain_fromTheFirstRejection() {
     flowTo(SECOND);
     submit();
-    PendingProposal c = submit();
+    AwaitedProposal c = submit();
     submit();
-    PendingProposal e = submit();
+    AwaitedProposal e = submit();
     assertThat(log()).containsExactly("b>r2", "c+d+e>r2");
     ProposalBatch batch = Objects.requireNonNull(c.batch);
     Rejected<byte[]> no = new Rejected<>(RejectReason.OVERLOADED, Optional.empty(), Duration.ZERO);
@@ -212,8 +212,8 @@ class ProposalBatchesTest extends PipelineFixture {
   void proposalInABatch_isUnknownAtItsOwnDeadline() {
     flowTo(SECOND);
     submit();
-    PendingProposal c = submit(200);
-    PendingProposal d = submit();
+    AwaitedProposal c = submit(200);
+    AwaitedProposal d = submit();
     assertThat(log()).containsExactly("b>r2", "c+d>r2");
     pass(200);
     assertThat(answer(c)).isEqualTo(new Unknown<byte[]>(UnknownReason.TIMED_OUT));

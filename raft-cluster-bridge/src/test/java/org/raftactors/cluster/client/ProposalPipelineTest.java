@@ -23,8 +23,8 @@ class ProposalPipelineTest extends PipelineFixture {
     pass(99);
     commit(submit());
     pass(100);
-    PendingProposal late = submit();
-    PendingProposal behind = submit();
+    AwaitedProposal late = submit();
+    AwaitedProposal behind = submit();
     assertThat(log()).containsExactly("b>r2", "c>r1");
 
     reject(late, RejectReason.NOT_LEADER, THIRD, 0);
@@ -38,7 +38,7 @@ class ProposalPipelineTest extends PipelineFixture {
   /** The leader loses the first proposal, and answers each later message after 700 ms. */
   @Test
   void backlogAfterAnOutage_doesNotMakeEveryTrialMissItsDeadline() {
-    PendingProposal lost = submit();
+    AwaitedProposal lost = submit();
     Map<ProposalBatch, Integer> answerAt = new HashMap<>();
     for (int millis = 0; millis < 15_000; millis += 100) {
       pass(100);
@@ -61,7 +61,7 @@ class ProposalPipelineTest extends PipelineFixture {
 
   @Test
   void firstProposal_goesToTheLocalReplicaAlone() {
-    PendingProposal first = submit();
+    AwaitedProposal first = submit();
     submit();
     submit();
     assertThat(log()).containsExactly("a>r1");
@@ -72,7 +72,7 @@ class ProposalPipelineTest extends PipelineFixture {
 
   @Test
   void hint_isFollowedAtOnceByTheFirstProposalAlone() {
-    PendingProposal first = submit();
+    AwaitedProposal first = submit();
     submit();
     reject(first, RejectReason.NOT_LEADER, SECOND, 0);
     assertThat(log()).containsExactly("a>r1", "a>r2");
@@ -84,12 +84,12 @@ class ProposalPipelineTest extends PipelineFixture {
   @Test
   void rejection_stopsThePipeline_untilAllInFlightAreAnswered() {
     flowTo(SECOND);
-    PendingProposal b = submit();
-    PendingProposal c = submit();
-    PendingProposal d = submit();
+    AwaitedProposal b = submit();
+    AwaitedProposal c = submit();
+    AwaitedProposal d = submit();
     assertThat(log()).containsExactly("b>r2", "c+d>r2");
     reject(b, RejectReason.NOT_LEADER, THIRD, 0);
-    PendingProposal e = submit();
+    AwaitedProposal e = submit();
     reject(d, RejectReason.NOT_LEADER, THIRD, 0);
     assertThat(log()).isEmpty();
     reject(c, RejectReason.NOT_LEADER, THIRD, 0);
@@ -105,12 +105,12 @@ class ProposalPipelineTest extends PipelineFixture {
   @Test
   void unknownOutcome_isReportedAndNeverSentAgain() {
     flowTo(SECOND);
-    PendingProposal b = submit();
-    PendingProposal c = submit();
+    AwaitedProposal b = submit();
+    AwaitedProposal c = submit();
     log();
     unknown(b, UnknownReason.LEADERSHIP_LOST);
     assertThat(answer(b)).isEqualTo(new Unknown<byte[]>(UnknownReason.LEADERSHIP_LOST));
-    PendingProposal d = submit();
+    AwaitedProposal d = submit();
     assertThat(log()).isEmpty();
     reject(c, RejectReason.NOT_LEADER, THIRD, 0);
     assertThat(log()).containsExactly("c>r3");
@@ -121,7 +121,7 @@ class ProposalPipelineTest extends PipelineFixture {
 
   @Test
   void pipeline_backsOffAtTheLocalReplica_withoutAHint() {
-    PendingProposal a = submit();
+    AwaitedProposal a = submit();
     log();
     for (int i = 0; i < 3; i++) {
       reject(a, RejectReason.NOT_LEADER, null, 0);
@@ -137,7 +137,7 @@ class ProposalPipelineTest extends PipelineFixture {
 
   @Test
   void brokenNearestReplica_delaysAProposal_untilTheLeaderNamesItself() {
-    PendingProposal a = submit();
+    AwaitedProposal a = submit();
     reject(a, RejectReason.UNAVAILABLE, null, 11_000);
     pipeline.sawLeader(THIRD, 3, false, now);
     assertThat(log()).containsExactly("a>r1", "look");
@@ -149,7 +149,7 @@ class ProposalPipelineTest extends PipelineFixture {
 
   @Test
   void replicasThatNameEachOther_areAskedWithPauses() {
-    PendingProposal a = submit();
+    AwaitedProposal a = submit();
     reject(a, RejectReason.NOT_LEADER, SECOND, 0);
     reject(a, RejectReason.NOT_LEADER, THIRD, 0);
     log();
@@ -162,7 +162,7 @@ class ProposalPipelineTest extends PipelineFixture {
   @Test
   void overloadedReplica_isAskedAgain_afterTheNamedTime() {
     flowTo(SECOND);
-    PendingProposal b = submit();
+    AwaitedProposal b = submit();
     log();
     reject(b, RejectReason.OVERLOADED, null, 300);
     pass(299);
@@ -174,8 +174,8 @@ class ProposalPipelineTest extends PipelineFixture {
   @Test
   void tooLargeCommand_isFinalAndStopsNothing() {
     flowTo(LOCAL);
-    PendingProposal b = submit();
-    PendingProposal c = submit();
+    AwaitedProposal b = submit();
+    AwaitedProposal c = submit();
     assertThat(log()).containsExactly("b>r1", "c>r1");
     reject(b, RejectReason.TOO_LARGE, null, 0);
     assertThat(answer(b)).isInstanceOf(Rejected.class);
@@ -186,8 +186,8 @@ class ProposalPipelineTest extends PipelineFixture {
 
   @Test
   void lastRejection_isReported_atTheDeadline() {
-    PendingProposal a = submit(1_000);
-    PendingProposal b = submit(1_000);
+    AwaitedProposal a = submit(1_000);
+    AwaitedProposal b = submit(1_000);
     for (int i = 0; i < 100 && !a.answer.isDone(); i++) {
       if (a.state == PendingProposal.State.IN_FLIGHT) {
         reject(a, RejectReason.RESTORING, null, 0);
@@ -202,7 +202,7 @@ class ProposalPipelineTest extends PipelineFixture {
   @Test
   void unansweredAttempt_isUnknownAndNeverSentAgain() {
     flowTo(SECOND);
-    PendingProposal b = submit(1_000);
+    AwaitedProposal b = submit(1_000);
     pass(999);
     assertThat(b.answer).isNotDone();
     pass(1);
@@ -216,7 +216,7 @@ class ProposalPipelineTest extends PipelineFixture {
 
   @Test
   void answerToAnEarlierAttempt_isIgnored() {
-    PendingProposal a = submit();
+    AwaitedProposal a = submit();
     ProposalBatch earlier = Objects.requireNonNull(a.batch);
     reject(a, RejectReason.NOT_LEADER, SECOND, 0);
     List<ProposalResult<byte[]>> late = List.of(new Unknown<>(UnknownReason.STOPPED));
@@ -230,8 +230,8 @@ class ProposalPipelineTest extends PipelineFixture {
   @Test
   void silentLeader_isGivenUpAfterTheGrace_whenItWasReplaced() {
     flowTo(SECOND);
-    PendingProposal b = submit();
-    PendingProposal c = submit();
+    AwaitedProposal b = submit();
+    AwaitedProposal c = submit();
     log();
     pass(999);
     assertThat(log()).isEmpty();
@@ -243,7 +243,7 @@ class ProposalPipelineTest extends PipelineFixture {
     assertThat(log()).containsExactly("look");
     assertThat(looksHere).as("asked here, where it costs little, every 50 ms").isEqualTo(9);
     pipeline.sawLeader(THIRD, 4, false, now);
-    PendingProposal d = submit();
+    AwaitedProposal d = submit();
     log();
     pass(499);
     assertThat(b.answer).isNotDone();
@@ -276,7 +276,7 @@ class ProposalPipelineTest extends PipelineFixture {
   @Test
   void silentLeader_isAwaited_whileItStillLeads() {
     flowTo(SECOND);
-    PendingProposal b = submit();
+    AwaitedProposal b = submit();
     for (int i = 0; i < 8; i++) {
       pass(500);
       pipeline.sawLeader(SECOND, 9, false, now);
@@ -289,7 +289,7 @@ class ProposalPipelineTest extends PipelineFixture {
   @Test
   void leaderOfALaterTerm_countsAsAnotherOne() {
     flowTo(SECOND);
-    PendingProposal b = submit();
+    AwaitedProposal b = submit();
     pass(1_000);
     pipeline.sawLeader(SECOND, 9, false, now);
     pass(1_000);
@@ -301,8 +301,8 @@ class ProposalPipelineTest extends PipelineFixture {
   @Test
   void lateAnswer_endsTheSuspicion() {
     flowTo(SECOND);
-    PendingProposal b = submit();
-    PendingProposal c = submit();
+    AwaitedProposal b = submit();
+    AwaitedProposal c = submit();
     log();
     pass(1_000);
     pipeline.sawLeader(THIRD, 9, false, now);
@@ -326,10 +326,10 @@ class ProposalPipelineTest extends PipelineFixture {
   @Test
   void close_answersEverything() {
     flowTo(SECOND);
-    PendingProposal b = submit();
+    AwaitedProposal b = submit();
     reject(b, RejectReason.NOT_LEADER, null, 0);
     pass(200);
-    PendingProposal c = submit();
+    AwaitedProposal c = submit();
     log();
     pipeline.close();
     assertThat(answer(b)).isEqualTo(new Unknown<byte[]>(UnknownReason.STOPPED));

@@ -57,15 +57,15 @@ class RoundSenderTest {
         .isCompletedWithValueMatching(ProposalResult.Rejected.class::isInstance);
   }
 
-  private PendingProposal propose(MappedPartition partition, Runnable callback) {
-    PendingProposal proposal = new PendingProposal(partition.id(), Payload.EMPTY, LONG.toNanos());
+  private AwaitedProposal propose(MappedPartition partition, Runnable callback) {
+    AwaitedProposal proposal = new AwaitedProposal(partition.id(), Payload.EMPTY, LONG.toNanos());
     var unused =
         proposal.answer.thenRun(
             () -> {
               lockHeld.add(Thread.holdsLock(sender));
               callback.run();
             });
-    sender.propose(proposal, new PartitionId(1));
+    sender.propose(proposal, new PartitionId(1), environment.now());
     return proposal;
   }
 

@@ -19,7 +19,7 @@ class RoundsTest {
   }
 
   private PendingProposal add(PartitionId partition, long now, long deadline) {
-    PendingProposal proposal = new PendingProposal(partition, Payload.EMPTY, deadline);
+    PendingProposal proposal = new AwaitedProposal(partition, Payload.EMPTY, deadline);
     rounds.add(proposal, partition, now);
     return proposal;
   }
