@@ -268,6 +268,15 @@ public final class RejectCause {
           "The replica has failed, and stays stopped until an operator acts. Its log names"
               + " the failure.");
 
+  /** The replicas have computed different states, and no majority has the leader's state. */
+  public static final RejectCause STATES_DIFFER =
+      passing(
+          "states-differ",
+          RejectReason.UNAVAILABLE,
+          "The replicas have computed different states from the same commands, and no majority has"
+              + " the leader's state. The state machine is not deterministic. The nodes' logs name"
+              + " the remedy.");
+
   /** The replica cannot show that its state is as recent as the stale read demands. */
   public static final RejectCause REPLICA_LAGGING =
       passing(

@@ -96,6 +96,16 @@ public interface ReplicaLookup {
   }
 
   /**
+   * Tells whether the replica may store its log in formats that releases before 0.4.0 cannot read.
+   * Only then does it check a replay against what it wrote before. Asked as {@link #find} is.
+   *
+   * @return true once the replica will not be started with an older release any more
+   */
+  default boolean admitsFourthReleaseFormats() {
+    return false;
+  }
+
+  /**
    * Tells whether the snapshot at {@link ReplicaSpec#beginning()} held request ids, tickets or
    * timers. Asked at a start, on any thread.
    *

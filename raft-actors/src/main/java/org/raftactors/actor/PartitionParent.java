@@ -52,6 +52,7 @@ import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.remoting.LargeMessages;
 import org.raftactors.reshape.Birth;
+import org.raftactors.settings.Determinism;
 import org.raftactors.snapshot.Outvoted;
 import org.raftactors.snapshot.Snapshots;
 import org.raftactors.snapshot.TimerLimit;
@@ -128,6 +129,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     TailBudget.get(context.getSystem()); // a wrong setting is found here, not by each incarnation
     ResultBudget.get(context.getSystem());
     TableBudget.get(context.getSystem());
+    Determinism.of(context.getSystem());
     this.peers = new HashMap<>(peers);
     this.backoff =
         BackOff.of(

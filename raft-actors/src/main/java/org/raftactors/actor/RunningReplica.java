@@ -136,7 +136,7 @@ final class RunningReplica<C, Q, R> {
     this.machineWatch = new MachineWatch(blueprint, unanswered, monitor.failures());
     this.digests =
         new Digests(blueprint, peers, AlarmCounters.get(context.getSystem()), monitor.failures());
-    this.writeChecks = new WriteChecks(context, incarnation, core, peers);
+    this.writeChecks = new WriteChecks(context, incarnation, core, peers, recovered.durable());
     this.snapshots = new SnapshotCoordinator(context, incarnation, core, peers, logReaders);
     this.purge = new LogPurge(core, deletion, snapshots);
     this.effects =
@@ -194,7 +194,7 @@ final class RunningReplica<C, Q, R> {
     unanswered.tellProgress(core, now);
     if (fromPeer(message, now)) {
       watch.count(Counter.PEER_MESSAGES);
-    } else if (fromClient(message, now)) {
+    } else if (writeChecks.rejects(message, answers) || fromClient(message, now)) {
       watch.count(Counter.CLIENT_MESSAGES);
     } else if (fromWithin(message, now)
         || hosted.receive(message, now)
@@ -341,7 +341,10 @@ final class RunningReplica<C, Q, R> {
     incarnation.start().prepared(machine.position().index(), MachineWatch.goal(core, now));
     var surroundings =
         new StateMachineHost.Surroundings(
-            snapshots::isLeading, incarnation.monitor()::sized, incarnation.monitor()::stored);
+            snapshots::isLeading,
+            incarnation.monitor()::sized,
+            incarnation.monitor()::stored,
+            recovery.replayCheck());
     incarnation
         .host()
         .tell(
@@ -380,7 +383,7 @@ final class RunningReplica<C, Q, R> {
   private DurableLog.Persist persist(PendingWrite write) {
     watch.writes(write.event().entries().size());
     return new DurableLog.Persist(
-        snapshots.marked(write.event(), durable()),
+        writeChecks.marked(snapshots.marked(write.event(), durable())),
         durable -> {
           long now = clock.nanos();
           effects.written(new ShellMessage.Durable(write.number(), durable), now);

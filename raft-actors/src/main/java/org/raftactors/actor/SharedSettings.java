@@ -6,6 +6,7 @@ import org.raftactors.actor.machine.ResultBudget;
 import org.raftactors.actor.machine.StartLimiter;
 import org.raftactors.link.LinksOfSystem;
 import org.raftactors.monitoring.TableBudget;
+import org.raftactors.settings.Determinism;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /**
@@ -28,6 +29,7 @@ public final class SharedSettings {
       ResultBudget.get(system);
       TailBudget.get(system);
       StartLimiter.get(system);
+      Determinism.of(system);
       SnapshotLimits.get(system);
       LinksOfSystem.checkSettings(system.settings().config());
     } catch (ConfigException e) {

@@ -5,7 +5,12 @@ import java.util.Optional;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.Propose;
+import org.raftactors.ProposeBatch;
+import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
+import org.raftactors.RejectCause;
+import org.raftactors.actor.machine.CoreAnswers;
 import org.raftactors.actor.machine.Incarnation;
 import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.actor.machine.WriteHistory;
@@ -14,14 +19,18 @@ import org.raftactors.core.Role;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.WriteDigests;
+import org.raftactors.core.write.DurableState;
+import org.raftactors.core.write.Written;
 import org.raftactors.monitoring.WriteAlarms;
+import org.raftactors.settings.Determinism;
 import org.raftactors.snapshot.WriteDigest;
 
 /**
  * Connects the {@link WriteComparison} to a running replica, and decides when a leader begins a
  * check: after {@code compare-state-every} entries, at a split or merge, when it falls asleep, and
  * otherwise every ten seconds while a member has not confirmed the last entry. It holds nothing for
- * a state machine that reports no writes. It also runs the {@link StartComparison}.
+ * a state machine that reports no writes. It also runs the {@link StartComparison} and the {@link
+ * WriteMarks}.
  */
 final class WriteChecks implements WriteComparison.Shell {
 
@@ -34,6 +43,8 @@ final class WriteChecks implements WriteComparison.Shell {
   private final Incarnation<?, ?, ?> incarnation;
   private final RaftCore core;
   private final Peers peers;
+  private final WriteMarks marks;
+  private final boolean strict;
   private @Nullable WriteComparison comparison;
 
   /** Null unless a majority may still outvote the state with which this replica has started. */
@@ -49,11 +60,42 @@ final class WriteChecks implements WriteComparison.Shell {
       ActorContext<RaftPartition.Command> context,
       Incarnation<?, ?, ?> incarnation,
       RaftCore core,
-      Peers peers) {
+      Peers peers,
+      DurableState durable) {
     this.context = context;
     this.incarnation = incarnation;
     this.core = core;
     this.peers = peers;
+    this.marks =
+        new WriteMarks(
+            context, incarnation.blueprint(), core, durable.writeMark(), this::lacksMajority);
+    this.strict = Determinism.of(context.getSystem()) == Determinism.STRICT;
+  }
+
+  private boolean lacksMajority() {
+    return comparison != null && comparison.lacksMajority();
+  }
+
+  /** Rejects a proposal whose outcome no majority would have, and returns true then. */
+  boolean rejects(RaftPartition.Command message, CoreAnswers answers) {
+    boolean rejects =
+        strict
+            && lacksMajority()
+            && core.role() == Role.LEADER
+            && (message instanceof Propose
+                || message instanceof ProposeBatch
+                || message instanceof ProposeHosted);
+    if (rejects) {
+      RejectCause cause = RejectCause.STATES_DIFFER;
+      incarnation.monitor().rejected(cause.reason(), CoreAnswers.requestsIn(message));
+      CoreAnswers.refuse(message, cause, answers.afterElection(), cause::description);
+    }
+    return rejects;
+  }
+
+  /** Adds the digest of the applied writes to an event that is about to be written. */
+  Written marked(Written event) {
+    return marks.addTo(event, incarnation.blueprint().environment().clock().nanos());
   }
 
   /** Handles a message of the host or the timer. Returns false for any other message. */
@@ -61,6 +103,7 @@ final class WriteChecks implements WriteComparison.Shell {
     if (message instanceof ShellMessage.Wrote wrote) {
       if (!stopped) {
         comparison(now).applied(wrote);
+        marks.applied(wrote, now);
         wasAsleep = false; // a replica may apply its last entries while it sleeps
         if (wrote.due()) {
           check(comparison(now), now);
@@ -68,6 +111,10 @@ final class WriteChecks implements WriteComparison.Shell {
       }
     } else if (message instanceof ShellMessage.ComparisonEnded) {
       comparison(now).timeIsUp(core.asleep() != null);
+    } else if (message instanceof ShellMessage.MarkIsDue) {
+      marks.timeIsUp(now);
+    } else if (message instanceof ShellMessage.UsesMessages) {
+      marks.usesMessages(now);
     } else {
       return false;
     }
@@ -76,6 +123,9 @@ final class WriteChecks implements WriteComparison.Shell {
 
   void heard(ReplicaId from, WriteDigests message, long now) {
     comparison(now).heard(from, message);
+    if (lacksMajority()) {
+      marks.watch(now);
+    }
   }
 
   private WriteComparison comparison(long now) {
@@ -164,6 +214,7 @@ final class WriteChecks implements WriteComparison.Shell {
 
   void stop() {
     stopped = true;
+    marks.stop();
     timer.cancel();
     if (comparison != null) {
       comparison.stop();
@@ -204,8 +255,9 @@ final class WriteChecks implements WriteComparison.Shell {
         .about(text)
         .error(
             "{} {} The state machine is not deterministic, or the nodes run different versions of"
-                + " it. A replica stops only if a majority agrees on other writes. Otherwise all"
-                + " replicas go on and may give different answers, and corrected code does not undo"
+                + " it. A replica stops only if a majority agrees on other writes. Otherwise the"
+                + " replicas may give different answers, the partition rejects writes if"
+                + " raft-actors.determinism.mode is strict, and corrected code does not undo"
                 + " the difference. In that case, correct the code, stop the clients, take a backup"
                 + " and restore it on all nodes, which gives them the state of one replica",
             label,

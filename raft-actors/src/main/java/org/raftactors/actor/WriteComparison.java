@@ -33,7 +33,7 @@ import org.raftactors.snapshot.Outvoted;
  *
  * <p>The leader's digest counts no more than any other. A replica stops only if a majority of the
  * voters agrees on another digest. Without such a majority nobody is known to be right, so all
- * replicas go on.
+ * replicas go on, and reject writes only in the mode {@code strict}.
  */
 final class WriteComparison {
 
@@ -124,6 +124,17 @@ final class WriteComparison {
   /** True if a voter differs, and has not been equal since this replica's start. */
   boolean isDisputed() {
     return disputants().findAny().isPresent();
+  }
+
+  /** True if so many voters differ from this replica that no majority can have its writes. */
+  boolean lacksMajority() {
+    return votes != null
+        && !Quorum.reached(
+            shell.members(),
+            voter -> {
+              Peer peer = peers.get(voter);
+              return peer == null || peer.digestAt <= peer.equalAt;
+            });
   }
 
   private Stream<Peer> disputants() {

@@ -48,9 +48,9 @@ final class Fields {
     return new HardState(in.getLongAtLeast(0, "term"), getOptionalReplica(in));
   }
 
-  static int sizeOfBase(SnapshotBase base) {
+  static int sizeOfBase(SnapshotBase base, boolean plain) {
     Configuration configuration = base.configuration();
-    return configuration.isPlain()
+    return plain
         ? 8 + 8 + 4 + 4 + 8 * (configuration.voters().size() + configuration.learners().size())
         : 8 + 8 + ConfigurationFormat.write(configuration).length;
   }

@@ -9,6 +9,7 @@ import org.raftactors.core.membership.Configurations;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.SequenceIndex;
+import org.raftactors.core.write.WriteMark;
 import org.raftactors.core.write.Written;
 
 /**
@@ -23,14 +24,19 @@ import org.raftactors.core.write.Written;
  * configuration each). They are written only if a first version could not say it, so that an
  * earlier release can still start. The state of a log that has had hosted entries has version 4,
  * and ends with the indexes of the first and the last one.
+ *
+ * <p>Version 3 of the event is version 2 with a {@link WriteMark} (three longs) after the commit
+ * hint. Version 5 of the state is version 4 with such a mark at its end. Both need format level 5.
  */
 final class JournalFormat {
 
   static final int VERSION = 1;
   static final int VERSION_OF_MEMBERS = 2;
+  static final int VERSION_OF_MARK = 3;
   static final int STATE_VERSION = 2;
   static final int STATE_VERSION_OF_MEMBERS = 3;
   static final int STATE_VERSION_OF_HOSTED = 4;
+  static final int STATE_VERSION_OF_MARK = 5;
 
   private static final int NO_FLAGS = 0;
   private static final int ENDED = 1;
@@ -45,25 +51,30 @@ final class JournalFormat {
     return 1
         + (isPlain(event) ? 0 : 1)
         + 16
-        + Fields.sizeOfBase(event.base())
+        + Fields.sizeOfBase(event.base(), isPlain(event))
         + 16
         + 8
+        + (event.writeMark() == null ? 0 : 3 * Long.BYTES)
         + 4
         + 4
         + EntryFrames.sizeOf(event.entries());
   }
 
   private static boolean isPlain(Written event) {
-    return event.base().configuration().isPlain() && !event.ended() && !event.hostedBase();
+    return event.base().configuration().isPlain()
+        && !event.ended()
+        && !event.hostedBase()
+        && event.writeMark() == null;
   }
 
   static void write(Written event, ByteWriter out) {
+    WriteMark mark = event.writeMark();
     if (isPlain(event)) {
       out.putByte(VERSION);
       Fields.putHardState(out, event.hardState());
       Fields.putPlainBase(out, event.base());
     } else {
-      out.putByte(VERSION_OF_MEMBERS);
+      out.putByte(mark == null ? VERSION_OF_MEMBERS : VERSION_OF_MARK);
       out.putByte(
           (event.ended() ? ENDED : NO_FLAGS) | (event.hostedBase() ? HOSTED_BASE : NO_FLAGS));
       Fields.putHardState(out, event.hardState());
@@ -71,13 +82,16 @@ final class JournalFormat {
     }
     Fields.putPosition(out, event.previous());
     out.putLong(event.commitHint());
+    if (mark != null) {
+      putMark(out, mark);
+    }
     out.putInt(event.entries().size());
     out.putHeaderChecksum();
     EntryFrames.write(event.entries(), out);
   }
 
   static Written readEvent(byte[] bytes) {
-    ByteReader in = new ByteReader(EVENT, bytes, VERSION, VERSION_OF_MEMBERS);
+    ByteReader in = new ByteReader(EVENT, bytes, VERSION, VERSION_OF_MARK);
     boolean plain = in.version() == VERSION;
     int flags = plain ? NO_FLAGS : in.getByte();
     if (flags != NO_FLAGS && flags != ENDED && flags != HOSTED_BASE) {
@@ -87,20 +101,32 @@ final class JournalFormat {
     SnapshotBase base = plain ? Fields.getPlainBase(in) : Fields.getBase(in);
     LogPosition previous = Fields.getPosition(in);
     long commitHint = in.getLongAtLeast(0, "commit hint");
+    WriteMark mark = in.version() == VERSION_OF_MARK ? getMark(in) : null;
     int count = in.getInt();
     in.checkHeader();
     Fields.checkEntryCount(in, count);
     List<LogEntry> entries = EntryFrames.read(in, previous, count);
     return new Written(
-        hardState, base, previous, entries, commitHint, flags == ENDED, flags == HOSTED_BASE);
+        hardState, base, previous, entries, commitHint, flags == ENDED, flags == HOSTED_BASE, mark);
+  }
+
+  private static void putMark(ByteWriter out, WriteMark mark) {
+    out.putLong(mark.index());
+    out.putLong(mark.origin());
+    out.putLong(mark.value());
+  }
+
+  private static WriteMark getMark(ByteReader in) {
+    return new WriteMark(in.getLongAtLeast(0, "index of the mark"), in.getLong(), in.getLong());
   }
 
   static void write(DurableState state, ByteWriter out) {
     long[] changes = state.configurations().indexesAboveBase();
-    boolean hosted = state.firstHostedIndex() > 0 || state.lastHostedIndex() > 0;
+    boolean marked = !state.writeMark().equals(WriteMark.NONE);
+    boolean hosted = marked || state.firstHostedIndex() > 0 || state.lastHostedIndex() > 0;
     boolean plain = !hosted && changes.length == 0 && state.base().configuration().isPlain();
     int version = plain ? STATE_VERSION : STATE_VERSION_OF_MEMBERS;
-    out.putByte(hosted ? STATE_VERSION_OF_HOSTED : version);
+    out.putByte(marked ? STATE_VERSION_OF_MARK : hosted ? STATE_VERSION_OF_HOSTED : version);
     Fields.putHardState(out, state.hardState());
     if (plain) {
       Fields.putPlainBase(out, state.base());
@@ -127,11 +153,14 @@ final class JournalFormat {
       out.putLong(state.firstHostedIndex());
       out.putLong(state.lastHostedIndex());
     }
+    if (marked) {
+      putMark(out, state.writeMark());
+    }
     out.putHeaderChecksum();
   }
 
   static DurableState readState(byte[] bytes) {
-    ByteReader in = new ByteReader(STATE, bytes, STATE_VERSION, STATE_VERSION_OF_HOSTED);
+    ByteReader in = new ByteReader(STATE, bytes, STATE_VERSION, STATE_VERSION_OF_MARK);
     boolean plain = in.version() == STATE_VERSION;
     HardState hardState = Fields.getHardState(in);
     SnapshotBase base = plain ? Fields.getPlainBase(in) : Fields.getBase(in);
@@ -149,9 +178,10 @@ final class JournalFormat {
     for (int i = 0; i < changes; i++) {
       configurations = configurations.with(in.getLong(), Fields.getConfiguration(in));
     }
-    boolean hosted = in.version() == STATE_VERSION_OF_HOSTED;
+    boolean hosted = in.version() >= STATE_VERSION_OF_HOSTED;
     long firstHosted = hosted ? in.getLongAtLeast(0, "first hosted entry") : 0;
     long lastHosted = hosted ? in.getLongAtLeast(0, "last hosted entry") : 0;
+    WriteMark mark = in.version() == STATE_VERSION_OF_MARK ? getMark(in) : WriteMark.NONE;
     in.checkHeader();
     return new DurableState(
         hardState,
@@ -163,6 +193,7 @@ final class JournalFormat {
         lastTimestamp,
         writtenBytes,
         firstHosted,
-        lastHosted);
+        lastHosted,
+        mark);
   }
 }

@@ -29,6 +29,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.actor.machine.HostMessage;
 import org.raftactors.actor.machine.RecoveredStateMachine;
+import org.raftactors.actor.machine.ReplayCheck;
 import org.raftactors.actor.machine.ReplicaBlueprint;
 import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.actor.machine.ShellMessage;
@@ -44,7 +45,9 @@ import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.core.write.WriteMark;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.settings.Determinism;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.SnapshotSender;
@@ -135,7 +138,11 @@ class SnapshotChildrenTest {
                             durable),
                         new UnansweredRequests().progress(),
                         context.getSelf(),
-                        new StateMachineHost.Surroundings(() -> false, size -> {}, stored -> {})),
+                        new StateMachineHost.Surroundings(
+                            () -> false,
+                            size -> {},
+                            stored -> {},
+                            new ReplayCheck(WriteMark.NONE, Determinism.STANDARD))),
                     "state-machine");
             SnapshotChildren children =
                 new SnapshotChildren(context, blueprint, snapshots, hostRef);

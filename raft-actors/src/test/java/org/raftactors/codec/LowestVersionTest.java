@@ -14,6 +14,7 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ConfigurationFormat;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.HardState;
+import org.raftactors.core.write.WriteMark;
 import org.raftactors.core.write.Written;
 
 /**
@@ -70,6 +71,26 @@ class LowestVersionTest {
     assertThat(versionOf(changed)).isEqualTo(3);
     assertThat(versionOf(changed.after(compacted, 2))).isEqualTo(2);
     assertThat(versionOf(DurableState.initial(new SnapshotBase(BASE, Samples.JOINT)))).isEqualTo(3);
+  }
+
+  @Test
+  void writeMark_raisesBothVersions_untilAnEventReplacesIt() {
+    WriteMark mark = new WriteMark(8, -3, Long.MIN_VALUE);
+    Written plain = event(Samples.AFTER_JOINT);
+    Written marked = plain.with(mark).onHostedBase();
+    DurableState state =
+        DurableState.initial(plain.base()).after(plain.with(mark), 1).after(plain, 2);
+    ByteWriter event = ByteWriter.ofSize(1);
+    JournalFormat.write(marked, event);
+    ByteWriter saved = ByteWriter.ofSize(1);
+    JournalFormat.write(state, saved);
+
+    assertThat(versionOf(marked)).isEqualTo(3);
+    assertThat(event.toArray()).hasSize(JournalFormat.sizeHint(marked));
+    assertThat(JournalFormat.readEvent(event.toArray())).isEqualTo(marked);
+    assertThat(versionOf(state)).isEqualTo(5);
+    assertThat(JournalFormat.readState(saved.toArray()).writeMark()).isEqualTo(mark);
+    assertThat(versionOf(state.after(plain.with(WriteMark.NONE), 3))).isEqualTo(2);
   }
 
   @Test

@@ -227,9 +227,10 @@ class RaftSerializerTest {
 
   private static String versionsOf(Object message) {
     if (message instanceof DurableState) {
-      return "s 2 to 4";
-    } else if (message instanceof Written
-        || message instanceof Propose
+      return "s 2 to 5";
+    } else if (message instanceof Written) {
+      return "s 1 to 3";
+    } else if (message instanceof Propose
         || message instanceof ProposeBatch
         || message instanceof ProposeHosted
         || message instanceof Read) {

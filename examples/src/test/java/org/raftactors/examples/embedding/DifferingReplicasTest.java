@@ -54,7 +54,9 @@ class DifferingReplicasTest {
     try (TestCluster cluster =
         TestCluster.builderPerSystem(
                 system -> RaftApplication.of(CODECS, StateStore.get(system).factory(new Random())))
-            .settings("raft-actors.node.partitions = 1, raft-actors.node.client.deadline = 30s")
+            .settings(
+                "raft-actors.node.partitions = 1, raft-actors.node.client.deadline = 30s,"
+                    + " raft-actors.determinism.mode = strict")
             .start()) {
       var client = cluster.remote().client(CODECS);
       cluster.await(client.propose("a", "a", RequestId.forCommand("1"))).resultOrThrow();

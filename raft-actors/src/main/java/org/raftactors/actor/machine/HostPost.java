@@ -69,8 +69,12 @@ final class HostPost implements Relay.Host, Carrier {
     this.leads = leads;
   }
 
-  /** Called after each batch. The letters of a sealed partition wait for its successor. */
-  void batchEnded(boolean sealed) {
+  /**
+   * Called after each batch.
+   *
+   * @param held true if the letters must wait, as for the successor of a sealed partition
+   */
+  void batchEnded(boolean held) {
     Post post = tenancy.post();
     Post.Backlog backlog = post == null ? null : post.backlog();
     if (post == null || backlog == null) {
@@ -80,8 +84,9 @@ final class HostPost implements Relay.Host, Carrier {
     Posts shared = Posts.get(actor.getSystem());
     if (carrier == null) {
       carrier = Objects.requireNonNullElse(shared.carrierOf(blueprint.spec()), this);
+      shell.tell(ShellMessage.UsesMessages.INSTANCE);
     }
-    if (sealed || backlog.messages() == 0 || !leads()) {
+    if (held || backlog.messages() == 0 || !leads()) {
       stop();
       return;
     } else if (relay == null) {

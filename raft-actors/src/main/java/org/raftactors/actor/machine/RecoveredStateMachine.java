@@ -130,6 +130,7 @@ public record RecoveredStateMachine<C, Q, R>(
    * @param durable durable state of the log
    * @param snapshots of the replica
    * @param restored told of the bytes that were read of a snapshot, again and again
+   * @param replay finds a stored state that a differing replay has left
    * @throws StateMachineFailure if it claims more than the log holds, or cannot be made or restored
    * @throws org.raftactors.StorageFailure if the storage of the state machine fails
    * @throws UncheckedIOException if the store fails; a fresh start may do better
@@ -139,8 +140,9 @@ public record RecoveredStateMachine<C, Q, R>(
       Tenancy tenancy,
       DurableState durable,
       Snapshots snapshots,
-      LongConsumer restored) {
-    return tenancy.attempt(() -> start(blueprint, tenancy, durable, snapshots, restored));
+      LongConsumer restored,
+      ReplayCheck replay) {
+    return tenancy.attempt(() -> start(blueprint, tenancy, durable, snapshots, restored, replay));
   }
 
   private static <C, Q, R> Outcome<C, Q, R> start(
@@ -148,12 +150,14 @@ public record RecoveredStateMachine<C, Q, R>(
       Tenancy tenancy,
       DurableState durable,
       Snapshots snapshots,
-      LongConsumer restored) {
+      LongConsumer restored,
+      ReplayCheck replay) {
     Outcome<C, Q, R> born = inherited(blueprint, tenancy, durable);
     if (born != null) {
       return born;
     }
-    RecoveredStateMachine<C, Q, R> own = withOwnState(blueprint, tenancy, durable);
+    RecoveredStateMachine<C, Q, R> own =
+        withOwnState(blueprint, tenancy, durable).checked(replay, durable, snapshots);
     long base = durable.base().position().index();
     if (StateFit.isContradicted(own, base, snapshots)) {
       own = own.discarded(durable, "comes from entries that the log does not have");
@@ -202,6 +206,20 @@ public record RecoveredStateMachine<C, Q, R>(
     // Storage of its own is of no use without the hosted state that belongs to it.
     return new Outcome<>(
         base == 0 ? without : without.withoutState(), null, 0, null, outcome.damaged(), 0);
+  }
+
+  /** Rebuilds a state that a differing replay has stored. */
+  private RecoveredStateMachine<C, Q, R> checked(
+      ReplayCheck replay, DurableState durable, Snapshots snapshots) {
+    if (!replay.refuses(blueprint.label(), position.index(), hosted.writes())) {
+      return this;
+    } else if (traits.rebuildable() && canBeRebuilt(durable, snapshots)) {
+      RecoveredStateMachine<C, Q, R> fresh = discarded(durable, "comes from a differing replay");
+      if (fresh.position.index() == 0) {
+        return fresh;
+      }
+    }
+    throw replay.failure(blueprint.label());
   }
 
   /** A restored state gets the results and refusals of its snapshot only with its next batch. */

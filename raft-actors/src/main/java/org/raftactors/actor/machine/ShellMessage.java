@@ -94,6 +94,16 @@ public sealed interface ShellMessage extends RaftPartition.Command {
     INSTANCE
   }
 
+  /** From the timer of the {@code WriteMarks}: the journal may still lack the newest mark. */
+  enum MarkIsDue implements ShellMessage {
+    INSTANCE
+  }
+
+  /** From the state machine's host, once: the state has sent or received messages between keys. */
+  enum UsesMessages implements ShellMessage {
+    INSTANCE
+  }
+
   /**
    * From the journal's reader.
    *

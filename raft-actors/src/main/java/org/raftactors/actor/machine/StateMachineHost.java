@@ -72,9 +72,13 @@ public final class StateMachineHost<C, Q, R> {
    * @param leads true while the replica leads
    * @param sized told the size of the state, null while that is unknown
    * @param stored told the bytes that the state machine's own storage takes
+   * @param replay knows what the replica had written before this start
    */
   public record Surroundings(
-      BooleanSupplier leads, Consumer<@Nullable StateSize> sized, LongConsumer stored) {}
+      BooleanSupplier leads,
+      Consumer<@Nullable StateSize> sized,
+      LongConsumer stored,
+      ReplayCheck replay) {}
 
   private static final Logger logger = LoggerFactory.getLogger(StateMachineHost.class);
 
@@ -99,6 +103,8 @@ public final class StateMachineHost<C, Q, R> {
   private final BatchBudget.Share produced;
   private final HostWriteBehind behind;
   private final boolean divisible;
+  private final boolean rebuildable;
+  private final long startIndex;
 
   /** Position of the last entry that is applied. */
   private LogPosition position;
@@ -148,6 +154,8 @@ public final class StateMachineHost<C, Q, R> {
       source.sparePeriodicSnapshots(blueprint.environment().clock()::wallClockMillis);
     }
     this.divisible = start.traits().divisible();
+    this.rebuildable = start.traits().rebuildable();
+    this.startIndex = start.position().index();
     this.position = start.position();
     this.stateMachine = start.stateMachine();
   }
@@ -264,7 +272,7 @@ public final class StateMachineHost<C, Q, R> {
           produced.addResult(outcome.resultBytes()); // The store gets a copy.
         }
         count++;
-        digests.applied(entry.index(), source, hosted.state().writes());
+        applied(machine, entry);
       }
       endBatch(machine, batch, count);
       source.took(clock.nanos() - began);
@@ -291,6 +299,21 @@ public final class StateMachineHost<C, Q, R> {
     return entry.kind() == EntryKind.COMMAND
         ? hosted.applyPlain(machine, at, entry, command(entry, waiter))
         : null;
+  }
+
+  private void applied(StateMachine<C, Q, R> machine, LogEntry entry) {
+    if (replica.replay().refuses(label, entry.index(), hosted.state().writes())) {
+      if (rebuildable && position.index() > startIndex) { // see ReplayCheck
+        store(machine, entry.position(), hosted.state().toStore(entry, source.digest()).encode());
+      }
+      throw replica.replay().failure(label);
+    }
+    digests.applied(entry.index(), source, hosted.state().writes());
+  }
+
+  /** True while a replay may yet turn out to differ from what the replica wrote before. */
+  private boolean isUnchecked() {
+    return replica.replay().isPendingAt(position.index());
   }
 
   private void count(LogEntry entry) {
@@ -357,7 +380,7 @@ public final class StateMachineHost<C, Q, R> {
 
   private void reshaped(StateMachine<C, Q, R> machine, ApplyBatch batch) {
     boolean isLast = batch.entries().size() == 1;
-    digests.applied(batch.firstIndex(), source, hosted.state().writes());
+    applied(machine, batch.entries().get(0));
     digests.compareNow();
     hosted.reshaped();
     facts.tellRange(machine, hosted.state());
@@ -376,7 +399,7 @@ public final class StateMachineHost<C, Q, R> {
 
   /** Tells the size of the state, and that a snapshot is due. */
   private void review() {
-    source.hold(blocked || !reshaper.allowsSnapshot());
+    source.hold(blocked || isUnchecked() || !reshaper.allowsSnapshot());
     source.tellIfDue();
     replica.sized().accept(source.size(divisible));
   }
@@ -429,9 +452,19 @@ public final class StateMachineHost<C, Q, R> {
       return;
     }
     long bytes = count == batch.entries().size() ? batch.sizeBytes() : 0;
+    LogEntry last = batch.entries().get(count - 1);
+    store(machine, last.position(), digests.endBatch(last, hosted.state()));
+    progress.returned();
+    hosted.publish();
+    answers.tellProposers();
+    shell.tell(new ShellMessage.Applied(position.index(), bytes));
+    facts.batchEnded(machine, Math.max(bytes, produced.end()));
+    post.batchEnded(source.fence().sealed() || isUnchecked());
+  }
+
+  private void store(StateMachine<C, Q, R> machine, LogPosition last, byte[] digest) {
     long before = position.index();
-    position = batch.entries().get(count - 1).position();
-    byte[] digest = digests.endBatch(batch.entries().get(count - 1), hosted.state());
+    position = last;
     try {
       ResultStore results = tenancy.results();
       if (results != null) {
@@ -442,19 +475,13 @@ public final class StateMachineHost<C, Q, R> {
       ApplicationFailures.rethrowIfFatal(e);
       throw StateMachineFailure.redacted(label + " cannot end the batch at " + position, e);
     }
-    progress.returned();
-    hosted.publish();
-    answers.tellProposers();
-    shell.tell(new ShellMessage.Applied(position.index(), bytes));
-    facts.batchEnded(machine, Math.max(bytes, produced.end()));
-    post.batchEnded(source.fence().sealed());
   }
 
   private void onQuery(Read read) {
     StateMachine<C, Q, R> machine = stateMachine;
-    if (machine == null) {
+    if (machine == null || (isUnchecked() && !blocked)) {
       answers.tellReader(read, CoreAnswers.refused(RejectCause.RESTORING, Duration.ofSeconds(1)));
-    } else if (blocked && !(read.level() instanceof ReadLevel.Stale)) {
+    } else if (blocked && (isUnchecked() || !(read.level() instanceof ReadLevel.Stale))) {
       // It may have to see what is not applied.
       answers.tellReader(
           read, CoreAnswers.refused(RejectCause.STATE_MACHINE_UNAVAILABLE, Duration.ofSeconds(1)));
@@ -470,7 +497,10 @@ public final class StateMachineHost<C, Q, R> {
         .tell(
             reshaper.allowsSnapshot()
                 ? views.take(
-                    blocked ? null : stateMachine, hosted.state(), position, message.anyway())
+                    blocked || isUnchecked() ? null : stateMachine,
+                    hosted.state(),
+                    position,
+                    message.anyway())
                 : HostViews.HELD);
   }
 

@@ -25,6 +25,7 @@ import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.StuckReplicas;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.Stages;
+import org.raftactors.settings.Determinism;
 import org.raftactors.snapshot.EntryMark;
 import org.raftactors.snapshot.Outvoted;
 import org.raftactors.snapshot.Snapshots;
@@ -76,6 +77,7 @@ public final class StateMachineRecovery<C, Q, R> {
   private final ActorSystem<?> system;
   private final ReplicaMonitor monitor;
   private final long baseAtStart;
+  private final ReplayCheck replayCheck;
 
   /** Of the last entry of the log, if that is in memory. It spares most starts a read. */
   private final OptionalLong lastMark;
@@ -96,6 +98,7 @@ public final class StateMachineRecovery<C, Q, R> {
       Incarnation<C, Q, R> incarnation,
       ShellMessage.Recovered recovered) {
     DurableState durable = recovered.durable();
+    this.replayCheck = new ReplayCheck(durable.writeMark(), Determinism.of(context.getSystem()));
     this.lastMark = lastMark(recovered.log());
     this.blueprint = incarnation.blueprint();
     this.tenancy = incarnation.tenancy();
@@ -179,6 +182,10 @@ public final class StateMachineRecovery<C, Q, R> {
       RecoveredStateMachine.Outcome<C, Q, R> outcome) {
     return HostedReplay.run(incarnation, durable, outcome, blueprint.limits(system).blocking())
         .handle((replayed, failure) -> new Done<>(failure == null ? replayed : outcome, failure));
+  }
+
+  public ReplayCheck replayCheck() {
+    return replayCheck;
   }
 
   /** Describes the present step. */
@@ -292,7 +299,8 @@ public final class StateMachineRecovery<C, Q, R> {
     restoring = true;
     failed = null;
     RecoveredStateMachine.Outcome<C, Q, R> outcome =
-        RecoveredStateMachine.of(blueprint, tenancy, durable, snapshots, start::restored);
+        RecoveredStateMachine.of(
+            blueprint, tenancy, durable, snapshots, start::restored, replayCheck);
     if (outcome.start().position().index() < durable.base().position().index()) {
       logger.error(
           "{} has no snapshot that can be used in {}, but its log begins only after {}: the state"

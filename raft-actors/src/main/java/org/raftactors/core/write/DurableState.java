@@ -1,5 +1,6 @@
 package org.raftactors.core.write;
 
+import java.util.Objects;
 import org.raftactors.core.invariant.Invariant;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -23,6 +24,7 @@ import org.raftactors.core.membership.Configurations;
  * @param writtenBytes payload bytes of all events so far
  * @param firstHostedIndex a base below it has no hosted state; 0 if no base of this log has any
  * @param lastHostedIndex no hosted entry of the log is above it; 0 if the log has none
+ * @param writeMark the last mark that an event had
  */
 public record DurableState(
     HardState hardState,
@@ -34,7 +36,8 @@ public record DurableState(
     long lastTimestampMillis,
     long writtenBytes,
     long firstHostedIndex,
-    long lastHostedIndex) {
+    long lastHostedIndex,
+    WriteMark writeMark) {
 
   /**
    * The state before the first event. Of a partition that begins with the state of another one, the
@@ -55,7 +58,8 @@ public record DurableState(
         0,
         0,
         0,
-        0);
+        0,
+        WriteMark.NONE);
   }
 
   /**
@@ -126,7 +130,8 @@ public record DurableState(
         timestamp,
         bytes,
         firstHosted,
-        lastHosted);
+        lastHosted,
+        Objects.requireNonNullElse(event.writeMark(), writeMark));
   }
 
   /**
@@ -162,7 +167,8 @@ public record DurableState(
         lastTimestampMillis,
         writtenBytes,
         firstHostedIndex,
-        lastHostedIndex > index ? lastHostedIndex : 0);
+        lastHostedIndex > index ? lastHostedIndex : 0,
+        writeMark);
   }
 
   private void checkSuccession(Written event) {

@@ -1,6 +1,7 @@
 package org.raftactors.core.write;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.RaftLog;
@@ -20,6 +21,7 @@ import org.raftactors.core.membership.Configuration;
  * @param ended true if the replica has left the partition for good: then it says nothing else, and
  *     whatever stands before it is of no meaning any more
  * @param hostedBase true if the state at the base may include hosted entries
+ * @param writeMark replaces the mark of the earlier events, or null to keep that mark
  */
 public record Written(
     HardState hardState,
@@ -28,7 +30,8 @@ public record Written(
     List<LogEntry> entries,
     long commitHint,
     boolean ended,
-    boolean hostedBase) {
+    boolean hostedBase,
+    @Nullable WriteMark writeMark) {
 
   /** The last event of a replica that has left: its id must never vote again. */
   public static final Written END =
@@ -39,7 +42,8 @@ public record Written(
           List.of(),
           0,
           true,
-          false);
+          false,
+          null);
 
   /**
    * An event of a replica that lives.
@@ -56,12 +60,17 @@ public record Written(
       LogPosition previous,
       List<LogEntry> entries,
       long commitHint) {
-    this(hardState, base, previous, entries, commitHint, false, false);
+    this(hardState, base, previous, entries, commitHint, false, false, null);
   }
 
   /** {@return the same on a base that may include hosted entries} */
   public Written onHostedBase() {
-    return new Written(hardState, base, previous, entries, commitHint, ended, true);
+    return new Written(hardState, base, previous, entries, commitHint, ended, true, writeMark);
+  }
+
+  /** {@return the same with a mark} */
+  public Written with(WriteMark mark) {
+    return new Written(hardState, base, previous, entries, commitHint, ended, hostedBase, mark);
   }
 
   /**

@@ -52,8 +52,10 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.HardState;
+import org.raftactors.core.write.WriteMark;
 import org.raftactors.core.write.Written;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.settings.Determinism;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotInfo;
@@ -125,7 +127,13 @@ class HostSnapshotsTest {
 
   private RecoveredStateMachine.Outcome<String, String, String> outcome(
       ReplicaBlueprint<String, String, String> blueprint, DurableState durable) {
-    return RecoveredStateMachine.of(blueprint, tenancy(blueprint), durable, snapshots, bytes -> {});
+    return RecoveredStateMachine.of(
+        blueprint,
+        tenancy(blueprint),
+        durable,
+        snapshots,
+        bytes -> {},
+        new ReplayCheck(WriteMark.NONE, Determinism.STANDARD));
   }
 
   private ActorRef<HostMessage> host(
@@ -137,7 +145,11 @@ class HostSnapshotsTest {
                 start,
                 unanswered.progress(),
                 shell.ref(),
-                new StateMachineHost.Surroundings(() -> false, size -> {}, stored -> {})));
+                new StateMachineHost.Surroundings(
+                    () -> false,
+                    size -> {},
+                    stored -> {},
+                    new ReplayCheck(WriteMark.NONE, Determinism.STANDARD))));
     if (policy != null) {
       host.tell(new HostMessage.Attach(taker.ref(), policy));
     }

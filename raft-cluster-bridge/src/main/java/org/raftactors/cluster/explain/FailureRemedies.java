@@ -30,6 +30,12 @@ final class FailureRemedies {
               "Keep its files. Deploy a state machine that can apply the command, and restart the"
                   + " node."
                   + EVERYWHERE),
+          new Remedy(
+              "has replayed its log",
+              "Keep its files. Start the version of the state machine that ran before, wait until"
+                  + " it serves, and stop all nodes cleanly before you upgrade. To accept another"
+                  + " outcome of confirmed commands instead, start once with"
+                  + " raft-actors.determinism.mode = accept."),
           new Remedy("cannot split at entry", RESHAPE),
           new Remedy("cannot merge at entry", RESHAPE),
           new Remedy(

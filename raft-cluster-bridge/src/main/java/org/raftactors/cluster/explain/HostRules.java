@@ -104,7 +104,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               "Keep the files, and look at the command in that entry. The state machine is not"
                   + " deterministic, or the nodes run different versions of it. Correct that. The"
                   + " cluster replaces an outvoted replica after raft-actors.node.repair-after."
-                  + " Without a majority for one state, all replicas go on: stop the clients, take"
+                  + " Without a majority for one state, stop the clients, take"
                   + " a backup, and restore it on all nodes."
                   + " Afterwards, a restart of this node ends this finding.");
     } else if (life.stateDifferences() > 0) {

@@ -35,6 +35,7 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.settings.Determinism;
 import org.slf4j.event.Level;
 
 /**
@@ -98,6 +99,9 @@ final class Upkeep {
     this.courier =
         context.spawn(MapCourier.create(setup.state(), setup.addresses()), MapCourier.NAME);
     setup.state().releases().gate().connect(setup.state()::map, setup.changes()::change);
+    if (Determinism.of(context.getSystem()) == Determinism.STRICT) { // for the check of replays
+      setup.state().releases().gate().dataNeeds(ClusterMap.FOURTH_RELEASE_LEVEL);
+    }
     context.spawn(NameWatch.create(() -> setup.addresses().nodes(setup.state().map())), "names");
   }
 

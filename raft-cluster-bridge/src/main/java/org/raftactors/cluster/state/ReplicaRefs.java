@@ -185,6 +185,11 @@ public final class ReplicaRefs {
     }
 
     @Override
+    public boolean admitsFourthReleaseFormats() {
+      return state.routingMap().level() >= ClusterMap.FOURTH_RELEASE_LEVEL;
+    }
+
+    @Override
     public boolean beganWithHostedState() {
       return state.releases().gate().wasRestoredHosted(partition);
     }

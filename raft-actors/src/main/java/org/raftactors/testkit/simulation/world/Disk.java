@@ -266,7 +266,8 @@ final class Disk {
               state.lastTimestampMillis(),
               state.writtenBytes(),
               state.firstHostedIndex(),
-              state.lastHostedIndex());
+              state.lastHostedIndex(),
+              state.writeMark());
     }
   }
 

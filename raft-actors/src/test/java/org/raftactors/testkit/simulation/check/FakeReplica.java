@@ -17,6 +17,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.PendingWrite;
+import org.raftactors.core.write.WriteMark;
 
 /** A real core whose disk may hold something else than the core was told. */
 final class FakeReplica implements ReplicaView {
@@ -69,7 +70,8 @@ final class FakeReplica implements ReplicaView {
             0,
             0,
             0,
-            0);
+            0,
+            WriteMark.NONE);
     return new RaftCore(SETTINGS, id, state, log, 0, new SplittableRandom(1), now);
   }
 

@@ -67,6 +67,12 @@ public final class StateDisk {
     return free < Room.RESERVE / 2 ? MemoryDisk.Space.SHORT : MemoryDisk.Space.ENOUGH;
   }
 
+  /** Kills the process, and loses all rows that the store has not flushed. */
+  public void killBeforeFlush() {
+    disk.crash(0);
+    machine.kill();
+  }
+
   public void wipe() {
     disk.wipe();
     crashes.forget();
