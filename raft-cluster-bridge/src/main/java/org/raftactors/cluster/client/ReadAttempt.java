@@ -1,6 +1,8 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -99,9 +101,11 @@ final class ReadAttempt {
         listening != null
             ? LISTENS * unit
             : Math.min(left, (link == null ? LISTENS : LISTENS_IN_A_CROWD) * unit);
+    // Pekko keeps the way until the ask ends, and the way must not keep the read and its result.
+    AtomicReference<@Nullable Reader> once = new AtomicReference<>(of);
     DirectAsk.<RaftPartition.Command, Object>ask(
         replica,
-        of::send,
+        message -> Objects.requireNonNull(once.getAndSet(null)).send(message),
         of::message,
         Duration.ofNanos(wait),
         environment,
