@@ -96,8 +96,7 @@ final class HostedPipeline {
   void add(HostedCall call, Request<HostedCall> request, long now) {
     if (calls.isEmpty()) {
       load.restart(now);
-    } else if (!request.isInDoubt()
-        && load.refuses(calls.size(), now + patience(call.deadline - now), now)) {
+    } else if (!request.isInDoubt() && wouldWaitTooLong(patience(call.deadline - now), now)) {
       overloadedAt = now;
       calls.refuse(call, load.retryAfter(calls.size(), now));
       return;
@@ -107,6 +106,14 @@ final class HostedPipeline {
     }
     call.halfTime = now + (call.deadline - now) / 2;
     calls.add(call, request);
+  }
+
+  /**
+   * A leader also answers {@code OVERLOADED} to a copy that it has already, or whose predecessor it
+   * lacks. Both happen when leaders change, so that answer alone does not show an overload.
+   */
+  private boolean wouldWaitTooLong(long patience, long now) {
+    return load.isMeasured(patience, now) && load.refuses(calls.size(), now + patience, now);
   }
 
   /**

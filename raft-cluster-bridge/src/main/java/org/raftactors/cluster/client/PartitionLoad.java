@@ -15,7 +15,8 @@ import org.raftactors.core.DrainRate;
  * <p>The longest wait is half of the proposal's time, and an eighth once refusals have begun. An
  * exactly-once request needs most of its time for failovers, so its {@link HostedPipeline} counts
  * only a sixth of a time above 5 s, but at least 5 s. With the default deadline of 30 s, such a
- * request may queue for 2.5 s, or for 625 ms once refusals have begun.
+ * request may queue for 2.5 s, or for 625 ms once refusals have begun. No such request is refused
+ * before the queue {@link #isMeasured}.
  */
 final class PartitionLoad {
 
@@ -37,6 +38,8 @@ final class PartitionLoad {
   private boolean draining;
   private int committedSinceRefusal;
   private long sheddingUntil;
+  private long busySince;
+  private long committedWhileBusy;
 
   /** Proposals with more time than this are not refused because others are. */
   private long sheddingUpTo;
@@ -44,6 +47,8 @@ final class PartitionLoad {
   /** Lifts the limits, and leaves the time until now out of the rate: it was idle, or lost. */
   void restart(long now) {
     rate.filled(now);
+    busySince = now;
+    committedWhileBusy = 0;
     forget();
   }
 
@@ -63,6 +68,7 @@ final class PartitionLoad {
 
   void committed(long now) {
     rate.drained(1, now);
+    committedWhileBusy++;
     if (draining) {
       committedSinceRefusal++;
     } else {
@@ -92,6 +98,15 @@ final class PartitionLoad {
   /** Tells whether proposals wait because of the load. */
   boolean holdsBack(int inFlight) {
     return draining || room(inFlight) == 0;
+  }
+
+  /**
+   * Tells whether the queue has lasted and moved enough to judge a proposal with so much time.
+   * Until then the rate is that of lone proposals, which says little about a queue.
+   */
+  boolean isMeasured(long time, long now) {
+    return now - busySince
+        >= (committedWhileBusy < MIN_WINDOW ? SHARE : SHARE_WHILE_SHEDDING) * time;
   }
 
   /** Decides whether a new proposal is refused, behind so many that wait or are in flight. */

@@ -262,6 +262,23 @@ class HostedPipelineTest implements HostedEffects {
     assertThat(calls.size()).isEqualTo(open + 100);
   }
 
+  /** The slow calls stand for the first calls of a cold JVM. */
+  @Test
+  void burst_isNotRefused_forOneRefusalAfterSlowLoneCalls() {
+    openWith(1);
+    serve();
+    for (int i = 0; i < 4; i++) {
+      submit(1, 30_000);
+      pass(500);
+      serve();
+    }
+    submit(2, 30_000);
+    pass(700);
+    answer(0, entry -> refusal(RejectReason.OVERLOADED));
+    submit(118, 30_000);
+    assertThat(calls.size()).isEqualTo(120);
+  }
+
   @Test
   void bulkLoad_waits_whenItsDeadlineIsLong() {
     ArrayDeque<Runnable> queue = new ArrayDeque<>();
