@@ -25,17 +25,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Works in rounds. A round reads each ready socket once, runs waiting tasks for about a
- * millisecond, and then makes the writes that these steps have asked for. Without work, the loop
- * sleeps in its selector.
+ * millisecond, and then makes the writes and syncs that these steps have asked for. Without work,
+ * the loop sleeps in its selector.
  *
  * <p>Tasks that run code of the application wait in a queue of their own. While both queues have
  * tasks, each queue gets half of the time. So heartbeats do not wait for all state machines.
  *
- * <p>One thread owns the loop. Each read, task and write is a <i>turn</i>, and the owner can change
- * only during a turn. The thread whose turn returns and a thread that {@link #rescue} has started
- * both try to count the turn as ended. The winner owns the loop, and the loser ends. A new owner
- * leaves a socket alone until its hanging read has returned, so two threads are never in the same
- * reader. A replaced thread may still add tasks and writes, as any thread may.
+ * <p>One thread owns the loop. Each read, task, write and sync is a <i>turn</i>, and the owner can
+ * change only during a turn. The thread whose turn returns and a thread that {@link #rescue} has
+ * started both try to count the turn as ended. The winner owns the loop, and the loser ends. A new
+ * owner leaves a socket alone until its hanging read has returned, so two threads are never in the
+ * same reader. A replaced thread may still add tasks and writes, as any thread may.
  */
 final class Loop {
 
@@ -60,6 +60,7 @@ final class Loop {
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> applicationTasks = new ConcurrentLinkedQueue<>();
   private final Set<Runnable> writes = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> syncs = ConcurrentHashMap.newKeySet();
 
   /** The sockets that the next round reads, whatever the selector says. */
   private final Set<SelectionKey> due = ConcurrentHashMap.newKeySet();
@@ -128,7 +129,16 @@ final class Loop {
 
   /** Adds a write to the end of the round, unless it is there. Returns as {@link #offer} does. */
   boolean offerWrite(Runnable write) {
-    writes.add(write);
+    return offerOnce(writes, write);
+  }
+
+  /** Adds a sync after the round's writes, as {@link #offerWrite} adds a write. */
+  boolean offerSync(Runnable sync) {
+    return offerOnce(syncs, sync);
+  }
+
+  private boolean offerOnce(Set<Runnable> steps, Runnable step) {
+    steps.add(step);
     wake();
     return !stopped;
   }
@@ -215,7 +225,8 @@ final class Loop {
 
   private void run() {
     CURRENT.set(this);
-    while (runWrites()) { // first, because a replaced thread has left its round without them
+    // These come first, because a replaced thread has left its round without them.
+    while (runOnce(writes) && runOnce(syncs)) {
       if (stopped && !hasWork()) {
         end();
         return;
@@ -228,7 +239,11 @@ final class Loop {
   }
 
   private boolean hasWork() {
-    return !tasks.isEmpty() || !applicationTasks.isEmpty() || !writes.isEmpty();
+    return hasTasks() || !writes.isEmpty() || !syncs.isEmpty();
+  }
+
+  boolean hasTasks() {
+    return !tasks.isEmpty() || !applicationTasks.isEmpty();
   }
 
   private void select() {
@@ -335,11 +350,11 @@ final class Loop {
   }
 
   /** Returns false if another thread has taken the loop over. */
-  private boolean runWrites() {
-    for (Iterator<Runnable> each = writes.iterator(); each.hasNext(); ) {
-      Runnable write = each.next();
-      each.remove(); // first, so that a later request for the write is not lost
-      if (!runTurn(write)) {
+  private boolean runOnce(Set<Runnable> steps) {
+    for (Iterator<Runnable> each = steps.iterator(); each.hasNext(); ) {
+      Runnable step = each.next();
+      each.remove(); // first, so that a later request for the step is not lost
+      if (!runTurn(step)) {
         return false;
       }
     }

@@ -83,6 +83,24 @@ public final class Loops {
   }
 
   /**
+   * Runs a sync once at the end of the caller's round, after the round's writes to sockets. The
+   * other nodes therefore work on the round's messages during the sync.
+   *
+   * @param sync is thread-safe, and should block only if {@link #hasTimeToSync} says so
+   * @return false if the sync will not run, because the caller is on no running loop
+   */
+  public static boolean syncAfterRound(Runnable sync) {
+    Loop own = Loop.current();
+    return own != null && own.offerSync(sync);
+  }
+
+  /** Tells whether no task waits for the caller's loop, and the loop survives a hanging sync. */
+  public static boolean hasTimeToSync() {
+    Loop own = Loop.current();
+    return own != null && !own.hasTasks() && !own.isOutOfThreads();
+  }
+
+  /**
    * Runs a task on a loop.
    *
    * @param hash chooses the loop if the caller is on none of these loops

@@ -185,6 +185,46 @@ class LoopsTest {
   }
 
   @Test
+  void sync_runsOnceAndKnowsOfWaitingTasks_afterTheWrites() throws IOException {
+    Loops loops = start(1);
+    List<String> steps = new CopyOnWriteArrayList<>();
+    Runnable sync = () -> steps.add("sync, with time: " + Loops.hasTimeToSync());
+    assertThat(Loops.syncAfterRound(sync)).as("outside a loop").isFalse();
+    Runnable secondRound = () -> steps.add("asked again: " + Loops.syncAfterRound(sync));
+    loops.execute(
+        0,
+        () -> {
+          steps.add("asked: " + Loops.syncAfterRound(sync));
+          assertThat(Loops.syncAfterRound(sync)).isTrue();
+          Loops.writeAfterRound(
+              () -> {
+                steps.add("write");
+                loops.execute(0, secondRound);
+              });
+        });
+    until(() -> steps.size() >= 5);
+    assertThat(steps)
+        .containsExactly(
+            "asked: true",
+            "write",
+            "sync, with time: false",
+            "asked again: true",
+            "sync, with time: true");
+  }
+
+  @Test
+  void hangingSync_leavesItsLoopToANewThread() throws IOException {
+    Loops loops = start(1);
+    CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    Runnable sync = () -> assertThat(begun.complete(true) && gate.join()).isTrue();
+    loops.execute(0, () -> assertThat(Loops.syncAfterRound(sync)).isTrue());
+    begun.join();
+
+    assertThat(looksTwice(loops)).isTrue();
+    assertThat(run(loops, 0)).succeedsWithin(CEILING);
+  }
+
+  @Test
   void busyMailboxAndBusySocket_starveNobody() throws IOException {
     Loops loops = start(1);
     Socket busy = new Socket(loops, SocketReader.Next.AT_ONCE);

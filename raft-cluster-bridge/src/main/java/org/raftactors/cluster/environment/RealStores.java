@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.raftactors.loop.Loops;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -22,7 +23,9 @@ final class RealStores implements NodeStores {
 
   @Override
   public RocksDbStore open(ClassicActorSystemProvider system, String configPath) {
-    return RocksDbStores.get(system).open(configPath);
+    RocksDbStores stores = RocksDbStores.get(system);
+    stores.writeOnLoops(configPath, Loops::syncAfterRound, Loops::hasTimeToSync);
+    return stores.open(configPath);
   }
 
   @Override

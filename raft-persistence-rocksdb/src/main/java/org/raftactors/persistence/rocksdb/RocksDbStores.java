@@ -1,6 +1,9 @@
 package org.raftactors.persistence.rocksdb;
 
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.persistence.rocksdb.internal.StoreRegistry;
 
 /**
@@ -74,5 +77,19 @@ public final class RocksDbStores {
    */
   public RocksDbStore open(String configPath) {
     return registry.engine(configPath).awaitOpen();
+  }
+
+  /**
+   * Lets event loops write and sync their own events while the disk is fast. Not API.
+   *
+   * @param configPath configuration path of the store's settings
+   * @param afterRound runs a task once at the end of the round of the caller's loop, or returns
+   *     false if the caller is on no running loop; the task may hang in the disk
+   * @param isIdle tells whether the caller's loop has time for a sync
+   */
+  @InternalApi
+  public void writeOnLoops(
+      String configPath, Predicate<Runnable> afterRound, BooleanSupplier isIdle) {
+    registry.engine(configPath).writeOnLoops(afterRound, isIdle);
   }
 }

@@ -10,7 +10,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -59,6 +61,7 @@ public final class StoreEngine implements RocksDbStore, OpenDirectories.Holder {
   private final DamageWatches watches = new DamageWatches();
   private final CoordinatedShutdown shutdown;
   private final Thread writer;
+  private final LoopWrites loops;
 
   private volatile BatchCommitter committer = BatchCommitter::writeAndSync;
   private volatile @Nullable Database database;
@@ -84,7 +87,9 @@ public final class StoreEngine implements RocksDbStore, OpenDirectories.Holder {
     this.queue = new StoreQueue(settings.maxQueuedWrites(), settings.maxQueuedBytes());
     this.freeSpace = new FreeSpace(settings);
     this.reclaimer = new SpaceReclaimer(settings, counters);
-    this.writer = new Thread(new StoreWriter(this), "rocksdb-writer-" + settings.directory());
+    StoreWriter rounds = new StoreWriter(this);
+    this.loops = rounds.loops();
+    this.writer = new Thread(rounds, "rocksdb-writer-" + settings.directory());
     // All that counts is synced before it is acknowledged: the thread need not keep the process
     // alive.
     writer.setDaemon(true);
@@ -134,8 +139,15 @@ public final class StoreEngine implements RocksDbStore, OpenDirectories.Holder {
     } else if (closed) {
       // The writer may have gone before it saw the task. Failing it twice does no harm.
       task.fail(StoreErrors.closed(settings.directory()));
+    } else {
+      loops.queued(task);
     }
     return task.future();
+  }
+
+  /** See {@code RocksDbStores.writeOnLoops}. */
+  public void writeOnLoops(Predicate<Runnable> afterRound, BooleanSupplier isIdle) {
+    loops.use(afterRound, isIdle);
   }
 
   /** Runs a bounded read on the caller's thread, which should be one of {@link #readDispatcher}. */
@@ -380,6 +392,10 @@ public final class StoreEngine implements RocksDbStore, OpenDirectories.Holder {
 
   StoreCounters storeCounters() {
     return counters;
+  }
+
+  LoopWrites loops() {
+    return loops;
   }
 
   BatchCommitter committer() {

@@ -1,19 +1,22 @@
 package org.raftactors.persistence.rocksdb.internal;
 
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations that wait for the writer thread. A persistent actor waits for its write before it
- * makes the next: the number of actors bounds such tasks, and they are taken in any case, since a
- * refusal would stop the actor. Of the others, which nobody holds back, only so many are taken.
+ * Operations that wait for the writer. A persistent actor waits for its write before it makes the
+ * next: the number of actors bounds such tasks, and they are taken in any case, since a refusal
+ * would stop the actor. Of the others, which nobody holds back, only so many are taken.
  */
 final class StoreQueue {
 
-  private final LinkedBlockingQueue<StoreTask<?>> tasks = new LinkedBlockingQueue<>();
+  private final Queue<StoreTask<?>> tasks = new ConcurrentLinkedQueue<>();
+  private final Semaphore wakeUps = new Semaphore(0);
   private final AtomicInteger count = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicInteger limitedCount = new AtomicInteger();
@@ -26,7 +29,7 @@ final class StoreQueue {
     this.maxBytes = maxBytes;
   }
 
-  /** Takes a task unless it is one too many of those that are limited. */
+  /** Takes a task unless it is one too many of those that are limited. Wakes no thread. */
   boolean offer(StoreTask<?> task) {
     if (task.limited()) {
       if (limitedCount.incrementAndGet() > maxCount) {
@@ -43,13 +46,14 @@ final class StoreQueue {
     return true;
   }
 
-  /** Takes a task that the store itself needs done. */
+  /** Takes a task that the store itself needs done, and wakes the store's thread. */
   void force(StoreTask<?> task) {
     if (task.limited()) {
       limitedCount.incrementAndGet();
       limitedBytes.addAndGet(task.bytes());
     }
     add(task);
+    wake();
   }
 
   private void add(StoreTask<?> task) {
@@ -63,9 +67,26 @@ final class StoreQueue {
     return task == null ? null : taken(task);
   }
 
-  @Nullable StoreTask<?> poll(long nanos) throws InterruptedException {
-    StoreTask<?> task = tasks.poll(nanos, TimeUnit.NANOSECONDS);
-    return task == null ? null : taken(task);
+  boolean isEmpty() {
+    return tasks.isEmpty();
+  }
+
+  /** Ends the present or the next {@link #await}. */
+  void wake() {
+    if (!isWoken()) {
+      wakeUps.release();
+    }
+  }
+
+  boolean isWoken() {
+    return wakeUps.availablePermits() > 0;
+  }
+
+  /** Lets the store's thread wait for {@link #wake}, unless a task is queued already. */
+  void await(long nanos) throws InterruptedException {
+    if (!tasks.isEmpty() || wakeUps.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
+      wakeUps.drainPermits();
+    }
   }
 
   long queuedTasks() {

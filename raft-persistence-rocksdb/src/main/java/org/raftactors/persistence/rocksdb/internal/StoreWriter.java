@@ -3,6 +3,7 @@ package org.raftactors.persistence.rocksdb.internal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
@@ -11,8 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that writes to a store: gathers what is queued into one batch and one sync,
- * answers after it, and opens and closes the database.
+ * Gathers what is queued into one batch and one sync, and answers after it. The <i>writer
+ * thread</i> is the thread that holds this writer's lock. That is the store's own thread, or for
+ * one round an event loop that {@link LoopWrites} has chosen. Only the store's own thread waits for
+ * tasks and opens the database.
  *
  * <p>A failed write or sync fails everything in the batch and in the queue. The database is then
  * closed and opened again, because after a failed sync only its recovery tells what is on disk;
@@ -29,6 +32,11 @@ final class StoreWriter implements Runnable {
   private final StoreSettings settings;
   private final StoreQueue queue;
   private final StoreCounters counters;
+  private final LoopWrites loops;
+
+  /** Guards all fields below. */
+  private final ReentrantLock lock = new ReentrantLock();
+
   private final List<StoreTask<?>> batch = new ArrayList<>();
 
   /** Those who wait for the next opening; it is then not put off. */
@@ -57,10 +65,24 @@ final class StoreWriter implements Runnable {
     this.settings = engine.settings();
     this.queue = engine.queue();
     this.counters = engine.storeCounters();
+    this.loops = new LoopWrites(queue, this::tryRound);
+  }
+
+  LoopWrites loops() {
+    return loops;
   }
 
   @Override
   public void run() {
+    lock.lock();
+    try {
+      work();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void work() {
     try {
       tryOpen();
       while (!stopping) {
@@ -84,29 +106,56 @@ final class StoreWriter implements Runnable {
   }
 
   private void writeNextBatch(WriterSession current) throws InterruptedException {
-    FreeSpace freeSpace = engine.freeSpace();
-    long due = Math.min(current.nanosUntilMark(), freeSpace.nanosUntilDue());
-    StoreTask<?> task = queue.poll(Math.min(due, StoreCounters.DISK_INTERVAL_NANOS));
-    if (batch.size() > 1) { // the last one: several actors are busy
-      letOthersAdd();
+    long due = Math.min(current.nanosUntilMark(), engine.freeSpace().nanosUntilDue());
+    boolean severalAreBusy = batch.size() > 1;
+    lock.unlock();
+    try {
+      queue.await(Math.min(due, StoreCounters.DISK_INTERVAL_NANOS));
+      if (severalAreBusy && !loops.isInUse()) {
+        letOthersAdd();
+      }
+    } finally {
+      lock.lock();
     }
-    round(current, task);
+    if (session != null && !stopping) { // A loop's round may have changed both.
+      round(session);
+    }
   }
 
-  /**
-   * Takes a batch from the queue, writes, syncs and indexes it, and answers its tasks. It does not
-   * wait for tasks, and depends on no particular thread, but only one thread at a time may call it.
-   *
-   * @param first the task that was already taken from the queue, if any
-   */
-  private void round(WriterSession current, @Nullable StoreTask<?> first) {
-    StoreTask<?> task = first;
+  /** Runs a round on the caller's thread. Returns false if the store's thread has work left. */
+  private boolean tryRound() {
+    if (!lock.tryLock()) {
+      return false;
+    }
+    try {
+      WriterSession current = session;
+      if (current == null || stopping) {
+        return false;
+      }
+      long untilMark = current.nanosUntilMark();
+      round(current);
+      return session != null
+          && !stopping
+          && queue.isEmpty()
+          && (untilMark != Long.MAX_VALUE || current.nanosUntilMark() == Long.MAX_VALUE);
+    } catch (RuntimeException | Error e) { // The loop would go on, and leave the batch unanswered.
+      failAndClose(e);
+      return false;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Takes a batch from the queue, writes, syncs and indexes it, and answers its tasks. */
+  private void round(WriterSession current) {
+    long began = System.nanoTime();
+    batch.clear();
     FreeSpace freeSpace = engine.freeSpace();
     freeSpace.check();
     current.database().gradualDeletion().follow(freeSpace.pressure());
     long bytes = 0;
-    batch.clear();
     try {
+      StoreTask<?> task = queue.poll();
       while (task != null) {
         if (task instanceof StopRequest) {
           stopping = true;
@@ -128,6 +177,9 @@ final class StoreWriter implements Runnable {
       // An Error, too: a writer that died silently would leave every persistent actor waiting.
       failAndClose(e);
       return;
+    }
+    if (bytes > 0) {
+      loops.took(System.nanoTime() - began);
     }
     freeSpace.written(bytes);
     current.count(counters);
@@ -241,11 +293,14 @@ final class StoreWriter implements Runnable {
     long start = System.nanoTime();
     while (openRequests.isEmpty() && !stopping) {
       long left = triesAgain ? backoffNanos - (System.nanoTime() - start) : Long.MAX_VALUE;
-      StoreTask<?> task = left <= 0 ? null : queue.poll(left);
-      if (task == null) {
+      if (left <= 0) {
         break;
       }
-      failUnlessOpening(task, engine.whyNotOpen());
+      queue.await(left);
+      StoreTask<?> task = queue.poll();
+      if (task != null) {
+        failUnlessOpening(task, engine.whyNotOpen());
+      }
     }
     if (!stopping) {
       tryOpen();

@@ -5,7 +5,8 @@
  *   <li><b>Entry points</b>, one for each plugin: {@code JournalOperations}, {@code
  *       SnapshotOperations}, {@code QueryOperations}, {@code CleanupOperations}.
  *   <li><b>Engine</b>: {@code StoreEngine} opens, closes and reads; {@code StoreWriter} writes the
- *       tasks of {@code StoreQueue} in batches, each in a {@code WriterSession}.
+ *       tasks of {@code StoreQueue} in batches, each in a {@code WriterSession}, on the thread that
+ *       {@code LoopWrites} chooses.
  *   <li><b>Opening</b>: {@code Database}, and before it {@code DirectoryCheck}, {@code LogCheck}
  *       and {@code MarkCheck}, which find what a crash left or a disk lost.
  *   <li><b>Segments</b>: {@code Segments} opens them after a {@code SegmentScan}; {@code

@@ -16,9 +16,9 @@ import scala.concurrent.Future;
 
 /**
  * The journal plugin, {@code raft-actors.persistence.rocksdb.journal}. States: none of its own. An
- * event is durable when its write is answered with success; one writer thread per store gathers the
- * writes of all persistent actors into one batch and one sync. A crash leaves each atomic write
- * whole or not at all, and every answered one.
+ * event is durable when its write is answered with success; the store's writer gathers the writes
+ * of all persistent actors into one batch and one sync. A crash leaves each atomic write whole or
+ * not at all, and every answered one.
  *
  * <p><b>One writer per persistence id.</b> Writes, the question for the highest sequence number
  * that begins a recovery, and deletions take effect in the order in which this actor received them.
