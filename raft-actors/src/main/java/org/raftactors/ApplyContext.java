@@ -141,8 +141,9 @@ public interface ApplyContext {
    * raft_state_differences_total}. A replica stops only if a majority of the voters agrees on
    * another digest. It stays stopped, also after a restart, until the cluster replaces it.
    *
-   * <p>From format level 5 on, a replica also stores the digest with its log, and stops if a replay
-   * after a start leads to another digest. So the hash of a command must never change.
+   * <p>From format level 5 on, a replica also stores the digest with its log, and compares a replay
+   * after a start with it. A difference raises the same alarm, or stops the replica if {@code
+   * raft-actors.determinism.mode} is {@code strict}. So the hash of a command must never change.
    *
    * @param hash a 64-bit hash of the command's changes
    */

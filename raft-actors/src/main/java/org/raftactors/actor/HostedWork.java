@@ -84,11 +84,19 @@ final class HostedWork {
     return true;
   }
 
-  /** Called after each input of the core, before its effects are executed. */
-  void stepEnded(long now) {
+  /**
+   * Called after each input of the core, before its effects are executed.
+   *
+   * @param holdsTimers true if no timer may fire now
+   */
+  void stepEnded(boolean holdsTimers, long now) {
     intake.stepEnded(now);
     HostedProgress progress = progress();
-    timers.advance(progress.nextDueMillis(), now);
+    if (holdsTimers) {
+      timers.stop();
+    } else {
+      timers.advance(progress.nextDueMillis(), now);
+    }
     monitor.unreadableTimers(progress.timersAside());
     quiet.advance(progress(), now);
     if ((commits.areWaiting() || admission.areWaiting()) && core.role() != Role.LEADER) {

@@ -396,7 +396,7 @@ final class RunningReplica<C, Q, R> {
     boolean serviceIsNews = writeChecks.guardStart(now);
     firstElection.stepEnded(now);
     proposalIntake.stepEnded(core, now);
-    hosted.stepEnded(now);
+    hosted.stepEnded(writeChecks.holdsWrites(), now);
     effects.execute(now);
     writeChecks.stepEnded(now);
     logReaders.wake();

@@ -122,7 +122,7 @@ final class TimerFiring {
     }
   }
 
-  /** Drops the round: there is no timer, this replica does not lead, or it is sealed. */
+  /** Drops the round: there is no timer, this replica does not lead, or it must not write. */
   void stop() {
     if (timerFor != NEVER) {
       ticked();

@@ -11,7 +11,9 @@ import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
 import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.HostMessage;
 import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.ReplayCheck;
 import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.actor.machine.WriteHistory;
 import org.raftactors.core.RaftCore;
@@ -44,7 +46,7 @@ final class WriteChecks implements WriteComparison.Shell {
   private final RaftCore core;
   private final Peers peers;
   private final WriteMarks marks;
-  private final boolean strict;
+  private final ReplayCheck replay;
   private @Nullable WriteComparison comparison;
 
   /** Null unless a majority may still outvote the state with which this replica has started. */
@@ -54,6 +56,7 @@ final class WriteChecks implements WriteComparison.Shell {
   private Cancellable timer = Cancellable.alreadyCancelled();
   private long checkAt;
   private boolean wasAsleep;
+  private boolean wasHolding;
   private boolean stopped;
 
   WriteChecks(
@@ -69,18 +72,22 @@ final class WriteChecks implements WriteComparison.Shell {
     this.marks =
         new WriteMarks(
             context, incarnation.blueprint(), core, durable.writeMark(), this::lacksMajority);
-    this.strict = Determinism.of(context.getSystem()) == Determinism.STRICT;
+    this.replay = new ReplayCheck(durable.writeMark(), Determinism.of(context.getSystem()));
   }
 
   private boolean lacksMajority() {
     return comparison != null && comparison.lacksMajority();
   }
 
+  /** True while the replica must accept no write, fire no timer and send no message. */
+  boolean holdsWrites() {
+    return replay.isStrict() && lacksMajority();
+  }
+
   /** Rejects a proposal whose outcome no majority would have, and returns true then. */
   boolean rejects(RaftPartition.Command message, CoreAnswers answers) {
     boolean rejects =
-        strict
-            && lacksMajority()
+        holdsWrites()
             && core.role() == Role.LEADER
             && (message instanceof Propose
                 || message instanceof ProposeBatch
@@ -101,7 +108,7 @@ final class WriteChecks implements WriteComparison.Shell {
   /** Handles a message of the host or the timer. Returns false for any other message. */
   boolean receive(RaftPartition.Command message, long now) {
     if (message instanceof ShellMessage.Wrote wrote) {
-      if (!stopped) {
+      if (!stopped && !replay.distrusts(wrote.index())) { // An unchecked replay must not vote.
         comparison(now).applied(wrote);
         marks.applied(wrote, now);
         wasAsleep = false; // a replica may apply its last entries while it sleeps
@@ -109,6 +116,13 @@ final class WriteChecks implements WriteComparison.Shell {
           check(comparison(now), now);
         }
       }
+    } else if (message instanceof ShellMessage.ReplayDiffers differs) {
+      alarm(
+          differs.description(),
+          "The code of apply has changed, or is not deterministic. The replica goes on, so"
+              + " confirmed commands may have another outcome now. Check the state, and put new"
+              + " behaviour only into new commands. With raft-actors.determinism.mode = strict,"
+              + " the replica would have stopped");
     } else if (message instanceof ShellMessage.ComparisonEnded) {
       comparison(now).timeIsUp(core.asleep() != null);
     } else if (message instanceof ShellMessage.MarkIsDue) {
@@ -186,6 +200,10 @@ final class WriteChecks implements WriteComparison.Shell {
     if (present == null) {
       return;
     }
+    if (wasHolding != holdsWrites()) {
+      wasHolding = !wasHolding;
+      incarnation.host().tell(new HostMessage.Disputed(wasHolding));
+    }
     boolean asleep = core.asleep() != null;
     boolean fellAsleep = asleep && !wasAsleep;
     wasAsleep = asleep;
@@ -246,21 +264,20 @@ final class WriteChecks implements WriteComparison.Shell {
 
   @Override
   public void alarm(String text) {
+    alarm(
+        text,
+        "The state machine is not deterministic, or the nodes run different versions of"
+            + " it. A replica stops only if a majority agrees on other writes. Otherwise the"
+            + " replicas may give different answers, the partition rejects writes if"
+            + " raft-actors.determinism.mode is strict, and corrected code does not undo"
+            + " the difference. In that case, correct the code, stop the clients, take a backup"
+            + " and restore it on all nodes, which gives them the state of one replica");
+  }
+
+  private void alarm(String text, String advice) {
     String label = incarnation.blueprint().label();
     WriteAlarms.get(context.getSystem()).writesDiffer(label + " " + text);
     AlarmCounters.get(context.getSystem()).stateDiffers();
-    incarnation
-        .monitor()
-        .failures()
-        .about(text)
-        .error(
-            "{} {} The state machine is not deterministic, or the nodes run different versions of"
-                + " it. A replica stops only if a majority agrees on other writes. Otherwise the"
-                + " replicas may give different answers, the partition rejects writes if"
-                + " raft-actors.determinism.mode is strict, and corrected code does not undo"
-                + " the difference. In that case, correct the code, stop the clients, take a backup"
-                + " and restore it on all nodes, which gives them the state of one replica",
-            label,
-            text);
+    incarnation.monitor().failures().about(text).error("{} {} {}", label, text, advice);
   }
 }

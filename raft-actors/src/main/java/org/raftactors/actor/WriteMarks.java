@@ -98,9 +98,9 @@ final class WriteMarks {
 
   void timeIsUp(long now) {
     stop();
-    if (now - lastEventAt < period / 2) {
+    if (now - lastEventAt < period / 2 || !blueprint.logStore().hasRoom(context.getSystem())) {
       watch(now);
-    } else if (due() != null && blueprint.logStore().hasRoom(context.getSystem())) {
+    } else if (due() != null) {
       core.writeAgain();
     }
   }

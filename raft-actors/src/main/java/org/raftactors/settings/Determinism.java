@@ -7,17 +7,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /** The values of {@code raft-actors.determinism.mode}, which {@code reference.conf} describes. */
 public enum Determinism {
   STRICT,
-  STANDARD,
-  ACCEPT;
+  STANDARD;
 
   /** Reads the setting, or throws an exception that names it. */
   public static Determinism of(ActorSystem<?> system) {
     String mode =
         SettingsReader.ofExtension(system.settings().config(), "raft-actors.determinism")
-            .text(
-                "mode",
-                List.of("strict", "standard", "accept")::contains,
-                "strict, standard or accept");
+            .text("mode", List.of("strict", "standard")::contains, "strict or standard");
     return valueOf(mode.toUpperCase(Locale.ROOT));
   }
 }

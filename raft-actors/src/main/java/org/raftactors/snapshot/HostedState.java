@@ -147,7 +147,7 @@ public final class HostedState {
   /** Returns what a state machine with storage of its own keeps. It shares the refused entries. */
   public StoredDigest toStore(LogEntry last, OptionalLong entries) {
     return new StoredDigest(
-        last.term(), entries, writes, refused, OptionalLong.of(EntryMark.of(last)));
+        last.term(), entries, writes, refused, OptionalLong.of(EntryMark.of(last)), 0);
   }
 
   /** Takes over the digest of a state machine that is ahead, before its entries are replayed. */

@@ -18,7 +18,7 @@ class StoredDigestTest {
     for (int i = 0; i < refusals; i++) {
       refused.add(6 + i, 7);
     }
-    return new StoredDigest(1, OptionalLong.of(2), WriteDigest.NONE, refused, mark).encode();
+    return new StoredDigest(1, OptionalLong.of(2), WriteDigest.NONE, refused, mark, 0).encode();
   }
 
   private static long mark(long index, long millis, int command) {
@@ -38,6 +38,17 @@ class StoredDigestTest {
           .isEqualTo(refusals < RefusedEntries.MAX_ENTRIES);
       assertThat(StoredDigest.decode(encoded(refusals, OptionalLong.empty())).mark()).isEmpty();
     }
+  }
+
+  @Test
+  void uncheckedDigest_fitsAndIsReadBack_whenItIsFull() {
+    StoredDigest full =
+        StoredDigest.decode(encoded(RefusedEntries.MAX_ENTRIES, OptionalLong.of(9)));
+    byte[] unchecked = full.checkedAt(77).encode();
+
+    assertThat(unchecked).hasSizeLessThanOrEqualTo(1024).startsWith(2);
+    assertThat(StoredDigest.decode(unchecked).uncheckedUntil()).isEqualTo(77);
+    assertThat(StoredDigest.decode(unchecked).checkedAt(0).encode()).isEqualTo(full.encode());
   }
 
   @Test

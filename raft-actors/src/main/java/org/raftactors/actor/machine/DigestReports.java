@@ -78,7 +78,7 @@ final class DigestReports {
   }
 
   /** Tells the shell what the batch has written. Returns the digest for the state machine. */
-  byte[] endBatch(LogEntry last, HostedState hosted) {
+  byte[] endBatch(LogEntry last, HostedState hosted, ReplayCheck replay) {
     if (count > 0) {
       long origin = hosted.writes().origin();
       shell.tell(new ShellMessage.Wrote(origin, last.index(), Arrays.copyOf(values, count), due));
@@ -86,6 +86,7 @@ final class DigestReports {
       count = 0;
     }
     due = false;
-    return ownStorage ? hosted.toStore(last, entries).encode() : NOTHING;
+    long uncheckedUntil = replay.distrusts(last.index()) ? replay.mark().index() : 0;
+    return ownStorage ? hosted.toStore(last, entries).checkedAt(uncheckedUntil).encode() : NOTHING;
   }
 }

@@ -125,6 +125,13 @@ public sealed interface HostMessage {
   }
 
   /**
+   * Hold the messages between keys back, or send them again.
+   *
+   * @param disputed true while no majority of the voters can have this state
+   */
+  record Disputed(boolean disputed) implements HostMessage {}
+
+  /**
    * From {@link HostTasks}: work on another thread has ended.
    *
    * @param next runs on the host's thread

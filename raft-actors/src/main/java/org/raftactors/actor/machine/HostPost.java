@@ -70,7 +70,7 @@ final class HostPost implements Relay.Host, Carrier {
   }
 
   /**
-   * Called after each batch.
+   * Called after each batch, and when a reason to hold the letters begins or ends.
    *
    * @param held true if the letters must wait, as for the successor of a sealed partition
    */

@@ -18,6 +18,10 @@ final class HostViews {
       new SnapshotTaker.NotTaken(
           new SnapshotPostponed("a partition that it has split off is not settled yet"));
 
+  /** The answer while a replay has not reached its {@link ReplayCheck}. */
+  static final SnapshotTaker.Command UNCHECKED =
+      new SnapshotTaker.NotTaken(new SnapshotPostponed("it is still replaying its log"));
+
   private final Tenancy tenancy;
   private final SnapshotSource source;
   private final UnansweredRequests.Progress progress;

@@ -24,6 +24,7 @@ import org.raftactors.snapshot.RestoreOutcome;
 import org.raftactors.snapshot.Restoring;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.Snapshots;
+import org.raftactors.snapshot.StoredDigest;
 import org.raftactors.snapshot.UnusableSnapshotException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,7 +131,7 @@ public record RecoveredStateMachine<C, Q, R>(
    * @param durable durable state of the log
    * @param snapshots of the replica
    * @param restored told of the bytes that were read of a snapshot, again and again
-   * @param replay finds a stored state that a differing replay has left
+   * @param replay finds a stored state that an unchecked replay has left
    * @throws StateMachineFailure if it claims more than the log holds, or cannot be made or restored
    * @throws org.raftactors.StorageFailure if the storage of the state machine fails
    * @throws UncheckedIOException if the store fails; a fresh start may do better
@@ -208,18 +209,18 @@ public record RecoveredStateMachine<C, Q, R>(
         base == 0 ? without : without.withoutState(), null, 0, null, outcome.damaged(), 0);
   }
 
-  /** Rebuilds a state that a differing replay has stored. */
+  /** Rebuilds a state that was stored by a replay which has not passed its check. */
   private RecoveredStateMachine<C, Q, R> checked(
       ReplayCheck replay, DurableState durable, Snapshots snapshots) {
-    if (!replay.refuses(blueprint.label(), position.index(), hosted.writes())) {
+    if (position.index() == 0 || !traits.rebuildable() || !replay.distrusts(position.index())) {
       return this;
-    } else if (traits.rebuildable() && canBeRebuilt(durable, snapshots)) {
-      RecoveredStateMachine<C, Q, R> fresh = discarded(durable, "comes from a differing replay");
-      if (fresh.position.index() == 0) {
-        return fresh;
-      }
     }
-    throw replay.failure(blueprint.label());
+    byte[] digest = ask(blueprint, stateMachine::durableDigest);
+    return digest.length > 0
+            && StoredDigest.decode(digest).uncheckedUntil() == replay.mark().index()
+            && canBeRebuilt(durable, snapshots)
+        ? discarded(durable, "comes from a replay that has not passed its check")
+        : this;
   }
 
   /** A restored state gets the results and refusals of its snapshot only with its next batch. */

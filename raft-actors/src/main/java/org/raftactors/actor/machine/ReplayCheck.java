@@ -2,8 +2,8 @@ package org.raftactors.actor.machine;
 
 import org.raftactors.core.write.WriteMark;
 import org.raftactors.settings.Determinism;
+import org.raftactors.snapshot.StoredDigest;
 import org.raftactors.snapshot.WriteDigest;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares a replay with what the same entries wrote before the start. If all replicas replay with
@@ -11,47 +11,56 @@ import org.slf4j.LoggerFactory;
  * The mark's entry is committed, so the replay reaches it without a leader. Until then, the state
  * answers no query, sends no message and becomes no snapshot.
  *
- * <p>A differing replay that fits into one batch leaves the stored state as it was. A longer replay
- * has stored wrong rows. It then also stores its last batch, so that the next start finds the
- * contradiction at the mark, and rebuilds the state.
+ * <p>In the mode {@code standard}, the replica reports a difference and goes on. It takes a
+ * snapshot then, so that no later start replays these entries again.
+ *
+ * <p>In the mode {@code strict}, the replica stops. A replay that fits into one batch leaves the
+ * stored state as it was. A longer replay stores rows that may be wrong, and says so in their
+ * {@link StoredDigest}. If it does not pass the mark, the next start rebuilds the state.
  *
  * @param mark the mark that the journal had at the start
  */
 public record ReplayCheck(WriteMark mark, Determinism mode) {
+
+  public boolean isStrict() {
+    return mode == Determinism.STRICT;
+  }
 
   /** Tells whether a state at this index has yet to reach the mark. */
   boolean isPendingAt(long index) {
     return index < mark.index();
   }
 
-  /** Tells whether the replica must not go on with the digest that it has after an entry. */
-  boolean refuses(String label, long index, WriteDigest writes) {
-    if (index != mark.index()
-        || writes.origin() != mark.origin()
-        || writes.value() == mark.value()) {
-      return false;
-    } else if (mode == Determinism.ACCEPT) {
-      LoggerFactory.getLogger(ReplayCheck.class)
-          .warn(
-              "{} goes on, because raft-actors.determinism.mode is accept. Confirmed commands may"
-                  + " have another outcome now, so check the state, and set the mode back",
-              describe(label));
-    }
-    return mode != Determinism.ACCEPT;
+  /** Tells whether a state at this index must be neither compared nor kept over a restart. */
+  public boolean distrusts(long index) {
+    return isStrict() && isPendingAt(index);
   }
 
-  private String describe(String label) {
-    return "%s has replayed its log up to entry %d with other writes than before its start, and"
-        .formatted(label, mark.index());
+  /** Tells whether the digest after an entry contradicts the mark. */
+  boolean differsAt(long index, WriteDigest writes) {
+    return index == mark.index()
+        && writes.origin() == mark.origin()
+        && writes.value() != mark.value();
+  }
+
+  /** Describes a difference, as the rest of a sentence about the replica. */
+  String describe() {
+    return "has replayed its log up to entry %d with other writes than before its start."
+        .formatted(mark.index());
   }
 
   StateMachineFailure failure(String label) {
     return new StateMachineFailure(
-        describe(label)
-            + " stops, because confirmed commands would get another outcome. The code of apply has"
-            + " changed, or is not deterministic. The log is intact. Start the earlier code, wait"
-            + " until it serves, stop all nodes cleanly, and only then upgrade. A state on the heap"
-            + " needs a snapshot before that stop. To accept the new outcome instead, start once"
-            + " with raft-actors.determinism.mode = accept");
+        label
+            + " "
+            + describe()
+            + " It stops, because confirmed commands would get another outcome. The code of apply"
+            + " has changed, or is not deterministic. The log is intact. Start the earlier code,"
+            + " and put the new behaviour into a new command. If a stored command must change,"
+            + " first stop the clients, and have the earlier code take a snapshot of every"
+            + " partition on every node, with RaftNode.takeSnapshot or the command 'snapshot'. If"
+            + " the earlier code stops, too, stop the node and delete the folder 'state' in its"
+            + " directory. To accept the new outcome instead, start once with"
+            + " raft-actors.determinism.mode = standard");
   }
 }

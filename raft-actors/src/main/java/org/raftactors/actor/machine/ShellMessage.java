@@ -89,6 +89,13 @@ public sealed interface ShellMessage extends RaftPartition.Command {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Wrote(long origin, long index, long[] values, boolean due) implements ShellMessage {}
 
+  /**
+   * From the state machine's host: it goes on although its {@link ReplayCheck} has failed.
+   *
+   * @param description the rest of a sentence about the replica
+   */
+  record ReplayDiffers(String description) implements ShellMessage {}
+
   /** From the timer of the {@code WriteComparison}: the other replicas have had time to answer. */
   enum ComparisonEnded implements ShellMessage {
     INSTANCE

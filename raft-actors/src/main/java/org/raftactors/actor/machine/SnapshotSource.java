@@ -109,6 +109,9 @@ final class SnapshotSource {
 
   private boolean held;
 
+  /** True while a snapshot is due whatever the policy says. */
+  private boolean demanded;
+
   /** Time of the last entry in the newest snapshot. */
   private long savedMillis;
 
@@ -178,6 +181,11 @@ final class SnapshotSource {
     held = holds;
   }
 
+  /** Makes a snapshot due. No view may be open. */
+  void demand() {
+    demanded = true;
+  }
+
   void attach(ActorRef<SnapshotTaker.Command> newTaker, SnapshotPolicy newPolicy) {
     taker = newTaker;
     policy = newPolicy;
@@ -201,6 +209,7 @@ final class SnapshotSource {
     applyNanosInView = 0;
     entriesInView = 0;
     bytesInView = 0;
+    demanded = false;
     told = false;
   }
 
@@ -262,7 +271,8 @@ final class SnapshotSource {
     if (taker != null
         && policy != null
         && !told
-        && (isReshaped()
+        && (demanded
+            || isReshaped()
             || policy.isDue(entries, bytes, lastSizeBytes)
             || (wallClock != null
                 && hasNews()
@@ -299,6 +309,7 @@ final class SnapshotSource {
     applyNanosInView = 0;
     entriesInView = 0;
     bytesInView = 0;
+    demanded = false;
     told = false;
     tellIfDue();
   }

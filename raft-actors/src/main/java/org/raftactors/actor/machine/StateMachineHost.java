@@ -103,14 +103,15 @@ public final class StateMachineHost<C, Q, R> {
   private final BatchBudget.Share produced;
   private final HostWriteBehind behind;
   private final boolean divisible;
-  private final boolean rebuildable;
-  private final long startIndex;
 
   /** Position of the last entry that is applied. */
   private LogPosition position;
 
   /** A committed entry that cannot be applied stands behind {@link #position}. */
   private boolean blocked;
+
+  /** The letters wait, because no majority has this state. */
+  private boolean disputed;
 
   /** The source of the merge at which it is blocked, if it is. */
   private @Nullable MergeSource lacked;
@@ -154,8 +155,6 @@ public final class StateMachineHost<C, Q, R> {
       source.sparePeriodicSnapshots(blueprint.environment().clock()::wallClockMillis);
     }
     this.divisible = start.traits().divisible();
-    this.rebuildable = start.traits().rebuildable();
-    this.startIndex = start.position().index();
     this.position = start.position();
     this.stateMachine = start.stateMachine();
   }
@@ -231,6 +230,9 @@ public final class StateMachineHost<C, Q, R> {
       onStaged(staged.notice());
     } else if (message instanceof HostMessage.Resume) {
       onResume();
+    } else if (message instanceof HostMessage.Disputed notice) {
+      disputed = notice.disputed();
+      relay();
     } else {
       throw new IllegalArgumentException("not a message of a running host: " + message.getClass());
     }
@@ -272,7 +274,7 @@ public final class StateMachineHost<C, Q, R> {
           produced.addResult(outcome.resultBytes()); // The store gets a copy.
         }
         count++;
-        applied(machine, entry);
+        applied(entry);
       }
       endBatch(machine, batch, count);
       source.took(clock.nanos() - began);
@@ -282,7 +284,11 @@ public final class StateMachineHost<C, Q, R> {
       review();
     } catch (Undecodable e) {
       endBatch(machine, batch, count);
+      boolean wasUnchecked = isUnchecked();
       blocked = true;
+      if (wasUnchecked) {
+        relay();
+      }
       logger.debug("{} cannot read entry {}", label, e.told().index(), LogText.redact(e));
       shell.tell(e.told());
     }
@@ -301,19 +307,25 @@ public final class StateMachineHost<C, Q, R> {
         : null;
   }
 
-  private void applied(StateMachine<C, Q, R> machine, LogEntry entry) {
-    if (replica.replay().refuses(label, entry.index(), hosted.state().writes())) {
-      if (rebuildable && position.index() > startIndex) { // see ReplayCheck
-        store(machine, entry.position(), hosted.state().toStore(entry, source.digest()).encode());
+  private void applied(LogEntry entry) {
+    ReplayCheck replay = replica.replay();
+    if (replay.differsAt(entry.index(), hosted.state().writes())) {
+      if (replay.isStrict()) {
+        throw replay.failure(label);
       }
-      throw replica.replay().failure(label);
+      shell.tell(new ShellMessage.ReplayDiffers(replay.describe()));
+      source.demand();
     }
     digests.applied(entry.index(), source, hosted.state().writes());
   }
 
-  /** True while a replay may yet turn out to differ from what the replica wrote before. */
+  /**
+   * True while a replay may yet turn out to differ from what the replica wrote before. A blocked
+   * replay has no end in sight, so only the mode {@code strict} waits for it.
+   */
   private boolean isUnchecked() {
-    return replica.replay().isPendingAt(position.index());
+    ReplayCheck replay = replica.replay();
+    return replay.isPendingAt(position.index()) && (replay.isStrict() || !blocked);
   }
 
   private void count(LogEntry entry) {
@@ -380,7 +392,7 @@ public final class StateMachineHost<C, Q, R> {
 
   private void reshaped(StateMachine<C, Q, R> machine, ApplyBatch batch) {
     boolean isLast = batch.entries().size() == 1;
-    applied(machine, batch.entries().get(0));
+    applied(batch.entries().get(0));
     digests.compareNow();
     hosted.reshaped();
     facts.tellRange(machine, hosted.state());
@@ -453,13 +465,19 @@ public final class StateMachineHost<C, Q, R> {
     }
     long bytes = count == batch.entries().size() ? batch.sizeBytes() : 0;
     LogEntry last = batch.entries().get(count - 1);
-    store(machine, last.position(), digests.endBatch(last, hosted.state()));
+    store(machine, last.position(), digests.endBatch(last, hosted.state(), replica.replay()));
     progress.returned();
     hosted.publish();
     answers.tellProposers();
     shell.tell(new ShellMessage.Applied(position.index(), bytes));
     facts.batchEnded(machine, Math.max(bytes, produced.end()));
-    post.batchEnded(source.fence().sealed() || isUnchecked());
+    relay();
+  }
+
+  private void relay() {
+    if (stateMachine != null) {
+      post.batchEnded(source.fence().sealed() || disputed || isUnchecked());
+    }
   }
 
   private void store(StateMachine<C, Q, R> machine, LogPosition last, byte[] digest) {
@@ -492,16 +510,14 @@ public final class StateMachineHost<C, Q, R> {
   }
 
   private void onTakeView(HostMessage.TakeView message) {
-    message
-        .replyTo()
-        .tell(
-            reshaper.allowsSnapshot()
-                ? views.take(
-                    blocked || isUnchecked() ? null : stateMachine,
-                    hosted.state(),
-                    position,
-                    message.anyway())
-                : HostViews.HELD);
+    StateMachine<C, Q, R> machine = blocked ? null : stateMachine;
+    if (!reshaper.allowsSnapshot()) {
+      message.replyTo().tell(HostViews.HELD);
+    } else if (machine != null && position.index() > 0 && isUnchecked()) {
+      message.replyTo().tell(HostViews.UNCHECKED);
+    } else {
+      message.replyTo().tell(views.take(machine, hosted.state(), position, message.anyway()));
+    }
   }
 
   private void onStop() {

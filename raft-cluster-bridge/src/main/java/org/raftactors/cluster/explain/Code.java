@@ -74,6 +74,7 @@ enum Code {
   /**
    * Replicas have applied different log entries up to the same index, or have computed different
    * rows from the same entries. In the second case the finding names the first entry that differs.
+   * A replica also reports a replay that has written other rows than before its start.
    */
   STATES_DIFFER,
   /** The node's replicas have refused commands that touched a key of another partition. */

@@ -32,10 +32,12 @@ final class FailureRemedies {
                   + EVERYWHERE),
           new Remedy(
               "has replayed its log",
-              "Keep its files. Start the version of the state machine that ran before, wait until"
-                  + " it serves, and stop all nodes cleanly before you upgrade. To accept another"
-                  + " outcome of confirmed commands instead, start once with"
-                  + " raft-actors.determinism.mode = accept."),
+              "Keep its files. Start the version of the state machine that ran before, and put"
+                  + " the new behaviour into a new command. If a stored command must change, first"
+                  + " stop the clients, and have that version take a snapshot of every partition"
+                  + " on every node, with RaftNode.takeSnapshot or the command 'snapshot'. To"
+                  + " accept another outcome of confirmed commands instead, start once with"
+                  + " raft-actors.determinism.mode = standard."),
           new Remedy("cannot split at entry", RESHAPE),
           new Remedy("cannot merge at entry", RESHAPE),
           new Remedy(

@@ -3,8 +3,12 @@ package org.raftactors.cluster.nodesim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,10 +20,12 @@ import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.machine.Application;
 import org.raftactors.cluster.nodesim.machine.Application.Defect;
 import org.raftactors.cluster.nodesim.machine.Application.Symptom;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.state.OpenBatches;
@@ -69,7 +75,7 @@ class ChangedReplaysTest {
 
   @Test
   void changeOfTheLastCommand_isNoticedSooner_whenThePartitionSendsMessages() {
-    start(1, Map.of(Bank.SETTING, true));
+    start(1, Map.of(MODE, "strict", Bank.SETTING, true));
     for (String account : Bank.ACCOUNTS) {
       propose(account, new Order(account, Order.Kind.DEPOSIT, "d" + account, 5, "-").toString());
       propose(account, new Order(account, Order.Kind.PAY, "p" + account, 1, account).toString());
@@ -84,20 +90,87 @@ class ChangedReplaysTest {
   }
 
   @Test
-  void acceptedOutcome_stays_whenTheModeIsSetBack() {
+  void mark_isStored_whenTheDiskHasRoomAgain() {
+    start(3, Map.of(MODE, "strict"));
+    cluster.node(3).room().ofTheStore().setFreeSpace(Room.RESERVE * 3 / 4);
+    cluster.pass(10);
+    confirm(1);
+    cluster.pass(10);
+    cluster.node(3).room().ofTheStore().setFreeSpace(4 * Room.RESERVE);
+    cluster.pass(5);
+
+    crashAndChange();
+
+    assertAllHaveStopped();
+  }
+
+  @Test
+  void earlierCode_recovers_afterAnInterruptedReplay() {
+    start(1, Map.of(MODE, "strict", OpenBatches.SETTING, true));
+    confirm(20);
+    cluster.pass(2);
+    Machine only = cluster.node(1);
+    only.state().killBeforeFlush();
+    changeAndInterrupt(only, Symptom.THROWS);
+    cluster.start();
+    assertThat(cluster.findings("replica-failed"))
+        .singleElement()
+        .matches(finding -> finding.text().contains("cannot apply entry"));
+
+    only.application().correct();
+    restartAll();
+
+    assertServes();
+  }
+
+  /** The leader is one of the two changed replicas, so it asks for the digests of its replay. */
+  @Test
+  void uncheckedReplays_outvoteNobody() {
+    Map<String, Object> settings = new TreeMap<>(ApplicationFault.THREADS_THAT_MAY_HANG);
+    settings.put(MODE, "strict");
+    settings.put(OpenBatches.SETTING, true);
+    settings.put("raft-actors.leader-balancing.enabled", false);
+    settings.put("raft-actors.partition.apply-stall-timeout", "10m");
+    start(3, settings);
+    confirm(20);
+    cluster.pass(2);
+    cluster.site.machines().forEach(each -> each.state().killBeforeFlush());
+    List<Machine> changed = List.of(cluster.node(2), cluster.node(3));
+    changed.forEach(each -> changeAndInterrupt(each, Symptom.HANGS));
+    changed.forEach(Machine::start);
+    cluster.pass(20);
+    cluster.node(1).start();
+    cluster.pass(30);
+    assertThat(changed)
+        .allMatch(each -> each.application().symptoms().containsValue(Symptom.HANGS));
+    assertThat(cluster.findings("replica-failed")).isEmpty();
+
+    changed.forEach(each -> each.application().correct());
+    restartAll();
+    assertServes();
+  }
+
+  @Test
+  void standardMode_reportsTheNewOutcomeAndKeepsIt() {
     start(3, Map.of(MODE, "strict", OpenBatches.SETTING, true));
     confirm(20);
     cluster.pass(2);
     crashAndChange();
 
-    cluster.site.machines().forEach(each -> each.settings().put(MODE, "accept"));
+    cluster.site.machines().forEach(each -> each.settings().put(MODE, "standard"));
     restartAll();
     assertServes();
-    assertThat(cluster.warnings("mode is accept")).isPositive();
+    assertThat(cluster.findings("states-differ"))
+        .hasSize(3)
+        .allMatch(finding -> finding.text().contains("has replayed its log"));
 
     cluster.site.machines().forEach(each -> each.settings().put(MODE, "strict"));
+    long acceptedAt = cluster.world.now();
     crashAndChange();
     assertServes();
+    assertThat(cluster.site.machines())
+        .as("a snapshot has the accepted commands")
+        .noneMatch(each -> each.application().hasAppliedSince(acceptedAt, KEY));
   }
 
   @ParameterizedTest
@@ -107,6 +180,10 @@ class ChangedReplaysTest {
     start(3, Map.of(MODE, mode));
     Machine first = cluster.node(1);
     cluster.ask(first, node -> first.process().client().requestLevel(5, Duration.ofSeconds(10)));
+    Instant due = Instant.ofEpochMilli(first.clock().millis()).plusSeconds(15);
+    cluster
+        .ask(first, node -> first.process().client().setTimer(KEY, "t", due, KEY + " timer"))
+        .resultOrThrow();
     for (Machine odd : cluster.site.machines()) {
       odd.application().spoil(CHANGE);
       confirm(1);
@@ -120,11 +197,12 @@ class ChangedReplaysTest {
         .as(late.toString())
         .isEqualTo(rejects);
     assertThat(read().resultOrThrow()).startsWith(confirmed.toString());
+    assertThat(read().resultOrThrow().contains("timer")).isEqualTo(!rejects);
 
     cluster.site.machines().forEach(each -> each.state().killBeforeFlush());
     cluster.start();
     assertThat(cluster.findings("replica-failed")).isEmpty();
-    propose(KEY, KEY + " corrected").resultOrThrow();
+    assertThat(propose(KEY, KEY + " corrected").resultOrThrow()).contains("timer");
   }
 
   private void start(int nodes, Map<String, Object> more) {
@@ -148,6 +226,19 @@ class ChangedReplaysTest {
       each.application().spoil(CHANGE);
     }
     cluster.start();
+  }
+
+  /** The changed code stores two batches of bulky commands, and then has another defect. */
+  private static void changeAndInterrupt(Machine machine, Symptom then) {
+    AtomicInteger applied = new AtomicInteger();
+    Predicate<String> counts =
+        call -> {
+          if (call.equals("apply") && applied.incrementAndGet() == 18) {
+            machine.application().spoil(new Defect(then, "apply"::equals, false));
+          }
+          return false;
+        };
+    machine.application().spoil(new Defect(Symptom.DIFFERS, counts, false));
   }
 
   private void restartAll() {

@@ -123,12 +123,7 @@ public final class Applications {
   }
 
   private static boolean isAVerdict(@Nullable Throwable cause) {
-    return cause != null
-        && (cause.getClass().getSimpleName().equals("StateDiverged") || isOfAReplay(cause));
-  }
-
-  private static boolean isOfAReplay(Throwable cause) {
-    return String.valueOf(cause.getMessage()).contains("has replayed its log");
+    return cause != null && cause.getClass().getSimpleName().equals("StateDiverged");
   }
 
   /** Notes that a machine gets a changed {@code apply}. */
@@ -139,10 +134,10 @@ public final class Applications {
   }
 
   private void crashed(Machine machine, @Nullable Throwable cause) {
-    if (cause == null || !isAVerdict(cause) || !site.machines().contains(machine)) {
+    if (!isAVerdict(cause) || !site.machines().contains(machine)) {
       return;
     } else if (machine == changed) {
-      world.count("changed replica " + (isOfAReplay(cause) ? "stopped by its replay" : "outvoted"));
+      world.count("changed replica outvoted");
     } else if (changed != null && mayHaveSpread()) {
       world.count("excused: a snapshot of the changed replica has misled the others");
       site.marks(machine).add(Mark.DIVERGED);
