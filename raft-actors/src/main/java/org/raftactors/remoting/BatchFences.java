@@ -24,6 +24,8 @@ import org.raftactors.ProposeBatch;
  *
  * <p>One for an actor system, so that fences outlast the restart or sleep of a replica.
  * Thread-safe. Nothing is durable, and only the latest {@link #MAX_FENCES} lanes are remembered.
+ * Lanes are counted modulo 65,536, so two pipelines may share a lane. A batch that is wrongly
+ * dropped for that ends as unknown.
  */
 public final class BatchFences implements Extension {
 

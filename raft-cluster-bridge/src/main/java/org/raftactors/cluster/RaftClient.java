@@ -61,8 +61,9 @@ import org.raftactors.cluster.client.RequestKeys;
  * moves or the leader is overloaded, or the outcome of one is unknown. What is under way is then
  * waited for, and what was rejected is sent again in the old order, but behind what was sent after
  * it and was not rejected. For an order in every case, use a {@linkplain #renewingSession session},
- * or wait for each outcome. Nothing is promised about the order of reads and proposals that are
- * under way at the same time.
+ * or wait for each outcome. In rare cases, a command with an unknown outcome is still applied after
+ * later commands. Nothing is promised about the order of reads and proposals that are under way at
+ * the same time.
  *
  * <p><b>Splits and merges.</b> The client follows each key to its new partition. Requests wait
  * during the change, and are rejected only if it outlasts their deadline. A key's former partition

@@ -41,9 +41,7 @@ final class Archiver implements LogCopy.Sink {
 
   private static final BackOff RETRIES = BackOff.of(Duration.ofSeconds(1), Duration.ofSeconds(30));
 
-  /**
-   * The number of points whose rounds may pause for longer after the nodes have answered too late.
-   */
+  /** The number of rounds that may pause for longer after the nodes have answered too late. */
   private static final int SLOW_ROUNDS = 6;
 
   private static final long MOST_SEGMENT_BYTES = 32 << 20;
@@ -98,10 +96,12 @@ final class Archiver implements LogCopy.Sink {
       Duration limit = settings.pauseLimit(slowRoundsLeft > 0);
       Pausing.Result paused = node.join(new Pausing(node.system(), limit).run(node.agents()));
       Optional<String> obstacle = archive(before, paused);
-      if (obstacle.isEmpty()) {
-        slowRoundsLeft = Math.max(0, slowRoundsLeft - 1);
-      } else if (lines.find(paused.cut()::cameTooLate).isPresent()) {
+      slowRoundsLeft = Math.max(0, slowRoundsLeft - 1);
+      if (obstacle.isPresent() && lines.find(paused.cut()::cameTooLate).isPresent()) {
         slowRoundsLeft = SLOW_ROUNDS;
+        if (limit.compareTo(settings.pauseLimit(true)) < 0) {
+          continue; // The round is retried at once, so that the points have no gap.
+        }
         obstacle = Optional.of(tooSlow(limit) + ", and " + obstacle.get());
       }
       if (!tenure.isOver()) {

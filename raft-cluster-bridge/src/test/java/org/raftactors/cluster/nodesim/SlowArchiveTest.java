@@ -52,7 +52,7 @@ class SlowArchiveTest {
       archived.write("a");
       archived.cluster.pass(100);
 
-      assertThat(archived.storedPoints()).isGreaterThanOrEqualTo(7);
+      assertThat(archived.storedPoints()).isGreaterThanOrEqualTo(9);
       archived.assertLatest("a ");
       assertThat(warnings(archived)).isEmpty();
     }
