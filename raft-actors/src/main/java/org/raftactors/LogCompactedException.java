@@ -4,9 +4,9 @@ package org.raftactors;
  * Snapshots have replaced the entries that a stream needs next, on every replica that answers. To
  * go on without a gap, read the state and stream after the token of that read.
  *
- * <p>The stream waits 10 s for unavailable replicas before it fails. If you need several reads to
- * get the whole state, keep the token of each part, and stream after the lowest token. Apply an
- * element to a part only if the element comes after that part's token.
+ * <p>The stream waits for 10 to 20 s for unavailable replicas before it fails. If you need several
+ * reads to get the whole state, keep the token of each part, and stream after the lowest token.
+ * Apply an element to a part only if the element comes after that part's token.
  *
  * <p>Whenever you skip entries, by a rebuild or by {@link #earliest}, you may also skip a split or
  * merge. If the token's range generation has risen, list the partitions again.

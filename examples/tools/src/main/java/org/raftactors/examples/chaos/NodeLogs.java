@@ -18,9 +18,11 @@ final class NodeLogs {
   /** Message of a replica that has lost some of its data, or cannot read it. */
   private static final String DAMAGED = "the journal is damaged";
 
-  /** Messages of a node that ends since it cannot open its store, or read its own record there. */
+  /**
+   * Messages of a node that ends since it cannot open its store, or read its record or notes there.
+   */
   private static final List<String> REFUSALS =
-      List.of("The RocksDB store at", "the record of node");
+      List.of("The RocksDB store at", "the record of node", "the notes of node");
 
   private static final String LEFT = " has left cluster ";
 

@@ -18,6 +18,9 @@ final class StreamReader {
 
   private static final int RUN_MILLIS = 1_000;
 
+  /** While a node is down, a stream needs a little over 15 s to report a compacted log. */
+  private static final int LONGEST_RUN_MILLIS = 25_000;
+
   private final Calls calls;
   private final ChaosNode node;
   private final int partition;
@@ -45,7 +48,8 @@ final class StreamReader {
       return false;
     }
     // A stream may need longer to find a replica that serves it.
-    runMillis = answer.isEmpty() ? Math.min(runMillis + RUN_MILLIS, 15 * RUN_MILLIS) : RUN_MILLIS;
+    runMillis =
+        answer.isEmpty() ? Math.min(runMillis + RUN_MILLIS, LONGEST_RUN_MILLIS) : RUN_MILLIS;
     List<StreamRun.Element> elements = new ArrayList<>();
     long reached = index;
     long after = judged;
