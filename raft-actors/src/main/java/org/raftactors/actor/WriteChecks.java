@@ -120,7 +120,8 @@ final class WriteChecks implements WriteComparison.Shell {
       alarm(
           differs.description(),
           "The code of apply has changed, or is not deterministic. The replica goes on, so"
-              + " confirmed commands may have another outcome now. Check the state, and put new"
+              + " confirmed commands may have another outcome now, but their messages to other"
+              + " keys stay delivered. Check the state, run 'stalled-pairs --audit', and put new"
               + " behaviour only into new commands. With raft-actors.determinism.mode = strict,"
               + " the replica would have stopped");
     } else if (message instanceof ShellMessage.ComparisonEnded) {
@@ -268,10 +269,11 @@ final class WriteChecks implements WriteComparison.Shell {
         text,
         "The state machine is not deterministic, or the nodes run different versions of"
             + " it. A replica stops only if a majority agrees on other writes. Otherwise the"
-            + " replicas may give different answers, the partition rejects writes if"
-            + " raft-actors.determinism.mode is strict, and corrected code does not undo"
-            + " the difference. In that case, correct the code, stop the clients, take a backup"
-            + " and restore it on all nodes, which gives them the state of one replica");
+            + " replicas may give different answers, and the partition rejects writes if"
+            + " raft-actors.determinism.mode is strict. In that case, restart the nodes with"
+            + " corrected code. If explain then still reports states-differ, stop the clients,"
+            + " take a backup and restore it on all nodes, which gives them the state of one"
+            + " replica");
   }
 
   private void alarm(String text, String advice) {

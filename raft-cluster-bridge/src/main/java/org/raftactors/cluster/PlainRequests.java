@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
@@ -22,12 +23,21 @@ import org.raftactors.cluster.client.ResultDecoding;
 import org.raftactors.cluster.projection.ClientLogs;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.post.Packet;
+import org.raftactors.settings.Determinism;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends reads, and the proposals that need no session or id, and decodes their results. Arguments
  * are checked and encoded on the calling thread. Used by many threads.
  */
 final class PlainRequests<C, Q, R> {
+  private static final Logger LOG = LoggerFactory.getLogger(PlainRequests.class);
+
+  /** The commands of the replicated journal recognise their own retries. */
+  private static final String JOURNAL_PACKAGE = "org.raftactors.journal.";
+
+  private final AtomicBoolean warnsOfRetries;
   private final ClientHost host;
   private final ClientEngine engine;
   private final Codecs<C, Q, R> codecs;
@@ -38,11 +48,21 @@ final class PlainRequests<C, Q, R> {
   /** The partition that gets all requests; null if their keys select the partition. */
   private final @Nullable MappedPartition named;
 
-  PlainRequests(
+  PlainRequests(ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs) {
+    this(
+        host,
+        engine,
+        codecs,
+        null,
+        new AtomicBoolean(Determinism.of(engine.system()) == Determinism.STRICT));
+  }
+
+  private PlainRequests(
       ClientHost host,
       ClientEngine engine,
       Codecs<C, Q, R> codecs,
-      @Nullable MappedPartition named) {
+      @Nullable MappedPartition named,
+      AtomicBoolean warnsOfRetries) {
     this.host = host;
     this.engine = engine;
     this.codecs = codecs;
@@ -50,6 +70,7 @@ final class PlainRequests<C, Q, R> {
     this.outcomes = results::decoded;
     this.keys = new RequestKeys<>(codecs, named != null || !host.needsKeys());
     this.named = named;
+    this.warnsOfRetries = warnsOfRetries;
   }
 
   /** Returns the logs of the partitions that these requests can reach. */
@@ -68,7 +89,7 @@ final class PlainRequests<C, Q, R> {
       throw new IllegalArgumentException(
           "partition " + partition + " has no name: commands reach it by their keys only");
     }
-    return new PlainRequests<>(host, engine, codecs, found);
+    return new PlainRequests<>(host, engine, codecs, found, warnsOfRetries);
   }
 
   RequestKeys<C, Q> keys() {
@@ -77,6 +98,9 @@ final class PlainRequests<C, Q, R> {
 
   CompletionStage<ProposalResult<R>> propose(String key, C command, Duration within) {
     RequestKeys.checkCommand(codecs, command, key, List.of());
+    if (warnsOfRetries.get() && warnsOfRetries.getAndSet(false)) {
+      warnOfRetries(command.getClass().getName());
+    }
     KeySpace space = host.keys();
     long position = named != null ? 0 : space.position(key);
     Optional<ProposalResult<R>> refusal =
@@ -91,6 +115,16 @@ final class PlainRequests<C, Q, R> {
       return engine.propose(named.id(), bytes, deadline, outcomes);
     }
     return engine.propose(space, position, bytes, deadline, outcomes);
+  }
+
+  private static void warnOfRetries(String type) {
+    if (!type.startsWith(JOURNAL_PACKAGE)) {
+      LOG.warn(
+          "a command of the type {} is proposed without a request id, so a retry applies it twice."
+              + " Use RaftClient.proposeOnce, unless that does no harm. A client says this once if"
+              + " raft-actors.determinism.mode is strict",
+          type);
+    }
   }
 
   CompletionStage<ReadResult<R>> read(String key, Q query, ReadLevel level, Duration within) {

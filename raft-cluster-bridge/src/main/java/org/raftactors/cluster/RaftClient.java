@@ -105,7 +105,7 @@ public final class RaftClient<C, Q, R> {
   RaftClient(ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs) {
     this.host = host;
     this.system = engine.system();
-    this.plain = new PlainRequests<>(host, engine, codecs, null);
+    this.plain = new PlainRequests<>(host, engine, codecs);
     this.hosted = new HostedRequests<>(engine, host, codecs);
     this.typed = false;
   }

@@ -60,7 +60,8 @@ public record ReplayCheck(WriteMark mark, Determinism mode) {
             + " first stop the clients, and have the earlier code take a snapshot of every"
             + " partition on every node, with RaftNode.takeSnapshot or the command 'snapshot'. If"
             + " the earlier code stops, too, stop the node and delete the folder 'state' in its"
-            + " directory. To accept the new outcome instead, start once with"
-            + " raft-actors.determinism.mode = standard");
+            + " directory. Do not switch off raft-actors.determinism.mode = strict to get past this"
+            + " error: answers and messages to other keys cannot be taken back, so that can create"
+            + " or destroy money");
   }
 }

@@ -35,9 +35,9 @@ final class FailureRemedies {
               "Keep its files. Start the version of the state machine that ran before, and put"
                   + " the new behaviour into a new command. If a stored command must change, first"
                   + " stop the clients, and have that version take a snapshot of every partition"
-                  + " on every node, with RaftNode.takeSnapshot or the command 'snapshot'. To"
-                  + " accept another outcome of confirmed commands instead, start once with"
-                  + " raft-actors.determinism.mode = standard."),
+                  + " on every node, with RaftNode.takeSnapshot or the command 'snapshot'. Do"
+                  + " not switch off raft-actors.determinism.mode = strict to get past this:"
+                  + " answers and messages to other keys cannot be taken back."),
           new Remedy("cannot split at entry", RESHAPE),
           new Remedy("cannot merge at entry", RESHAPE),
           new Remedy(

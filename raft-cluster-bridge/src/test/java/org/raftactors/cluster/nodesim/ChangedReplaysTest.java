@@ -89,6 +89,17 @@ class ChangedReplaysTest {
     assertAllHaveStopped();
   }
 
+  @ParameterizedTest
+  @CsvSource({"strict, 1", "standard, 0"})
+  void client_warnsOnceOfProposalsWithoutAnId_whenTheModeIsStrict(String mode, int warnings) {
+    start(1, Map.of(MODE, mode));
+    confirm(3);
+
+    assertThat(cluster.world.trace().lines())
+        .filteredOn(line -> line.contains("WARN PlainRequests"))
+        .hasSize(warnings);
+  }
+
   @Test
   void mark_isStored_whenTheDiskHasRoomAgain() {
     start(3, Map.of(MODE, "strict"));
