@@ -85,8 +85,8 @@ public final class BackupArchive {
     return complete(store.list());
   }
 
-  Optional<BackupName> newest() throws IOException {
-    return list(store).stream().findFirst();
+  Optional<BackupName> newest(Predicate<BackupName> counts) throws IOException {
+    return list(store).stream().filter(counts).findFirst();
   }
 
   private static List<BackupName> complete(List<String> objects) {

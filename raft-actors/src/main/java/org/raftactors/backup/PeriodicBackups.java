@@ -74,6 +74,7 @@ public final class PeriodicBackups implements AutoCloseable {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread = new Thread(this::run, "raft-periodic-backups");
   private final BooleanSupplier isInCharge;
+  private final Predicate<BackupName> counts;
   private BackOff retry;
 
   /** The first look since which this process has seen no backup that is young enough. */
@@ -89,7 +90,8 @@ public final class PeriodicBackups implements AutoCloseable {
       BackupArchive.Source source,
       Duration every,
       Listener listener,
-      BooleanSupplier isInCharge) {
+      BooleanSupplier isInCharge,
+      Predicate<BackupName> counts) {
     if (every.toMillis() < 1) {
       throw new IllegalArgumentException("every = " + every + ": must be at least 1 ms");
     }
@@ -99,6 +101,7 @@ public final class PeriodicBackups implements AutoCloseable {
     this.retry = BackOff.of(shortPause(), every);
     this.listener = listener;
     this.isInCharge = isInCharge;
+    this.counts = counts;
   }
 
   /**
@@ -125,7 +128,7 @@ public final class PeriodicBackups implements AutoCloseable {
    */
   public static PeriodicBackups start(
       BackupArchive archive, BackupArchive.Source source, Duration every, Listener listener) {
-    return new PeriodicBackups(archive, source, every, listener, () -> true).started();
+    return new PeriodicBackups(archive, source, every, listener, () -> true, any -> true).started();
   }
 
   /**
@@ -135,6 +138,7 @@ public final class PeriodicBackups implements AutoCloseable {
    * @param archive gets the backups
    * @param source of each backup
    * @param every time between two backups
+   * @param clusterId the node's cluster; a backup of another cluster postpones no attempt
    * @param isInCharge tells whether this node is in charge now
    * @param isExpected tells the failures that a healthy cluster has, and that need no warning
    * @return the running schedule, which logs each attempt
@@ -144,9 +148,16 @@ public final class PeriodicBackups implements AutoCloseable {
       BackupArchive archive,
       BackupArchive.Source source,
       Duration every,
+      String clusterId,
       BooleanSupplier isInCharge,
       Predicate<Exception> isExpected) {
-    return new PeriodicBackups(archive, source, every, new Logging(isExpected), isInCharge)
+    return new PeriodicBackups(
+            archive,
+            source,
+            every,
+            new Logging(isExpected),
+            isInCharge,
+            name -> name.clusterId().equals(clusterId))
         .started();
   }
 
@@ -213,7 +224,7 @@ public final class PeriodicBackups implements AutoCloseable {
     dueSince = Objects.requireNonNullElse(dueSince, now);
     try {
       Duration age =
-          archive.newest().map(newest -> Duration.between(newest.time(), now)).orElse(every);
+          archive.newest(counts).map(newest -> Duration.between(newest.time(), now)).orElse(every);
       // A backup from the future, made by a wrong clock, must not hold up the next ones.
       if (!age.isNegative() && age.compareTo(every) < 0) {
         noteBackup();

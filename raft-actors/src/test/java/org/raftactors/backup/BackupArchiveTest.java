@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -204,12 +205,28 @@ class BackupArchiveTest {
     archive(9).add(backup("c", 10));
     PeriodicBackups backups =
         new PeriodicBackups(
-            archive(9), backup("c", 13), HOUR.multipliedBy(3), listener, () -> true);
+            archive(9), backup("c", 13), HOUR.multipliedBy(3), listener, () -> true, any -> true);
     assertThat(backups.step(at(12))).isEqualTo(HOUR);
     assertThat(told).isEmpty();
     assertThat(backups.step(at(13))).hasHours(3);
     assertThat(backups.step(at(1))).as("with a backup from the future").hasHours(3);
     assertThat(told).hasSize(2).hasOnlyElementsOfType(BackupName.class);
+  }
+
+  @Test
+  void scheduleOfANode_isRefusedAtOnce_whenTheFreshBackupIsOfAnotherCluster() throws Exception {
+    archive(9).add(backup("old", 10));
+    var failure = new CompletableFuture<Exception>();
+    Duration longerThanItsAge = Duration.between(at(0), Instant.now()).abs().plusDays(365);
+
+    PeriodicBackups backups =
+        PeriodicBackups.startOnNode(
+            archive(9), backup("new", 11), longerThanItsAge, "new", () -> true, failure::complete);
+
+    try (backups) {
+      assertThat(failure.get(60, TimeUnit.SECONDS)).hasMessageContaining("backups of cluster old");
+    }
+    backups.awaitEnd();
   }
 
   @Test
@@ -222,7 +239,8 @@ class BackupArchiveTest {
             },
             Duration.ofSeconds(30),
             listener,
-            () -> true);
+            () -> true,
+            any -> true);
     assertThat(Stream.generate(() -> backups.step(at(1)).toSeconds()).limit(4))
         .containsExactly(10L, 20L, 30L, 30L);
     assertThat(told).hasSize(4);
@@ -236,7 +254,8 @@ class BackupArchiveTest {
           throw new IllegalStateException("not started");
         };
     var backups =
-        new PeriodicBackups(archive(9), failing, HOUR.multipliedBy(2), listener, () -> true);
+        new PeriodicBackups(
+            archive(9), failing, HOUR.multipliedBy(2), listener, () -> true, any -> true);
     backups.step(at(1));
     assertThat(backups.lastingFailure()).isEmpty();
     backups.step(at(1));
@@ -253,7 +272,7 @@ class BackupArchiveTest {
   void schedule_stepsIn_whenTheNodeInChargeIsAnIntervalLate() throws IOException {
     PeriodicBackups backups =
         new PeriodicBackups(
-            archive(9), backup("c", 9), HOUR.multipliedBy(2), listener, () -> false);
+            archive(9), backup("c", 9), HOUR.multipliedBy(2), listener, () -> false, any -> true);
     assertThat(backups.step(at(1))).hasSeconds(10);
     backups.step(at(2));
     assertThat(backups.overdue(at(2))).isEqualTo(HOUR);

@@ -62,7 +62,11 @@ public final class ScheduledBackups {
       Duration every) {
     PeriodicBackups running =
         start(
-            archive, () -> backups.begin(SNAPSHOT), every, () -> SystemLeadership.bySample(system));
+            archive,
+            () -> backups.begin(SNAPSHOT),
+            every,
+            state.clusterId(),
+            () -> SystemLeadership.bySample(system));
     Monitor.get(system).watchBackups(running::overdue, running::lastingFailure);
     var unused = state.stopped().thenRun(running::close);
     unused = Stages.plain(system.getWhenTerminated()).thenRun(running::close).toCompletableFuture();
@@ -72,7 +76,9 @@ public final class ScheduledBackups {
       BackupArchive archive,
       BackupArchive.Source source,
       Duration every,
+      String clusterId,
       BooleanSupplier inCharge) {
-    return PeriodicBackups.startOnNode(archive, source, every, inCharge, NodeBackup::wasOvertaken);
+    return PeriodicBackups.startOnNode(
+        archive, source, every, clusterId, inCharge, NodeBackup::wasOvertaken);
   }
 }

@@ -322,7 +322,7 @@ class BorrowedSnapshotTest {
     var store = BackupStore.inDirectory(Files.createDirectory(directory.resolve("backups")));
     var archive = new BackupArchive(store, 1, directory);
     PeriodicBackups running =
-        ScheduledBackups.start(archive, source, Duration.ofMillis(50), () -> true);
+        ScheduledBackups.start(archive, source, Duration.ofMillis(50), "c", () -> true);
     try (running) {
       await().atMost(LONG).until(() -> attempts.get() > 2);
     } finally {
