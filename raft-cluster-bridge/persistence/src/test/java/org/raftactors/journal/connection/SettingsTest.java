@@ -104,6 +104,21 @@ class SettingsTest {
   }
 
   @Test
+  void localSnapshots_areRefused_whenTheJournalHasALogArchive() {
+    String store = "pekko.persistence.snapshot-store.plugin";
+    String local = store + " = pekko.persistence.snapshot-store.local\n";
+    String archive = "raft-actors.log-archive.directory = log\n";
+    String otherJournal = "pekko.persistence.journal.plugin = jdbc-journal";
+
+    assertThatThrownBy(() -> JournalSettings.read(load(NODE, local + archive)))
+        .isInstanceOf(ConfigException.BadValue.class)
+        .hasMessageContainingAll(store, "after a restore", "withSnapshotPluginId");
+    assertThat(warnings(load(NODE, local))).singleElement().asString().contains("does not undo");
+    assertThat(warnings(load(NODE, archive))).isEmpty();
+    assertThat(warnings(load(NODE, local + archive + otherJournal))).isEmpty();
+  }
+
+  @Test
   void leftoversOfTheOldJournal_getWarnings_untilTheAdviceIsFollowed() {
     String old = "jdbc-journal.event-adapter-bindings { \"shop.Event\" = tagging }\n";
     String readJournal = "jdbc-read-journal = ${raft-actors.persistence.replicated.query}";
