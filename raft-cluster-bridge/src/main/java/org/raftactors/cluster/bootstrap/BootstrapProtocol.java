@@ -74,6 +74,7 @@ public final class BootstrapProtocol implements ClusterEntry {
   private final NodeIdentity own;
   private final long presence;
   private final Supplier<String> clusterIds;
+  private final Supplier<Optional<String>> objection;
   private final Map<String, Heard> heard = new HashMap<>();
   private final List<BootstrapOutput> outputs = new ArrayList<>();
 
@@ -89,8 +90,15 @@ public final class BootstrapProtocol implements ClusterEntry {
    * @param own the node as it is configured, and its store
    * @param presence nanoseconds for which an empty node counts as present after a greeting
    * @param clusterIds mints random ids
+   * @param objection gives the reason why no cluster may be created, an empty text if there is no
+   *     such reason, or nothing while that is unknown
    */
-  public BootstrapProtocol(NodeIdentity own, long presence, Supplier<String> clusterIds) {
+  public BootstrapProtocol(
+      NodeIdentity own,
+      long presence,
+      Supplier<String> clusterIds,
+      Supplier<Optional<String>> objection) {
+    this.objection = objection;
     this.own = own;
     this.presence = presence;
     this.clusterIds = clusterIds;
@@ -362,9 +370,14 @@ public final class BootstrapProtocol implements ClusterEntry {
     }
   }
 
+  @Override
+  public List<BootstrapOutput> objectionKnown(long now) {
+    return state == State.EMPTY ? decided(now) : List.of();
+  }
+
   private List<BootstrapOutput> decided(long now) {
-    if (writing == null && state == State.EMPTY && own.isCoordinator()) {
-      mintIfAllAreEmpty(now);
+    if (writing == null && state == State.EMPTY) {
+      objection.get().ifPresent(reason -> createUnless(reason, now));
     } else if (writing == null && state == State.PREPARED && record != null) {
       boolean anyActive =
           others().stream().anyMatch(n -> holdsRecord(n) && heardFrom(n).greeting().activated());
@@ -374,6 +387,20 @@ public final class BootstrapProtocol implements ClusterEntry {
       }
     }
     return taken();
+  }
+
+  /** A node that alone has lost its disk needs another remedy, so all must have been empty. */
+  private void createUnless(String reason, long now) {
+    if (reason.isEmpty() && own.isCoordinator()) {
+      mintIfAllAreEmpty(now);
+    } else if (!reason.isEmpty() && others().stream().allMatch(this::wasEmpty)) {
+      refuse(reason);
+    }
+  }
+
+  private boolean wasEmpty(String node) {
+    Heard last = heard.get(node);
+    return last != null && last.greeting().record().isEmpty();
   }
 
   private void mintIfAllAreEmpty(long now) {

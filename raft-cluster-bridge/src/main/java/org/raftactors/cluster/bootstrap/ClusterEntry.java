@@ -55,6 +55,11 @@ public interface ClusterEntry {
     return List.of();
   }
 
+  /** It has become known whether anything speaks against a new cluster. */
+  default List<BootstrapOutput> objectionKnown(long now) {
+    return List.of();
+  }
+
   /**
    * The cluster has taken this node in.
    *

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -65,6 +66,9 @@ final class Entering {
   /** True while a node that is to found a cluster alone listens for an existing one. */
   private boolean listening;
 
+  /** The reason why this node must not begin an empty cluster, or an empty text. */
+  private CompletableFuture<String> objection = CompletableFuture.completedFuture("");
+
   /** The time at which another cluster first looked for one of its nodes at this address. */
   private OptionalLong claimedSince = OptionalLong.empty();
 
@@ -98,7 +102,8 @@ final class Entering {
         new BootstrapProtocol(
             identity,
             presence,
-            () -> kind.endOf(ProcessEnvironment.of(context.getSystem()).randomUuid().toString()));
+            () -> kind.endOf(ProcessEnvironment.of(context.getSystem()).randomUuid().toString()),
+            () -> objection.isDone() ? Optional.of(objection.join()) : Optional.empty());
     ActorRef<NodeCommand> self = context.getSelf();
     this.record =
         context.spawn(
@@ -138,6 +143,12 @@ final class Entering {
             ? settings.join().wanted()
             : events.get(0) instanceof RecordEvent.Joined
                 || events.get(0) instanceof RecordEvent.Recovered;
+    if (events.isEmpty()
+        && !joins
+        && identity.origin().isEmpty()
+        && identity.expected().allowsEmpty()) {
+      objection = FoundingCheck.begin(context.getSystem(), identity);
+    }
     if (joins) {
       entry = new JoinProtocol(identity);
     } else if (events.isEmpty() && Strangers.foundsAlone(identity) && !foundingDelay.isZero()) {
@@ -146,13 +157,26 @@ final class Entering {
       context.scheduleOnce(foundingDelay, context.getSelf(), new NodeCommand.FoundingDue());
       return List.of();
     }
+    return startEntry(events);
+  }
+
+  private List<BootstrapOutput> startEntry(List<RecordEvent> events) {
+    if (!objection.isDone()) {
+      context.pipeToSelf(objection, (reason, failure) -> new NodeCommand.FoundingDue());
+    }
     return entry.start(events);
   }
 
-  /** No cluster has claimed this node during the founding delay. */
-  List<BootstrapOutput> found(boolean stopping) {
+  /**
+   * No cluster has claimed this node during the founding delay, or the founding check has ended.
+   */
+  List<BootstrapOutput> found(boolean stopping, long now) {
+    boolean hasListened = listening;
     listening = false;
-    return stopping ? List.of() : entry.start(List.of());
+    if (stopping) {
+      return List.of();
+    }
+    return hasListened ? startEntry(List.of()) : entry.objectionKnown(now);
   }
 
   /** Takes in the greeting of a hello, which may come from another cluster. */

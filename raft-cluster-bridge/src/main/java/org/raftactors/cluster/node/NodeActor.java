@@ -142,7 +142,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
         .onMessage(NodeCommand.Tick.class, tick -> onTick())
         .onMessage(NodeCommand.RecordLoaded.class, this::onRecordLoaded)
         .onMessage(NodeCommand.RecordWritten.class, written -> execute(entering.persisted(now())))
-        .onMessage(NodeCommand.FoundingDue.class, due -> execute(entering.found(stopping)))
+        .onMessage(NodeCommand.FoundingDue.class, due -> execute(entering.found(stopping, now())))
         .onMessage(NodeCommand.NotesLoaded.class, this::onNotesLoaded)
         .onMessage(NodeCommand.NotesWritten.class, written -> onNotesWritten())
         .onMessage(NodeCommand.JournalsSeen.class, this::onJournalsSeen)

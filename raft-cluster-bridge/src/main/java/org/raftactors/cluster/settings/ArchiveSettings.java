@@ -21,7 +21,8 @@ public record ArchiveSettings(
     Duration keep,
     Duration baseEvery,
     Duration maxPause,
-    Duration maxPauseWhenSlow) {
+    Duration maxPauseWhenSlow,
+    Duration foundingCheck) {
 
   /** The section of the settings. */
   public static final String PATH = "raft-actors.log-archive";
@@ -38,7 +39,8 @@ public record ArchiveSettings(
             in.duration("keep", every.multipliedBy(10), Duration.ofDays(400)),
             in.duration("base-every", every, Duration.ofDays(30)),
             in.duration("max-pause", Duration.ofMillis(10), WriteGate.LONGEST_PAUSE),
-            in.duration("max-pause-when-slow", Duration.ofMillis(10), WriteGate.LONGEST_PAUSE));
+            in.duration("max-pause-when-slow", Duration.ofMillis(10), WriteGate.LONGEST_PAUSE),
+            in.duration("founding-check", Duration.ZERO, Duration.ofMinutes(10)));
     in.check(
         settings.directory.isEmpty() || settings.store.isEmpty(),
         "store",

@@ -305,7 +305,7 @@ public sealed interface NodeCommand {
   /** The last notes take too long: stop without them. */
   record StopNow() implements NodeCommand {}
 
-  /** A node that is to found a cluster alone has listened for an existing one long enough. */
+  /** A founder has listened long enough for an existing cluster, or has checked the log archive. */
   record FoundingDue() implements NodeCommand {}
 
   /** An event of the record is durable. */

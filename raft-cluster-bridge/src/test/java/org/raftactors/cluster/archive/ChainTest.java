@@ -36,7 +36,8 @@ class ChainTest {
           Duration.ofSeconds(100),
           Duration.ofDays(1),
           Duration.ofMillis(100),
-          Duration.ofMillis(500));
+          Duration.ofMillis(500),
+          Duration.ZERO);
 
   private final History history = new History();
 
@@ -245,7 +246,8 @@ class ChainTest {
             SETTINGS.keep(),
             SETTINGS.baseEvery(),
             SETTINGS.maxPause(),
-            SETTINGS.maxPauseWhenSlow());
+            SETTINGS.maxPauseWhenSlow(),
+            Duration.ZERO);
 
     List<Object> unneeded = new ArrayList<>();
 

@@ -108,7 +108,10 @@ final class World {
             id,
             disk,
             new BootstrapProtocol(
-                identity, PRESENCE, () -> disk.kind.ofNewCluster().endOf("cluster-" + ++minted)));
+                identity,
+                PRESENCE,
+                () -> disk.kind.ofNewCluster().endOf("cluster-" + ++minted),
+                () -> Optional.of("")));
     nodes.put(id, node);
     execute(node, node.protocol.start(List.copyOf(disk.events)));
     return node;

@@ -106,6 +106,8 @@ public final class NodeProcess implements Caller {
     Map<String, Object> settings = new HashMap<>(machine.settings());
     settings.put("pekko.remote.artery.canonical.hostname", machine.host());
     settings.put("pekko.remote.artery.canonical.port", Machine.PORT);
+    // Schedules create second clusters on purpose, so only directed scenarios have this check.
+    settings.putIfAbsent("raft-actors.log-archive.founding-check", "0s");
     process.execute(() -> main(NodeConfiguration.with(settings)));
   }
 
