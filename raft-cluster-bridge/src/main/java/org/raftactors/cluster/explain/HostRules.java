@@ -102,11 +102,12 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
           .figure("differences", life.stateDifferences())
           .remedy(
               "Keep the files, and look at the command in that entry. The state machine is not"
-                  + " deterministic, or the nodes run different versions of it. Correct that. The"
+                  + " deterministic, or the nodes run different versions of it. The"
                   + " cluster replaces an outvoted replica after raft-actors.node.repair-after."
-                  + " Without a majority for one state, stop the clients, take"
-                  + " a backup, and restore it on all nodes."
-                  + " Afterwards, a restart of this node ends this finding.");
+                  + " Without a majority for one state, do not restart the nodes yet. Stop the"
+                  + " clients, take a backup, restore it on all nodes with corrected code, and"
+                  + " check the state. Once the code is correct, a restart of this node ends this"
+                  + " finding.");
     } else if (life.stateDifferences() > 0) {
       found(
               Severity.CRITICAL,
