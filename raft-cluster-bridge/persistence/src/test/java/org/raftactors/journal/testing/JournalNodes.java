@@ -282,11 +282,14 @@ public final class JournalNodes implements AutoCloseable {
   }
 
   private ActorSystem<Void> create(String own, Map<String, Object> fixed, String included) {
+    Config oneJvm = ConfigFactory.parseResources("one-jvm.conf");
     Config config =
-        ConfigFactory.parseString(own)
+        oneJvm // No file that a test includes may let a node end the test's JVM.
+            .withOnlyPath("pekko.coordinated-shutdown.reason-overrides")
+            .withFallback(ConfigFactory.parseString(own))
             .withFallback(ConfigFactory.parseMap(fixed))
             .withFallback(settings)
-            .withFallback(ConfigFactory.parseResources("one-jvm.conf"))
+            .withFallback(oneJvm)
             .withFallback(ConfigFactory.parseString("include classpath(\"" + included + "\")"));
     Config loaded = ConfigFactory.load(config);
     return config.hasPath(CLASSIC)
