@@ -275,7 +275,8 @@ final class WriteChecks implements WriteComparison.Shell {
             + " if the replicas agree afterwards. Stop the clients, take a backup, and restore it"
             + " on all nodes with corrected code, which gives them the state of one replica. That"
             + " replica may not be the replica that answered the clients, so check the state, and"
-            + " run 'stalled-pairs --audit'");
+            + " run 'stalled-pairs --audit'. If no node has the server for operators, note the"
+            + " state that clients need, and restart a single node with that server");
   }
 
   private void alarm(String text, String advice) {

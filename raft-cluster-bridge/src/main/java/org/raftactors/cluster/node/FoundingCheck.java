@@ -57,9 +57,8 @@ final class FoundingCheck {
     try {
       store.forEachName(
           name -> {
-            int end = name.indexOf(".segment.");
-            if (end > 0) {
-              answer.accept(refusal(own, store, name.substring(0, end)));
+            if (name.indexOf(".segment.") > 0) {
+              answer.accept(refusal(own, store));
             }
           });
       answer.accept("");
@@ -70,9 +69,10 @@ final class FoundingCheck {
     }
   }
 
-  private static String refusal(NodeIdentity own, BackupStore store, String cluster) {
-    return "node %s has no data in %s and would begin an empty cluster, but the log archive in %s already holds cluster %s: mount the missing disks, or restore from that archive into empty data directories, or give the new cluster an empty place in %s"
-        .formatted(own.node(), own.place(), store, cluster, ArchiveSettings.PATH);
+  /** Names no cluster, because the first in the listing may be one that was replaced long ago. */
+  private static String refusal(NodeIdentity own, BackupStore store) {
+    return "node %s has no data in %s and would begin an empty cluster, but the log archive in %s already holds a cluster: mount the missing disks, or restore the cluster with the newest points, which log-archive status shows, into empty data directories, or give the new cluster an empty place in %s"
+        .formatted(own.node(), own.place(), store, ArchiveSettings.PATH);
   }
 
   private static String warn(NodeIdentity own, Throwable failure) {
