@@ -270,13 +270,14 @@ final class WriteChecks implements WriteComparison.Shell {
         "The state machine is not deterministic, or the nodes run different versions of"
             + " it. A replica stops only if a majority agrees on other writes. Otherwise the"
             + " replicas may give different answers, and the partition rejects writes if"
-            + " raft-actors.determinism.mode is strict. In that case, do not restart the"
+            + " raft-actors.determinism.mode is strict. In that case, do not restart all"
             + " nodes yet, because a restart replays confirmed commands with other outcomes, even"
             + " if the replicas agree afterwards. Stop the clients, take a backup, and restore it"
-            + " on all nodes with corrected code, which gives them the state of one replica. That"
-            + " replica may not be the replica that answered the clients, so check the state, and"
-            + " run 'stalled-pairs --audit'. If no node has the server for operators, note the"
-            + " state that clients need, and restart a single node with that server");
+            + " on all nodes with corrected code, which gives them the state of one replica. If no"
+            + " node has the server for operators, restart a single node with that server. Reads,"
+            + " retries and the restored state can all contradict confirmed answers. So correct"
+            + " the restored state only from your clients' records of those answers, and run"
+            + " 'stalled-pairs --audit'");
   }
 
   private void alarm(String text, String advice) {

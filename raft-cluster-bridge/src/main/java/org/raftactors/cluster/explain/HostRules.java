@@ -104,7 +104,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               "Keep the files, and look at the command in that entry. The state machine is not"
                   + " deterministic, or the nodes run different versions of it. The"
                   + " cluster replaces an outvoted replica after raft-actors.node.repair-after."
-                  + " Without a majority for one state, do not restart the nodes yet. Stop the"
+                  + " Without a majority for one state, do not restart all nodes yet. Stop the"
                   + " clients, take a backup, restore it on all nodes with corrected code, and"
                   + " check the state. Once the code is correct, a restart of this node ends this"
                   + " finding.");
