@@ -106,8 +106,8 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
                   + " cluster replaces an outvoted replica after raft-actors.node.repair-after."
                   + " Without a majority for one state, do not restart all nodes yet. Stop the"
                   + " clients, take a backup, restore it on all nodes with corrected code, and"
-                  + " check the state. Once the code is correct, a restart of this node ends this"
-                  + " finding.");
+                  + " correct the state from your clients' records of confirmed answers. Once the"
+                  + " code is correct, a restart of this node ends this finding.");
     } else if (life.stateDifferences() > 0) {
       found(
               Severity.CRITICAL,
