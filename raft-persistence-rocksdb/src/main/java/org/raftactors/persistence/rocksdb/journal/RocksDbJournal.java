@@ -9,6 +9,7 @@ import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
 import org.raftactors.persistence.rocksdb.internal.JournalOperations;
+import org.raftactors.persistence.rocksdb.pekko.OneAnswer;
 import org.raftactors.persistence.rocksdb.pekko.PluginStart;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,7 @@ public final class RocksDbJournal extends AsyncWriteJournal {
    * @param config the plugin's section
    */
   public RocksDbJournal(Config config) {
+    OneAnswer.install(this, config); // first, because a refusal of the start must replace it
     String path = config.getString("store");
     this.store = PluginStart.open(context(), () -> new JournalOperations(context().system(), path));
   }
