@@ -42,8 +42,10 @@ import org.raftactors.core.message.WriteDigests;
 import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.PendingWrite;
+import org.raftactors.loop.Loops;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.pekko.Mailboxes;
 import org.raftactors.reshape.SourceStaged;
 import org.raftactors.snapshot.PurgeLog;
 import org.raftactors.snapshot.SnapshotEvent;
@@ -56,7 +58,8 @@ import org.raftactors.stream.FollowLog;
  * acknowledges, and applies nothing. Owned by the {@link PartitionShell}; nothing here is durable.
  *
  * <p>Writes: commands gather in the core until {@link ShellMessage.WriteNext} is handled, of which
- * at most one is in the mailbox. All that has gathered is then one event.
+ * at most one is in the mailbox. All that has gathered is then one event. A replica on a loop saves
+ * that message if its mailbox is empty, because the message would come next anyway.
  */
 final class RunningReplica<C, Q, R> {
 
@@ -202,6 +205,11 @@ final class RunningReplica<C, Q, R> {
       watch.count(Counter.INTERNAL_MESSAGES);
     } else {
       throw new IllegalArgumentException("not a message of a replica: " + message.getClass());
+    }
+    if (!writeNextQueued && Loops.isOnLoop() && Mailboxes.isEmpty(context)) {
+      endStep(now);
+      setTimer(now);
+      return wantsWriteNext() ? nextWrite() : null;
     }
     settle(now);
     return null;
@@ -393,6 +401,19 @@ final class RunningReplica<C, Q, R> {
 
   /** After each input: does what the core wants, asks for the next write, sets the timer. */
   private void settle(long now) {
+    endStep(now);
+    if (!writeNextQueued && wantsWriteNext()) {
+      writeNextQueued = true;
+      context.getSelf().tell(ShellMessage.WriteNext.INSTANCE);
+    }
+    setTimer(now);
+  }
+
+  private boolean wantsWriteNext() {
+    return core.wantsDrain() || core.wantsWrite();
+  }
+
+  private void endStep(long now) {
     boolean serviceIsNews = writeChecks.guardStart(now);
     firstElection.stepEnded(now);
     proposalIntake.stepEnded(core, now);
@@ -408,10 +429,9 @@ final class RunningReplica<C, Q, R> {
     if (watch.stepEnded(now) || sleepIsNews || serviceIsNews) {
       publishStatus(now);
     }
-    if (!writeNextQueued && (core.wantsDrain() || core.wantsWrite())) {
-      writeNextQueued = true;
-      context.getSelf().tell(ShellMessage.WriteNext.INSTANCE);
-    }
+  }
+
+  private void setTimer(long now) {
     // A deadline that moved away is left to a tick for nothing: cheaper than a timer per message.
     long deadline = core.nextDeadline();
     if (deadline < timerAt) {
