@@ -99,12 +99,11 @@ public final class OneAnswer {
             ExecutionContext.parasitic$.MODULE$);
   }
 
+  /** As on Pekko's path, an error that is not fatal fails only this write, and not the journal. */
   private Future<Iterable<Optional<Exception>>> start(Seq<AtomicWrite> writes) {
-    try {
-      return journal.doAsyncWriteMessages(CollectionConverters.asJava(writes));
-    } catch (RuntimeException e) {
-      return Futures.failed(e);
-    }
+    Try<Future<Iterable<Optional<Exception>>>> started =
+        Try.apply(() -> journal.doAsyncWriteMessages(CollectionConverters.asJava(writes)));
+    return started.isSuccess() ? started.get() : Futures.failed(started.failed().get());
   }
 
   private static Object answer(

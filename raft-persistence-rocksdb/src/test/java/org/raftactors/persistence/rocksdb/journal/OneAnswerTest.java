@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
@@ -15,17 +16,22 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.AtomicWrite;
+import org.apache.pekko.persistence.JournalProtocol.WriteMessageSuccess;
 import org.apache.pekko.persistence.JournalProtocol.WriteMessages;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.WriteEventAdapter;
+import org.apache.pekko.serialization.JSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.JournalOperations;
+import scala.NotImplementedError;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Checks which messages answer the write of one event, with the settings of a node's journal. */
@@ -33,6 +39,11 @@ class OneAnswerTest {
 
   private static final String JOURNAL = "raft-actors.persistence.rocksdb.journal.";
   private static final String UNORDERED = JOURNAL + "write-response-global-order = off";
+  private static final String ADAPTER =
+      JOURNAL + "event-adapters.zeros = \"" + Zeros.class.getName() + "\"";
+  private static final String BINDING =
+      JOURNAL + "event-adapter-bindings { \"java.lang.Integer\" = zeros }";
+  private static final int INSTANCE = 7;
 
   /** Turns a number into as many zeros, and throws for a negative number. */
   public static final class Zeros implements WriteEventAdapter {
@@ -44,6 +55,29 @@ class OneAnswerTest {
     @Override
     public Object toJournal(Object event) {
       return "0".repeat((Integer) event);
+    }
+  }
+
+  /** Fails as a Scala serializer with {@code ???} does: with an error that is not fatal. */
+  public static final class Unfinished extends JSerializer {
+    @Override
+    public int identifier() {
+      return 4711;
+    }
+
+    @Override
+    public boolean includeManifest() {
+      return false;
+    }
+
+    @Override
+    public byte[] toBinary(Object event) {
+      throw new NotImplementedError();
+    }
+
+    @Override
+    public Object fromBinaryJava(byte[] bytes, Class<?> manifest) {
+      throw new NotImplementedError();
     }
   }
 
@@ -65,16 +99,55 @@ class OneAnswerTest {
           case "unserializable" -> new Object();
           default -> kind;
         };
-    String adapter = JOURNAL + "event-adapters.zeros = \"" + Zeros.class.getName() + "\"";
-    String binding = JOURNAL + "event-adapter-bindings { \"java.lang.Integer\" = zeros }";
 
-    assertThat(answers(true, event, sequenceNr, UNORDERED, adapter, binding))
+    assertThat(answers(true, List.of(write(sequenceNr, event)), UNORDERED, ADAPTER, BINDING))
         .containsExactly(answer);
   }
 
   @Test
+  void write_failsAsOnPekkosPath_whenTheSerializerThrowsAnError() {
+    String serializer =
+        "pekko.actor.serializers.unfinished = \"" + Unfinished.class.getName() + "\"";
+    String binding = "pekko.actor.serialization-bindings { \"java.util.UUID\" = unfinished }";
+
+    assertThat(answers(true, List.of(write(1, new UUID(0, 0))), UNORDERED, serializer, binding))
+        .containsExactly("WriteMessageFailure");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void severalEvents_takePekkosPath(boolean atomic) {
+    List<PersistentEnvelope> writes =
+        atomic ? List.of(write(1, "a", "b")) : List.of(write(1, "a"), write(2, "b"));
+
+    assertThat(answers(true, writes, UNORDERED))
+        .containsExactly("WriteMessagesSuccessful$", "WriteMessageSuccess");
+  }
+
+  @Test
+  void typedActor_getsItsOwnEventAndInstance_whileTheJournalStoresTheAdaptedEvent() {
+    ActorSystem system = TestSystems.start(directory, UNORDERED, ADAPTER, BINDING);
+    try {
+      ActorRef journal = Persistence.get(system).journalFor("", ConfigFactory.empty());
+      Writer writer = new Writer(journal, List.of(write(1, 3)));
+      Adapter.spawnAnonymous(system, writer.typed());
+
+      var success = (WriteMessageSuccess) TestSystems.await(writer.answered).get(0);
+      assertThat(success.persistent().payload()).isEqualTo(3);
+      assertThat(success.actorInstanceId()).isEqualTo(INSTANCE);
+      CompletableFuture<Object> stored = new CompletableFuture<>();
+      var unused =
+          new JournalOperations(system, RocksDbStores.DEFAULT_STORE_PATH)
+              .replay("p", 1, 1, 1, event -> stored.complete(event.payload()));
+      assertThat(TestSystems.await(stored)).isEqualTo("000");
+    } finally {
+      TestSystems.stop(system);
+    }
+  }
+
+  @Test
   void classicActor_getsBothAnswers() {
-    assertThat(answers(false, "text", 1, UNORDERED))
+    assertThat(answers(false, List.of(write(1, "text")), UNORDERED))
         .containsExactly("WriteMessagesSuccessful$", "WriteMessageSuccess");
   }
 
@@ -87,38 +160,47 @@ class OneAnswerTest {
         "pekko.persistence.publish-plugin-commands = on"
       })
   void typedActor_getsBothAnswers_whenASettingNeedsPekkosPath(String setting) {
-    assertThat(answers(true, "text", 1, UNORDERED, setting))
+    assertThat(answers(true, List.of(write(1, "text")), UNORDERED, setting))
         .containsExactly("WriteMessagesSuccessful$", "WriteMessageSuccess");
   }
 
-  /** Returns the names of the answers up to the outcome of the event. */
-  private List<String> answers(boolean typed, Object event, long sequenceNr, String... settings) {
+  private static PersistentEnvelope write(long firstSequenceNr, Object... events) {
+    List<PersistentRepr> all = new ArrayList<>();
+    for (Object event : events) {
+      long sequenceNr = firstSequenceNr + all.size();
+      all.add(PersistentRepr.apply(event, sequenceNr, "p", "", false, ActorRef.noSender(), "w"));
+    }
+    return AtomicWrite.apply(CollectionConverters.asScala(all).toSeq());
+  }
+
+  /** Returns the names of the answers up to the outcome of the first event. */
+  private List<String> answers(boolean typed, List<PersistentEnvelope> writes, String... settings) {
     ActorSystem system = TestSystems.start(directory, settings);
     try {
       ActorRef journal = Persistence.get(system).journalFor("", ConfigFactory.empty());
-      Writer writer = new Writer(journal, event, sequenceNr);
+      Writer writer = new Writer(journal, writes);
       if (typed) {
         Adapter.spawnAnonymous(system, writer.typed());
       } else {
         system.actorOf(Props.create(Classic.class, () -> new Classic(writer)));
       }
-      return TestSystems.await(writer.answered);
+      return TestSystems.await(writer.answered).stream()
+          .map(answer -> answer.getClass().getSimpleName())
+          .toList();
     } finally {
       TestSystems.stop(system);
     }
   }
 
   private static final class Writer {
-    final CompletableFuture<List<String>> answered = new CompletableFuture<>();
-    private final List<String> names = new ArrayList<>();
+    final CompletableFuture<List<Object>> answered = new CompletableFuture<>();
+    private final List<Object> answers = new ArrayList<>();
     private final ActorRef journal;
-    private final PersistentEnvelope write;
+    private final List<PersistentEnvelope> writes;
 
-    Writer(ActorRef journal, Object event, long sequenceNr) {
+    Writer(ActorRef journal, List<PersistentEnvelope> writes) {
       this.journal = journal;
-      this.write =
-          AtomicWrite.apply(
-              PersistentRepr.apply(event, sequenceNr, "p", "", false, ActorRef.noSender(), "w"));
+      this.writes = writes;
     }
 
     Behavior<Object> typed() {
@@ -134,15 +216,14 @@ class OneAnswerTest {
     }
 
     void writeAs(ActorRef self) {
-      var writes = CollectionConverters.asScala(List.of(write)).toSeq();
-      journal.tell(new WriteMessages(writes, self, 1), self);
+      journal.tell(
+          new WriteMessages(CollectionConverters.asScala(writes).toSeq(), self, INSTANCE), self);
     }
 
     void got(Object answer) {
-      String name = answer.getClass().getSimpleName();
-      names.add(name);
-      if (!name.startsWith("WriteMessages")) {
-        answered.complete(List.copyOf(names));
+      answers.add(answer);
+      if (!answer.getClass().getSimpleName().startsWith("WriteMessages")) {
+        answered.complete(List.copyOf(answers));
       }
     }
   }
