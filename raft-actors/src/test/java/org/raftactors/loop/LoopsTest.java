@@ -213,6 +213,36 @@ class LoopsTest {
   }
 
   @Test
+  void sync_runsAgain_whenItIsAskedForDuringItsTurn() throws IOException {
+    Loops loops = start(1);
+    AtomicInteger runs = new AtomicInteger();
+    Runnable sync =
+        new Runnable() {
+          @Override
+          public void run() {
+            assertThat(runs.incrementAndGet() == 3 || Loops.syncAfterRound(this)).isTrue();
+          }
+        };
+    loops.execute(0, () -> assertThat(Loops.syncAfterRound(sync)).isTrue());
+    until(() -> runs.get() == 3);
+  }
+
+  @Test
+  void lastThread_hasNoTimeToSync() throws IOException {
+    Loops loops = start(1);
+    for (int i = 0; i < Loop.MAX_HANGING; i++) {
+      CompletableFuture<Boolean> begun = new CompletableFuture<>();
+      loops.execute(0, () -> assertThat(begun.complete(true) && gate.join()).isTrue());
+      begun.join();
+      assertThat(looksTwice(loops)).isTrue();
+    }
+
+    assertThat(CompletableFuture.supplyAsync(Loops::hasTimeToSync, task -> loops.execute(0, task)))
+        .succeedsWithin(CEILING)
+        .isEqualTo(false);
+  }
+
+  @Test
   void hangingSync_leavesItsLoopToANewThread() throws IOException {
     Loops loops = start(1);
     CompletableFuture<Boolean> begun = new CompletableFuture<>();

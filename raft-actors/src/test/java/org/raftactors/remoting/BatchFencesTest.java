@@ -32,6 +32,34 @@ class BatchFencesTest {
   }
 
   @Test
+  void batchThatIsNoFence_dropsNothing() {
+    assertThat(admits(CLIENT, 1, 3, 10, true)).isTrue();
+    assertThat(admits(CLIENT, 1, 3, 12, false)).isTrue();
+
+    assertThat(admits(CLIENT, 1, 3, 11, false)).isTrue();
+  }
+
+  @Test
+  void marks_keepTheFenceAndTheNumber_whenTheLaneOverflows() {
+    for (int lane : new int[] {1 << 16, -1}) {
+      long id = BatchFences.marks(lane, false) | 5;
+      assertThat(BatchFences.isFence(id)).isFalse();
+      assertThat(BatchFences.numberOf(id)).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void fullTable_keepsARenewedFence() {
+    for (int lane = 0; lane < BatchFences.MAX_FENCES; lane++) {
+      assertThat(admits(CLIENT, 1, lane, 10, true)).isTrue();
+    }
+    assertThat(admits(CLIENT, 1, 0, 20, true)).isTrue();
+    assertThat(admits(CLIENT, 1, BatchFences.MAX_FENCES, 10, true)).isTrue();
+
+    assertThat(admits(CLIENT, 1, 0, 19, false)).isFalse();
+  }
+
+  @Test
   void fence_holdsBetweenARelayAndTheDirectWay() {
     byte[] client = CLIENT.getBytes(StandardCharsets.UTF_8);
     String relayed =

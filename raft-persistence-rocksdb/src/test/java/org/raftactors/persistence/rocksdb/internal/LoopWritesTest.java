@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,72 @@ class LoopWritesTest {
     assertThat(loopWrites()).as("after a slow batch").isFalse();
     learnSpeed(loops);
     assertThat(loopWrites()).isTrue();
+  }
+
+  @Test
+  void storesThread_getsALargeBatch() throws InterruptedException {
+    loops.use(afterRound::add, isIdle::get);
+    learnSpeed(loops);
+    assertThat(loopWrites(new byte[60 << 10])).isTrue();
+    assertThat(loopWrites(new byte[70 << 10])).isFalse();
+  }
+
+  @Test
+  void store_learnsTheSpeedFromItsBatches() {
+    try (TestStore store = new TestStore(directory)) {
+      store.engine.awaitOpen();
+      AtomicInteger looks = new AtomicInteger();
+      store.engine.writeOnLoops(LoopWritesTest::runAtOnce, () -> looks.incrementAndGet() < 0);
+      store.engine.committer(
+          (database, batch) -> {
+            long began = System.nanoTime();
+            while (System.nanoTime() - began < Duration.ofMillis(20).toNanos()) {
+              Thread.onSpinWait(); // a slow disk
+            }
+            database.commit(batch);
+          });
+      long next = 0;
+      while (looks.get() == 0 && next < 1000) { // until the store's thread is not just woken
+        learnSpeed(store.engine.loops());
+        store.written("p", "w", ++next, "event");
+      }
+
+      for (int i = 0; i < 3; i++) {
+        store.written("p", "w", ++next, "event");
+      }
+      assertThat(looks).as("the rounds that took the disk for fast").hasValue(1);
+    }
+  }
+
+  @Test
+  void loop_doesNotWait_whileAnotherThreadHangsInTheDisk() throws InterruptedException {
+    try (TestStore store = new TestStore(directory)) {
+      store.engine.awaitOpen();
+      CompletableFuture<Boolean> hangs = new CompletableFuture<>();
+      CompletableFuture<Boolean> gate = new CompletableFuture<>();
+      store.engine.committer(
+          (database, batch) -> {
+            hangs.complete(true);
+            gate.join();
+            database.commit(batch);
+          });
+      List<CompletableFuture<?>> writes =
+          new ArrayList<>(List.of(store.write("a", "w", 1, "event")));
+      TestSystems.await(hangs);
+      store.engine.writeOnLoops(LoopWritesTest::runAtOnce, () -> true);
+      learnSpeed(store.engine.loops());
+      try {
+        store.engine.queue().await(0); // A pending wake-up would keep the loop from trying.
+        TestSystems.await(
+            CompletableFuture.runAsync(
+                () -> writes.add(store.write("b", "w", 1, "event")),
+                task -> new Thread(task).start()));
+      } finally {
+        gate.complete(true);
+      }
+      writes.forEach(TestSystems::await);
+      assertThat(store.replay("b")).containsExactly("event");
+    }
   }
 
   @Test
@@ -111,8 +178,8 @@ class LoopWritesTest {
     }
   }
 
-  private static JournalWrite write() {
-    return new JournalWrite("p", "w", 1, List.of(), WriteHints.NONE, List.of());
+  private static JournalWrite write(byte[]... records) {
+    return new JournalWrite("p", "w", 1, List.of(records), WriteHints.NONE, List.of());
   }
 
   private static boolean runAtOnce(Runnable task) {
@@ -125,8 +192,8 @@ class LoopWritesTest {
   }
 
   /** Plays a round with one write. Returns false if the store's thread was woken for the write. */
-  private boolean loopWrites() throws InterruptedException {
-    JournalWrite write = write();
+  private boolean loopWrites(byte[]... records) throws InterruptedException {
+    JournalWrite write = write(records);
     assertThat(queue.offer(write)).isTrue();
     loops.queued(write);
     assertThat(queue.isWoken()).as("before the end of the round").isFalse();
