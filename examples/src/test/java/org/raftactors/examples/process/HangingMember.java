@@ -3,10 +3,12 @@ package org.raftactors.examples.process;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -24,11 +26,13 @@ import org.raftactors.StateMachine;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.persistence.rocksdb.RocksDbStores;
 
 /**
  * A process whose state machines never return from the command {@code hang}. It offers {@code
  * /write/PARTITION}, {@code /hang/PARTITION} and {@code /read/PARTITION}, which answer with the
- * result, and {@code /terms/PARTITION} with the terms of all later partitions.
+ * result, and {@code /terms/PARTITION} with the terms of all later partitions. For the hanging
+ * disk, it offers {@code /assume-fast-disk} and {@code /committing-stack}.
  */
 public final class HangingMember {
 
@@ -63,7 +67,8 @@ public final class HangingMember {
         RaftApplication.of(
             new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT),
             any -> new Machine());
-    RaftNode node = RaftNode.get(ActorSystem.create(Behaviors.empty(), "hanging"));
+    ActorSystem<?> system = ActorSystem.create(Behaviors.empty(), "hanging");
+    RaftNode node = RaftNode.get(system);
     node.start(application).toCompletableFuture().join();
     var client = node.client(application);
     HttpServer server =
@@ -72,7 +77,40 @@ public final class HangingMember {
             0);
     server.setExecutor(Executors.newCachedThreadPool());
     server.createContext("/", exchange -> serve(node, client, exchange));
+    server.createContext("/assume-fast-disk", exchange -> answer(exchange, assumeFastDisk(system)));
+    server.createContext("/committing-stack", exchange -> answer(exchange, committingStack()));
     server.start();
+  }
+
+  /**
+   * A loop syncs only while the average batch is fast, which a cold JVM on a busy machine never
+   * reaches. This sets the average so low that it stays below the limit for over a hundred batches.
+   * All other conditions for a sync on the loop still apply.
+   */
+  private static String assumeFastDisk(ActorSystem<?> system) {
+    try {
+      Object store = RocksDbStores.get(system).open();
+      Object loopWrites = field(store, "loops").get(store);
+      field(loopWrites, "averageNanos").setLong(loopWrites, Long.MIN_VALUE / 2);
+      return "done";
+    } catch (ReflectiveOperationException e) {
+      return e.toString();
+    }
+  }
+
+  private static Field field(Object owner, String name) throws NoSuchFieldException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
+  }
+
+  /** Returns the stack of the thread that writes and syncs a batch of the log, or "none". */
+  private static String committingStack() {
+    return Thread.getAllStackTraces().values().stream()
+        .map(Arrays::toString)
+        .filter(stack -> stack.contains("BatchCommitter.writeAndSync"))
+        .findAny()
+        .orElse("none");
   }
 
   private static void serve(
@@ -93,8 +131,11 @@ public final class HangingMember {
               client.read(keyOf(node, path[2]), "read", ReadLevel.LINEARIZABLE, DEADLINE);
           default -> client.propose(keyOf(node, path[2]), path[1], DEADLINE);
         };
-    byte[] body =
-        String.valueOf(answer.toCompletableFuture().join()).getBytes(StandardCharsets.UTF_8);
+    answer(exchange, String.valueOf(answer.toCompletableFuture().join()));
+  }
+
+  private static void answer(HttpExchange exchange, String text) throws IOException {
+    byte[] body = text.getBytes(StandardCharsets.UTF_8);
     try (exchange) {
       exchange.sendResponseHeaders(200, body.length);
       exchange.getResponseBody().write(body);

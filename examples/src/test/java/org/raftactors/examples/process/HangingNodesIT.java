@@ -25,23 +25,29 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * First the disks and then the state machines of three processes hang, for longer than an election
  * timeout. Each process has a single loop. All processes hang at once, so no healthy majority can
- * hide a loop that has stopped.
+ * hide a loop that has stopped. In each process, the sync that hangs is a sync on the loop.
  */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
 class HangingNodesIT {
 
   private static final int PARTITIONS = 6;
+  private static final int MAX_ATTEMPTS = 200;
   private static final Path LOGS = Path.of("target", "process-tests", "HangingNodesIT");
 
-  /** Lets each sync wait while a file exists. Unlike a frozen file system, it needs no rights. */
+  /**
+   * Lets each sync wait while a directory exists, and leaves a mark of the process in that
+   * directory. Unlike a frozen file system, it needs no rights.
+   */
   private static final String HANGING_SYNCS =
       """
+      #include <errno.h>
       #include <stdlib.h>
+      #include <sys/stat.h>
       #include <sys/syscall.h>
       #include <unistd.h>
       static int hang(long call, int fd) {
-        while (access(getenv("SYNCS_HANG_WHILE"), F_OK) == 0) usleep(10000);
+        while (mkdir(getenv("HANG_MARK"), 0700) == 0 || errno == EEXIST) usleep(10000);
         return syscall(call, fd);
       }
       int fsync(int fd) { return hang(SYS_fsync, fd); }
@@ -67,18 +73,16 @@ class HangingNodesIT {
 
   @Test
   void heartbeatsAndOtherPartitions_goOn_whileDisksOrStateMachinesHang() throws Exception {
-    Path disksHang = directory.resolve("disks-hang");
-    startAll(disksHang);
+    startAll();
     writeToAll();
     // Partition 1 is left out, because a leader whose own write hangs hands over its leadership.
     String terms = ask(0, "terms/1").join();
 
-    Files.createFile(disksHang);
-    assertThat(ask(0, "write/1").join()).startsWith("Unknown");
+    assertThat(writeThatHangsOnAllLoops().join()).startsWith("Unknown");
     for (int node = 0; node < 3; node++) { // Such a read needs a round of heartbeats.
       assertThat(ask(node, "read/2").join()).startsWith("Answered");
     }
-    Files.delete(disksHang);
+    releaseDisks();
     writeToAll();
 
     List<CompletableFuture<String>> hung =
@@ -90,14 +94,61 @@ class HangingNodesIT {
     }
   }
 
-  /** Ends when each node has applied a new write of each partition. */
-  private void writeToAll() {
-    for (int partition = 1; partition <= PARTITIONS; partition++) {
-      awaitResult(0, "write/" + partition, "Committed");
-      for (int node = 0; node < 3; node++) {
-        awaitResult(node, "read/" + partition, "Answered");
+  /**
+   * Returns a write to partition 1, while the loop of each node hangs in a sync. A loop that
+   * happens to have other work leaves the sync to the store's thread, so this may take some
+   * attempts.
+   */
+  private CompletableFuture<String> writeThatHangsOnAllLoops() throws IOException {
+    List<String> stacks = List.of();
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+      assertThat(askAll("assume-fast-disk")).containsOnly("done");
+      Files.createDirectory(disksHang());
+      CompletableFuture<String> write = ask(0, "write/1");
+      TestCluster.awaiting("a hanging sync in each process")
+          .until(() -> write.isDone() || IntStream.range(0, 3).allMatch(this::hasHangingSync));
+      stacks = askAll("committing-stack");
+      if (IntStream.range(0, 3).allMatch(this::hasHangingSync)
+          && stacks.stream().allMatch(stack -> stack.contains("LoopWrites.writeOrWake"))) {
+        return write;
       }
+      releaseDisks();
+      writeTo(1);
     }
+    throw new AssertionError("the syncs never hung on all loops; the last stacks are " + stacks);
+  }
+
+  private Path disksHang() {
+    return directory.resolve("disks-hang");
+  }
+
+  private Path hangMark(int node) {
+    return disksHang().resolve("n" + node);
+  }
+
+  private boolean hasHangingSync(int node) {
+    return Files.exists(hangMark(node));
+  }
+
+  /** Moves the directory away in one step, because the waiting syncs keep making their marks. */
+  private void releaseDisks() throws IOException {
+    Files.move(disksHang(), Files.createTempDirectory(directory, "released").resolve("marks"));
+  }
+
+  private void writeToAll() {
+    IntStream.rangeClosed(1, PARTITIONS).forEach(this::writeTo);
+  }
+
+  /** Ends when each node has applied a new write of the partition. */
+  private void writeTo(int partition) {
+    awaitResult(0, "write/" + partition, "Committed");
+    for (int node = 0; node < 3; node++) {
+      awaitResult(node, "read/" + partition, "Answered");
+    }
+  }
+
+  private List<String> askAll(String path) {
+    return IntStream.range(0, 3).mapToObj(node -> ask(node, path).join()).toList();
   }
 
   private void awaitResult(int node, String path, String kind) {
@@ -117,7 +168,7 @@ class HangingNodesIT {
         .thenApply(HttpResponse::body);
   }
 
-  private void startAll(Path disksHang) throws IOException, InterruptedException {
+  private void startAll() throws IOException, InterruptedException {
     Programs.require("gcc");
     String source = Files.writeString(directory.resolve("syncs.c"), HANGING_SYNCS).toString();
     String library = directory.resolve("syncs.so").toString();
@@ -135,7 +186,7 @@ class HangingNodesIT {
       ProcessBuilder builder =
           new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log.toFile());
       builder.environment().put("LD_PRELOAD", library);
-      builder.environment().put("SYNCS_HANG_WHILE", disksHang.toString());
+      builder.environment().put("HANG_MARK", hangMark(node).toString());
       // A killed process would leave RocksDB's library among the temporary files.
       builder.environment().put("ROCKSDB_SHAREDLIB_DIR", own.toString());
       nodes.add(builder.start());
