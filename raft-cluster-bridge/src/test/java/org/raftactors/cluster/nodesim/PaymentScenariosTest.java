@@ -16,6 +16,7 @@ import org.raftactors.cluster.nodesim.losses.LossFault;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Money;
 import org.raftactors.cluster.nodesim.operator.PartitionCall;
+import org.raftactors.cluster.nodesim.rush.Opening;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
@@ -64,6 +65,18 @@ class PaymentScenariosTest {
     add(15_000, LossFault.LOSE_MAJORITY);
 
     reach(3, false, "money: node reports pairs that do not fit", Money.REPAIRED);
+  }
+
+  @Test
+  @Tag("long")
+  void accounts_areJudged_afterARecoveryThatLosesASplitPartition() {
+    add(1_000, Opening.REPLICATE_ONCE);
+    add(8_000, PartitionCall.SPLIT);
+    add(11_000, PartitionCall.SPLIT);
+    add(14_000, PartitionCall.SPLIT);
+    add(18_000, LossFault.LOSE_MAJORITY);
+
+    reach(3, false, "recovered log that splits state on disk");
   }
 
   private void reach(int nodes, boolean refusals, String... counters) {

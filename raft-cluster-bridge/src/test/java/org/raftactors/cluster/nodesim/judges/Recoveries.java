@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.raftactors.KeyRange;
+import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.StateMachine;
@@ -31,6 +32,8 @@ import org.raftactors.cluster.nodesim.state.DiskLedger;
 import org.raftactors.cluster.recovery.PlannedPartition;
 import org.raftactors.cluster.recovery.PlannedPartition.Loss;
 import org.raftactors.cluster.recovery.RecoveryPlan;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.InitialKeys;
 import org.raftactors.core.reshape.Span;
 import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
@@ -112,11 +115,12 @@ public final class Recoveries {
     try (NodeFiles files =
         NodeFiles.open(disk.getPath(NodeConfiguration.DIRECTORY), snapshots, Optional.empty())) {
       var map = files.map().orElseThrow();
-      for (ReplicaData replica : files.replicas(plan.id())) {
-        PartitionId id = replica.partition();
+      for (ReplicaData stored : files.replicas(plan.id())) {
+        PartitionId id = stored.partition();
         if (id.equals(Majorities.SYSTEM)) {
           continue;
         }
+        ReplicaData replica = withKeys(stored, map);
         map.partition(id)
             .range()
             .map(each -> new Span(map.initialPartitions(), each.first(), each.last()))
@@ -136,6 +140,14 @@ public final class Recoveries {
       }
     }
     return null;
+  }
+
+  /** A log does not hold the keys that its partition began with. A node takes them from the map. */
+  private static ReplicaData withKeys(ReplicaData replica, ClusterMap map) {
+    int partitions = map.initialPartitions();
+    return replica
+        .withInitialRange(() -> InitialKeys.of(partitions, map.partition(replica.partition())))
+        .withKeySpace(() -> new KeySpace(partitions));
   }
 
   /** Replays a log with its state on disk, since only that state has messages. */
@@ -158,6 +170,9 @@ public final class Recoveries {
           }
         };
     var state = replica.asOf(replica.last().index(), Ledger.CODECS.command(), factory);
+    if (replica.snapshots().isEmpty() && state.range().isPresent()) {
+      site.world().count("recovered log that splits state on disk");
+    }
     books.add(made.get(0).snapshot());
     state.close();
   }
