@@ -26,7 +26,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Works in rounds. A round reads each ready socket once, runs waiting tasks for about a
  * millisecond, and then makes the writes and syncs that these steps have asked for. Without work,
- * the loop sleeps in its selector.
+ * the loop sleeps in its selector. While many replicas wait for their turn, a round runs tasks for
+ * up to ten milliseconds. Their messages wait that long anyway, and more of them share each write
+ * and each sync.
  *
  * <p>Tasks that run code of the application wait in a queue of their own. While both queues have
  * tasks, each queue gets half of the time. So heartbeats do not wait for all state machines.
@@ -39,8 +41,13 @@ import org.slf4j.LoggerFactory;
  */
 final class Loop {
 
-  /** The time after which a round begins no further turn. */
-  private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  /** The time after which a slice of a round begins no further turn. */
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /** A round gets a further slice while more tasks than this wait. */
+  private static final int BACKLOG = 32;
+
+  private static final int MOST_SLICES = 10;
 
   /** The most time by which the turns of one queue count as being ahead of the other queue. */
   private static final long MAX_LEAD = TimeUnit.MILLISECONDS.toNanos(50);
@@ -316,9 +323,23 @@ final class Loop {
 
   /** Returns false if another thread has taken the loop over. */
   private boolean runTasks() {
+    for (int slice = 1; runSlice(); slice++) {
+      if (slice == MOST_SLICES || !hasBacklog()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean hasBacklog() {
+    return !tasks.isEmpty() && tasks.stream().skip(BACKLOG).findAny().isPresent();
+  }
+
+  /** Returns false if another thread has taken the loop over. */
+  private boolean runSlice() {
     long began = System.nanoTime();
     long now = began;
-    while (now - began < ROUND_NANOS) {
+    while (now - began < SLICE_NANOS) {
       boolean ofApplication = !applicationTasks.isEmpty() && (lead <= 0 || tasks.isEmpty());
       Runnable task = queue(ofApplication).poll();
       if (task == null) {

@@ -272,6 +272,21 @@ class LoopsTest {
   }
 
   @Test
+  void endlessBacklog_leavesRoomForWrites() throws IOException {
+    Loops loops = start(1);
+    CompletableFuture<Boolean> written = new CompletableFuture<>();
+    loops.execute(
+        0,
+        () -> {
+          for (int replica = 0; replica < 100; replica++) {
+            keepRunning(loops, () -> !written.isDone() && !gate.isDone());
+          }
+          Loops.writeAfterRound(() -> written.complete(true));
+        });
+    assertThat(written).succeedsWithin(CEILING);
+  }
+
+  @Test
   void readerWithoutRoom_isRetried_withoutNewBytes() throws IOException {
     Socket socket = new Socket(start(1), SocketReader.Next.LATER);
     until(() -> socket.calls.get() > 3);
