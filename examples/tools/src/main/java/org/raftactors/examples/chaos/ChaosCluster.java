@@ -173,12 +173,9 @@ final class ChaosCluster implements AutoCloseable {
     if (reply.status() != 503 || !node.isDamaged()) {
       return reply.status() == 200;
     }
-    for (JsonNode problem : reply.json().path("problems")) {
-      if (!NodeLogs.isDamage(problem.asText())) {
-        return false;
-      }
-    }
-    return true;
+    List<String> problems = new ArrayList<>();
+    reply.json().path("problems").forEach(problem -> problems.add(problem.asText()));
+    return NodeLogs.areDamage(problems);
   }
 
   /** True if a node with damaged files reports that its replica of the partition has failed. */

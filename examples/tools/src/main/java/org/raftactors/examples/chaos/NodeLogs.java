@@ -24,6 +24,9 @@ final class NodeLogs {
   private static final List<String> REFUSALS =
       List.of("The RocksDB store at", "the record of node", "the notes of node");
 
+  private static final String MAP_NOT_REPLAYED =
+      "the node has not replayed the cluster's map from p0 since its start";
+
   private static final String LEFT = " has left cluster ";
 
   private static final String CRASHED = "crashed and will be started again";
@@ -34,9 +37,15 @@ final class NodeLogs {
 
   private NodeLogs() {}
 
-  /** True for a health problem that tells of a replica failed by a damaged journal. */
-  static boolean isDamage(String problem) {
-    return problem.contains(" is FAILED: " + DAMAGED);
+  /**
+   * Tells whether damaged journals explain all problems of a node's health. A node whose replica of
+   * the system partition has failed in this way cannot replay the cluster map either.
+   */
+  static boolean areDamage(List<String> problems) {
+    String failed = " is FAILED: " + DAMAGED;
+    boolean lacksSystem = problems.stream().anyMatch(each -> each.startsWith("p0" + failed));
+    return problems.stream()
+        .allMatch(each -> each.contains(failed) || (lacksSystem && each.equals(MAP_NOT_REPLAYED)));
   }
 
   static List<String> lines(NodeProcess node) throws IOException {

@@ -24,6 +24,18 @@ class NodeLogsTest {
   }
 
   @Test
+  void missingMap_isExcusedOnlyByADamagedSystemPartition() {
+    String damaged =
+        " is FAILED: the journal is damaged, or of a version that this one cannot read";
+    String noMap = "the node has not replayed the cluster's map from p0 since its start";
+
+    assertThat(NodeLogs.areDamage(List.of("p0" + damaged, noMap))).isTrue();
+    assertThat(NodeLogs.areDamage(List.of("p1" + damaged, noMap))).isFalse();
+    assertThat(NodeLogs.areDamage(List.of(noMap))).isFalse();
+    assertThat(NodeLogs.areDamage(List.of("p0" + damaged, "p1 knows no leader"))).isFalse();
+  }
+
+  @Test
   void unexplainedCrash_isAnAlarm() {
     assertThat(
             NodeLogs.alarms(
