@@ -47,7 +47,8 @@ final class Loop {
   /** A round gets a further slice while more tasks than this wait. */
   private static final int BACKLOG = 32;
 
-  private static final int MOST_SLICES = 10;
+  /** The time after which a round begins no further slice. */
+  private static final long LONGEST_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** The most time by which the turns of one queue count as being ahead of the other queue. */
   private static final long MAX_LEAD = TimeUnit.MILLISECONDS.toNanos(50);
@@ -323,8 +324,9 @@ final class Loop {
 
   /** Returns false if another thread has taken the loop over. */
   private boolean runTasks() {
-    for (int slice = 1; runSlice(); slice++) {
-      if (slice == MOST_SLICES || !hasBacklog()) {
+    long began = System.nanoTime();
+    while (runSlice()) {
+      if (!hasBacklog() || System.nanoTime() - began >= LONGEST_ROUND_NANOS) {
         return true;
       }
     }

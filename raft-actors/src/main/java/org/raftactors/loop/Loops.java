@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A socket stays with the loop that had the fewest sockets. A mailbox has no fixed loop. It runs
  * on the loop that wakes it, so a message goes from its socket to its answer on one thread, however
  * many loops there are. If another thread wakes the mailbox, its hash chooses the loop. A loop that
- * cannot finish its tasks in one round shares them with the loops that sleep.
+ * cannot finish its tasks in a millisecond shares them with the loops that sleep.
  */
 public final class Loops {
 
