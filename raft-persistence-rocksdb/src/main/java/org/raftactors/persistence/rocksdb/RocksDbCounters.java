@@ -6,8 +6,8 @@ import java.util.List;
  * Figures of a store since it was created in this actor system; meant for metrics. The figures are
  * read one after the other, so they may be a few operations apart.
  *
- * @param batches write batches given to RocksDB, each with one sync when {@code sync = on}
- * @param syncs syncs of the write-ahead log that these batches asked for
+ * @param batches batches written to the log, each with one sync when {@code sync = on}
+ * @param syncs syncs of the log that these batches asked for
  * @param writes journal writes, snapshots and deletions made durable
  * @param records journal records made durable
  * @param bytes bytes of the records and snapshots made durable

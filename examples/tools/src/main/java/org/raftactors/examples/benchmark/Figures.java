@@ -10,7 +10,7 @@ import org.raftactors.persistence.rocksdb.RocksDbCounters;
  *
  * @param gcMillis time in collections
  * @param events written to the journal, each with all that had gathered
- * @param syncs of the write-ahead log
+ * @param syncs of the store's log
  * @param writeMicros time in writes and syncs
  */
 record Figures(long gcMillis, long events, long syncs, long writeMicros) {
