@@ -44,10 +44,10 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.monitoring.Monitor;
 
 /**
- * The operator's changes that the schedules lack, and the ways to follow a change. A refused change
- * ends its stop, since the judges of plans decide which changes must be possible.
+ * The operator's changes that the schedules lack, and the ways to follow a change. A settled
+ * cluster must carry out each plan. In any other cluster, a refused change only ends its stop.
  */
-record ChangeStops(Visit visit, Writes writes) {
+record ChangeStops(Visit visit, Writes writes, Roles roles) {
 
   void data() {
     String key = "key " + visit.newNumber();
@@ -80,6 +80,9 @@ record ChangeStops(Visit visit, Writes writes) {
     PartitionChange end = visit.ask(at, () -> partitions.whenDone(answer));
     visit.expect(!(end instanceof PartitionChange.Begun), "the wait for a plan ends with " + end);
     visit.need(!(end instanceof PartitionChange.Unknown), "a plan ends as " + end);
+    visit.need(
+        end instanceof PartitionChange.Done || !roles.isSettled(at),
+        "a plan of a settled cluster ends as " + end);
     if (answer instanceof PartitionChange.Begun begun && end instanceof PartitionChange.Done) {
       long plan = begun.plan().id();
       visit.expect(

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -37,7 +36,6 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
-import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.monitoring.Monitor;
 
@@ -250,12 +248,12 @@ record NodeStops(Visit visit, Writes writes) {
             .map(each -> each.replicas().stream().map(ClusterPartition.Replica::node).toList())
             .anyMatch(nodes -> nodes.size() > 2 && nodes.contains(at.node().id()));
     if (needsOthers) {
-      Set<String> others = new TreeSet<>();
-      visit.site().machines().forEach(each -> others.add(each.name()));
-      others.remove(machine.name());
-      visit.site().network().add(Network.Fault.cut(others, Set.of(machine.name())));
-      visit.site().network().add(Network.Fault.cut(Set.of(machine.name()), others));
+      var unusedEnd = visit.cutOff(machine);
       visit.await("a node that is cut off is not ready", () -> !visit.ask(at, at.node()::ready));
+      NodeHealth cutOff = visit.ask(at, at.node()::health);
+      visit.expect(
+          cutOff.live() && cutOff.ready() == cutOff.problems().isEmpty(),
+          "a node that is cut off has " + cutOff);
     }
     var health = visit.send(at, () -> at.node().stop().thenCompose(done -> at.node().health()));
     machine.stop();

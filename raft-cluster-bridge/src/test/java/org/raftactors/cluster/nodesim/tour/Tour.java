@@ -17,9 +17,15 @@ public final class Tour {
     Writes writes = new Writes(visit, chronicle);
     RequestStops requests = new RequestStops(visit, writes);
     NodeStops nodes = new NodeStops(visit, writes);
-    ChangeStops changes = new ChangeStops(visit, writes);
+    Roles roles = new Roles(visit, writes);
+    ChangeStops changes = new ChangeStops(visit, writes, roles);
+    UpkeepStops upkeep = new UpkeepStops(visit, writes, roles);
+    LeaderStops leaders = new LeaderStops(visit, roles, upkeep);
     visit.stopAt("lookups", nodes::lookups);
     visit.stopAt("members", nodes::members);
+    sometimes(visit, "sleep", upkeep::sleep);
+    sometimes(visit, "compaction", upkeep::compaction);
+    sometimes(visit, "purge", upkeep::purge);
     visit.stopAt("ids", requests::ids);
     visit.stopAt("batches", requests::batches);
     visit.stopAt("sessions", requests::sessions);
@@ -39,7 +45,50 @@ public final class Tour {
     sometimes(visit, "named partition", () -> changes.withAListener(changes::namedPartition));
     sometimes(visit, "lost answers", () -> changes.withAListener(changes::lostAnswers));
     sometimes(visit, "learner", changes::learner);
-    sometimes(visit, "farewell", nodes::farewell);
+    testLimits(visit, new LimitStops(visit, writes, roles));
+    watchPlacement(visit, new PlacementStops(visit, roles));
+    sometimes(visit, "transfer", leaders::transfer);
+    if (roles.sets(LeaderStops.EAGER)) {
+      visit.stopAt("spread of leaders", leaders::spread);
+    }
+    readReports(visit, new ReportStops(visit, roles));
+    if (visit.inOneOf(3)) {
+      visit.stopAt("farewell", nodes::farewell);
+    } else if (visit.inOneOf(3)) {
+      visit.stopAt("hand-over", leaders::handOver);
+    } else {
+      sometimes(visit, "crash", leaders::crash);
+    }
+  }
+
+  private static void testLimits(Visit visit, LimitStops limits) {
+    rarely(visit, "overload", limits::overload);
+    visit.stopAt("leases", limits::leases);
+    if (limits.writes().hasFixedRanges()) {
+      sometimes(visit, "reads without a majority", limits::readsWithoutAMajority);
+    }
+  }
+
+  private static void watchPlacement(Visit visit, PlacementStops placement) {
+    boolean movesByHand = visit.inOneOf(3);
+    rarely(visit, "newcomer", placement::newcomer);
+    visit.stopAt("spread of replicas", placement::spread);
+    if (movesByHand) {
+      visit.stopAt("manual move", placement::manualMove);
+      visit.stopAt("spread after a manual move", placement::spread);
+    }
+  }
+
+  private static void readReports(Visit visit, ReportStops reports) {
+    visit.stopAt("findings", reports::findings);
+    visit.stopAt("figures", reports::figures);
+    rarely(visit, "wrong clock", reports::wrongClock);
+  }
+
+  private static void rarely(Visit visit, String name, Runnable stop) {
+    if (visit.inOneOf(8)) {
+      visit.stopAt(name, stop);
+    }
   }
 
   private static void sometimes(Visit visit, String name, Runnable stop) {

@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +23,7 @@ import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
+import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 
@@ -36,6 +39,9 @@ public final class Visit {
 
   public static final String JUDGE = "tour";
   public static final Duration WITHIN = Duration.ofSeconds(30);
+
+  /** The bound of the tour's client without a replica, which a short burst can exceed. */
+  static final int MOST_IN_FLIGHT = 16;
 
   private static final int ATTEMPTS = 4;
   private static final Duration PATIENCE = Duration.ofSeconds(45);
@@ -130,11 +136,23 @@ public final class Visit {
       settings.put("raft-actors.remote.cluster-id", node().clusterId());
       settings.put(
           "raft-actors.remote.nodes", site.serving().stream().map(Remotes::entryOf).toList());
+      settings.put("raft-actors.node.client.max-in-flight", MOST_IN_FLIGHT);
       int number = newNumber();
       remote = new RemoteProcess(site.network(), "tourist#" + number, "10.2.0." + number, settings);
       need(world.runUntil(remote::isUp, PATIENCE), "the client does not start");
     }
     return remote;
+  }
+
+  /** Cuts a machine from all other machines, and returns the code that ends the cut. */
+  Runnable cutOff(Machine machine) {
+    Set<String> one = Set.of(machine.name());
+    Set<String> others = new TreeSet<>();
+    site.machines().forEach(each -> others.add(each.name()));
+    others.removeAll(one);
+    var cuts = List.of(Network.Fault.cut(others, one), Network.Fault.cut(one, others));
+    cuts.forEach(site.network()::add);
+    return () -> cuts.forEach(site.network()::remove);
   }
 
   /** Makes a call in a process. An exception of the call fails the result. */
@@ -223,6 +241,15 @@ public final class Visit {
   public void need(boolean condition, String otherwise) {
     if (!condition) {
       throw new Inconclusive(otherwise);
+    }
+  }
+
+  /** Runs until a search finds no problem. The search may itself make calls. */
+  void awaitNone(String otherwise, Supplier<List<String>> search) {
+    long end = world.now() + PATIENCE.toNanos();
+    for (List<String> found = search.get(); !found.isEmpty(); found = search.get()) {
+      need(world.now() < end, otherwise + ": " + found);
+      world.runFor(Duration.ofMillis(250));
     }
   }
 
