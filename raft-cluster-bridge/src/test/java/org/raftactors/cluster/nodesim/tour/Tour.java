@@ -64,8 +64,9 @@ public final class Tour {
   private static void testLimits(Visit visit, LimitStops limits) {
     rarely(visit, "overload", limits::overload);
     visit.stopAt("leases", limits::leases);
-    if (limits.writes().hasFixedRanges()) {
-      sometimes(visit, "reads without a majority", limits::readsWithoutAMajority);
+    if (limits.writes().hasFixedRanges() && visit.inOneOf(3)) {
+      // A client may ask another replica first, and a replica that has slept asks its leader.
+      var unused = visit.tryAt("reads without a majority", limits::readsWithoutAMajority);
     }
   }
 

@@ -76,6 +76,12 @@ public final class Visit {
   }
 
   public void stopAt(String name, Runnable checks) {
+    List<String> endings = tryAt(name, checks);
+    expect(endings.size() < ATTEMPTS, "no attempt reaches its end: " + endings);
+  }
+
+  /** Makes a stop at which only a wrong answer fails the run, and returns why attempts ended. */
+  List<String> tryAt(String name, Runnable checks) {
     stop = name;
     List<String> endings = new ArrayList<>();
     while (endings.size() < ATTEMPTS) {
@@ -83,7 +89,7 @@ public final class Visit {
         world.trace().add(JUDGE, name);
         checks.run();
         world.count(counterOf(name));
-        return;
+        return endings;
       } catch (Inconclusive e) {
         endings.add(e.getMessage());
         world.trace().add(JUDGE, "inconclusive: " + e.getMessage());
@@ -91,7 +97,7 @@ public final class Visit {
         world.runFor(Duration.ofSeconds(15));
       }
     }
-    expect(false, "no attempt reaches its end: " + endings);
+    return endings;
   }
 
   public Site site() {
