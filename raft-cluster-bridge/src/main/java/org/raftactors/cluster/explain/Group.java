@@ -117,7 +117,7 @@ final class Group {
     long committed = statuses().mapToLong(PartitionStatus::commitIndex).max().orElse(0);
     Function<Member, PartitionStatus> status = member -> member.status().orElseThrow();
     return members.stream()
-        .filter(member -> member.status().filter(this::knowsTheVoters).isPresent())
+        .filter(member -> member.facts().filter(this::knowsTheVoters).isPresent())
         .max(
             Comparator.comparing(this::leads)
                 .thenComparing(status.andThen(own -> own.lastIndex() >= committed))
@@ -129,15 +129,19 @@ final class Group {
         .orElseGet(() -> List.of(votersByTheMap()));
   }
 
-  private boolean knowsTheVoters(PartitionStatus status) {
+  /** A replica counts the voters in its log, even if it has not heard that they are committed. */
+  private boolean knowsTheVoters(ReplicaFacts facts) {
+    PartitionStatus status = facts.status();
+    boolean hasUncommitted = facts.inner().flatMap(ReplicaFacts.Inner::uncommitted).isPresent();
+    long knownIndex = hasUncommitted ? status.lastIndex() : status.commitIndex();
     return status.term() > 0
         && !status.voters().isEmpty()
-        && (status.role() == Role.LEADER || status.commitIndex() >= mapped.settledIndex());
+        && (status.role() == Role.LEADER || knownIndex >= mapped.settledIndex());
   }
 
   /**
-   * A move changes the voters only through a leader, so the first voters elect the first leader,
-   * and a voter that is to leave still counts.
+   * A move changes the voters only through a leader, so the first voters elect the first leader, a
+   * voter that is to leave still counts, and a replica that is to join does not count yet.
    */
   private List<ReplicaId> votersByTheMap() {
     return mapped.settledIndex() == 0 && mapped.move().isPresent()
@@ -145,7 +149,29 @@ final class Group {
         : mapped.replicas().stream()
             .filter(each -> each.role() != ReplicaRole.LEARNER)
             .map(MappedReplica::id)
+            .filter(id -> !isYetToJoin(id))
             .toList();
+  }
+
+  /** A move adds at most one replica, which gets a vote only after it has caught up. */
+  private boolean isYetToJoin(ReplicaId id) {
+    return mapped.move().isPresent()
+        && id.value() == mapped.lastReplica()
+        && !mapped.genesis().voters().contains(id)
+        && member(id)
+            .flatMap(Member::status)
+            .filter(own -> own.state() == PartitionStatus.State.RUNNING)
+            .filter(own -> own.lastReplica() < id.value())
+            .isPresent();
+  }
+
+  /** Tells whether a replica's node has a newer map, and no leader confirms that it is a member. */
+  boolean mayBeRemoved(Member member) {
+    return survey.facts(member.node()).life().mapVersion() > survey.map().version()
+        && leader
+            .flatMap(Member::status)
+            .filter(status -> votes(member.id()) || status.learners().contains(member.id()))
+            .isEmpty();
   }
 
   PartitionId id() {

@@ -132,6 +132,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
     NodeAnswer answer = survey.answer(member.node());
     boolean expected =
         group.mapped().move().isPresent()
+            || group.mayBeRemoved(member)
             || survey.lacks(member.node(), group.mapped())
             || (group.isSystem() && answer.kind() == NodeAnswer.Kind.OLDER_RELEASE);
     if (answer.runs() && !expected) {

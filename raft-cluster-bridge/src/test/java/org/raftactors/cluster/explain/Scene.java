@@ -44,6 +44,11 @@ final class Scene {
     List<Integer> outgoing = List.of();
     Optional<ReplicaFacts.Voters> uncommitted = Optional.empty();
     boolean cautious;
+    boolean hasReplicas = true;
+
+    /** The id of its replicas, or 0 for the number of the node. */
+    int replica;
+
     PartitionStatus.Snapshots snapshots = PartitionStatus.Snapshots.UNKNOWN;
     Optional<ReplicaFacts.Earlier> earlier = Optional.empty();
     MachineCondition machine = MachineCondition.SERVING;
@@ -114,6 +119,7 @@ final class Scene {
                     node.objections.getOrDefault(other, ""))));
     List<ReplicaFacts> replicas =
         LongStream.rangeClosed(0, map.initialPartitions())
+            .filter(id -> node.hasReplicas)
             .mapToObj(id -> replica(number, new PartitionId(id)))
             .toList();
     return new NodeAnswer(
@@ -153,7 +159,7 @@ final class Scene {
     PartitionStatus status =
         new PartitionStatus(
             partition,
-            new ReplicaId(number),
+            new ReplicaId(node.replica == 0 ? number : node.replica),
             PartitionStatus.State.RUNNING,
             node.detail,
             node.role,
