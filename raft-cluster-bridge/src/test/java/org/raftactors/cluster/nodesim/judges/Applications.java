@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
@@ -89,28 +90,34 @@ public final class Applications {
   /** Tells whether a machine's replica has stopped, or is not run, so that it must be replaced. */
   static boolean haveStopped(Site site, Machine machine, ClusterPartition partition) {
     return isMissing(site, machine, partition)
-        || struck(machine, machine).get(partition.id()) == Symptom.THROWS;
+        || struck(machine, machine, machine).get(partition.id()) == Symptom.THROWS;
   }
 
-  /** Returns the symptoms of a machine's replicas that the map of a node still has. */
-  static Map<PartitionId, Symptom> struck(Machine machine, Machine asked) {
+  /** Returns the symptoms of a machine's replicas that the maps of two nodes still have. */
+  static Map<PartitionId, Symptom> struck(Machine machine, Machine asked, Machine newest) {
     Map<PartitionId, Symptom> struck = new TreeMap<>();
     machine
         .application()
         .symptoms()
         .forEach(
             (replica, symptom) -> {
-              NodeState state = asked.process().state();
-              MappedPartition partition = state.map().partition(replica.partition());
-              if (replica.clusterId().equals(state.clusterId())
-                  && partition != null
-                  && !partition.isBusy()
-                  && !partition.isRetired()
-                  && partition.replica(replica.self()) != null) {
+              MappedPartition partition = mapped(replica, asked);
+              if (partition != null && !partition.isBusy() && mapped(replica, newest) != null) {
                 struck.put(partition.id(), symptom);
               }
             });
     return struck;
+  }
+
+  private static @Nullable MappedPartition mapped(ReplicaSpec replica, Machine node) {
+    NodeState state = node.process().state();
+    MappedPartition partition = state.map().partition(replica.partition());
+    return replica.clusterId().equals(state.clusterId())
+            && partition != null
+            && !partition.isRetired()
+            && partition.replica(replica.self()) != null
+        ? partition
+        : null;
   }
 
   /** Tells whether an application is the cause of a replica's end. */

@@ -1,7 +1,9 @@
 package org.raftactors.cluster.nodesim.judges;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -161,7 +163,7 @@ final class Causes {
     if (view.partitions().stream().anyMatch(each -> Applications.isMissing(site, machine, each))) {
       add(Kind.APPLICATION_IS_MISSING, it, null);
     }
-    Applications.struck(machine, asked)
+    symptomsOfPresentReplicas(machine)
         .forEach(
             (id, symptom) -> {
               if (symptom == Symptom.THROWS) {
@@ -172,6 +174,16 @@ final class Causes {
                 add(Kind.REPLICA_IS_OUTVOTED, it, id);
               }
             });
+  }
+
+  /** explain.md, "stale-map": a node with an older map may know replicas that were removed. */
+  private Map<PartitionId, Symptom> symptomsOfPresentReplicas(Machine machine) {
+    Machine newest =
+        site.serving().stream()
+            .filter(each -> view.cluster().equals(each.process().state().clusterId()))
+            .max(Comparator.comparingLong(each -> Troubles.mapOf(each).version()))
+            .orElse(asked);
+    return Applications.struck(machine, asked, newest);
   }
 
   private boolean canBeOutvoted(Machine machine, PartitionId id) {
