@@ -23,7 +23,8 @@ import org.raftactors.cluster.system.ApplicationPart;
  * clients of the missing application. It gets no new replicas of that application, and a move to it
  * is given up. After {@code raft-actors.node.repair-after}, its replicas move to other nodes that
  * run the application, if there are any. A node cannot finish leaving until such a node has taken
- * over its replicas.
+ * over its replicas. The node calls {@link org.raftactors.StateMachineFactory#discard} for the
+ * replicas that have moved away when it is next started with the application.
  *
  * <p>All applications share the threads of the state machines, and the limits on concurrent starts,
  * snapshots and moves. A backup or a standby holds all applications, and a recovery keeps every

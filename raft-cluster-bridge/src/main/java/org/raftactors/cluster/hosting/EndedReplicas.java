@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * later starts neither run nor delete that replica again. The file is only a hint: it is not
  * synced, and a line that is lost or torn costs one more deletion. The mark in the journal is what
  * keeps an ended replica from voting. Releases 0.1.0 and 0.2.0 ignore the file.
+ *
+ * <p>A node that lacks the replica's named application cannot call its {@code discard}. It deletes
+ * everything else, but does not list the end, so that a start with the application completes it.
  */
 public final class EndedReplicas implements ReplicaEnding {
 
@@ -105,7 +108,13 @@ public final class EndedReplicas implements ReplicaEnding {
             ? RaftPartition.end(
                 system, settings, replica, logStore, factory.get(), Optional.of(self.value()))
             : RaftPartition.end(system, settings, replica, logStore);
-    return deleted.thenApplyAsync(done -> note(replica), SnapshotLimits.get(system).blocking());
+    boolean owesDiscard = last && factory.isEmpty();
+    return deleted.thenApplyAsync(
+        done -> {
+          EndedIds.get(system).add(replica.persistenceId());
+          return owesDiscard ? done : note(replica);
+        },
+        SnapshotLimits.get(system).blocking());
   }
 
   @Override
@@ -131,7 +140,6 @@ public final class EndedReplicas implements ReplicaEnding {
   }
 
   private Done note(ReplicaSpec replica) {
-    EndedIds.get(system).add(replica.persistenceId());
     try {
       Files.writeString(
           file,

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.ClusterChange;
+import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.PartitionChange;
@@ -213,20 +214,55 @@ class ApplicationScenariosTest {
     try (var cluster = new ApplicationCluster(3, Map.of(StateDisk.SETTING, true)).start()) {
       cluster.write(cluster.any(), KEYS, "a");
       cluster.pass(70); // The state store flushes once a minute.
-      cluster.restart(cluster.node(1), 0);
-      NodeCall.join(cluster.site, null);
-      cluster.until(
-          "the replicas have left n1",
-          () ->
-              cluster.node(2).process().partitions().stream()
-                  .filter(partition -> partition.name().isPresent())
-                  .flatMap(partition -> partition.replicas().stream())
-                  .noneMatch(replica -> replica.node().equals(new NodeId("n1"))));
-      cluster.pass(10);
+      moveTheApplicationFromTheFirstNode(cluster);
 
       LeftRows.demandNone(cluster.site);
       cluster.assertValues(cluster.any(), KEYS, "a ");
     }
+  }
+
+  @Test
+  void storageOfAMovedReplica_isDiscardedOnce_whenTheNodeHasTheApplicationAgain() {
+    try (var cluster = new ApplicationCluster(3, Map.of()).start()) {
+      Machine first = cluster.node(1);
+      cluster.write(cluster.any(), KEYS, "a");
+      moveTheApplicationFromTheFirstNode(cluster);
+      cluster.restart(first, 0);
+      cluster.pass(5);
+      assertThat(first.discarded())
+          .doesNotContainAnyElementsOf(namedPartitionsWithoutTheFirstNode(cluster));
+
+      cluster.restart(first, 2);
+      cluster.pass(5);
+      // Balancing may have brought a partition back, whose new replica has storage again.
+      List<PartitionId> gone = namedPartitionsWithoutTheFirstNode(cluster);
+      assertThat(gone).isNotEmpty().isSubsetOf(first.discarded());
+
+      first.discarded().clear();
+      first.stop();
+      cluster.until("n1 has stopped", () -> !first.isUp());
+      cluster.start();
+      assertThat(first.discarded()).doesNotContainAnyElementsOf(gone);
+      cluster.assertValues(first.process(), KEYS, "a ");
+    }
+  }
+
+  /** Restarts n1 without the named application, and adds a node that takes over its replicas. */
+  private static void moveTheApplicationFromTheFirstNode(ApplicationCluster cluster) {
+    cluster.restart(cluster.node(1), 0);
+    NodeCall.join(cluster.site, null);
+    cluster.until(
+        "the replicas have left n1", () -> namedPartitionsWithoutTheFirstNode(cluster).size() == 2);
+    cluster.pass(10);
+  }
+
+  private static List<PartitionId> namedPartitionsWithoutTheFirstNode(ApplicationCluster cluster) {
+    NodeId first = new NodeId("n1");
+    return cluster.node(2).process().partitions().stream()
+        .filter(each -> each.name().isPresent())
+        .filter(each -> each.replicas().stream().noneMatch(replica -> replica.node().equals(first)))
+        .map(ClusterPartition::id)
+        .toList();
   }
 
   @Test
