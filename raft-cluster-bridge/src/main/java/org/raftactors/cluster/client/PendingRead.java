@@ -99,7 +99,13 @@ final class PendingRead extends Addressed {
         new RetryPauses(
             environment.settings(), environment.random(), () -> environment.isReshaping(to.id()));
     ReadPlan plan =
-        new ReadPlan(environment.settings(), to.replicas(), firstOf(to), pauses, deadline);
+        new ReadPlan(
+            environment.settings(),
+            to.replicas(),
+            firstOf(to),
+            replica -> environment.standIns().rank(to.id(), replica),
+            pauses,
+            deadline);
     course = new Course(Owner.of(to, map), to.replicas(), plan);
     return perform(course, plan.proceed(environment.now()));
   }

@@ -1,7 +1,11 @@
 package org.raftactors.cluster.client;
 
 import java.time.Duration;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReadResult.Rejected;
 import org.raftactors.RejectReason;
@@ -16,6 +20,10 @@ import org.raftactors.core.membership.ReplicaId;
  * can serve a read, or obtain from its leader what it needs to do so. A replica that is broken or
  * starts holds up no other replica. The wait for an answer doubles after each round of silent
  * replicas.
+ *
+ * <p>The next replica is the best-ranked replica that has not failed the read in this round. So a
+ * replica that is known to be silent costs no time while another replica can serve, and it is still
+ * asked if the others cannot.
  */
 final class ReadPlan {
 
@@ -52,7 +60,11 @@ final class ReadPlan {
   private final long attemptTimeout;
   private final RetryPauses pauses;
   private final List<MappedReplica> replicas;
+  private final ToIntFunction<MappedReplica> rank;
   private final long deadline;
+
+  /** The positions in {@link #replicas} that have failed in this round; null before any has. */
+  private @Nullable BitSet failed;
 
   private ReplicaId target;
   private int hops;
@@ -66,18 +78,21 @@ final class ReadPlan {
    *
    * @param replicas those of the partition
    * @param first the replica to begin with
+   * @param rank of a replica at the time of a retry; lower ranks are asked earlier
    * @param deadline monotonic nanoseconds
    */
   ReadPlan(
       ClientSettings settings,
       List<MappedReplica> replicas,
       ReplicaId first,
+      ToIntFunction<MappedReplica> rank,
       RetryPauses pauses,
       long deadline) {
     this.attemptTimeout = settings.readAttemptTimeout().toNanos();
     this.pauses = pauses;
     this.replicas = replicas;
     this.target = first;
+    this.rank = rank;
     this.deadline = deadline;
   }
 
@@ -104,6 +119,9 @@ final class ReadPlan {
     @Nullable ReplicaId hint = rejection.leader().orElse(null);
     if (hint != null && !hint.equals(target) && hops < MAX_HOPS) {
       hops++;
+      if (Retries.isOfOneReplica(rejection)) {
+        noteFailure(); // A follower that only refers to its leader is worth asking again.
+      }
       target = hint;
       return pause(skipsWait ? 0 : wait.toNanos(), now);
     }
@@ -137,12 +155,33 @@ final class ReadPlan {
   }
 
   private ReplicaId next() {
-    int after = 0;
-    for (int i = 0; i < replicas.size() - 1; i++) {
-      if (replicas.get(i).id().equals(target)) {
-        after = i + 1;
-      }
+    BitSet round = noteFailure();
+    if (round.cardinality() == replicas.size()) {
+      round.clear();
     }
-    return replicas.get(after).id();
+    int left = positionOfTarget();
+    return IntStream.rangeClosed(left + 1, left + replicas.size())
+        .map(position -> position % replicas.size())
+        .filter(position -> position != left && !round.get(position))
+        .mapToObj(replicas::get)
+        .min(Comparator.comparingInt(rank))
+        .map(MappedReplica::id)
+        .orElse(target);
+  }
+
+  private BitSet noteFailure() {
+    if (failed == null) {
+      failed = new BitSet();
+    }
+    int position = positionOfTarget();
+    if (position >= 0) {
+      failed.set(position);
+    }
+    return failed;
+  }
+
+  /** Returns -1 if a hint has named a replica that the map does not list. */
+  private int positionOfTarget() {
+    return replicas.stream().map(MappedReplica::id).toList().indexOf(target);
   }
 }

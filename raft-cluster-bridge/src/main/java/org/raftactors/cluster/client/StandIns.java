@@ -56,6 +56,19 @@ final class StandIns {
             .orElse(nearest);
   }
 
+  /** Ranks a replica for the retry of a read: the stand-in first, and unwell replicas last. */
+  int rank(PartitionId partition, MappedReplica replica) {
+    if (!routes.isWell(replica)) {
+      return 2;
+    }
+    StandIn standIn = standIns.get(partition);
+    return standIn != null && isValid(standIn) && standIn.replica().equals(replica.id()) ? 0 : 1;
+  }
+
+  private boolean isValid(StandIn standIn) {
+    return clock.getAsLong() - standIn.until() < 0;
+  }
+
   boolean isWell(MappedPartition partition, ReplicaId id) {
     MappedReplica replica = partition.replica(id);
     return replica != null && routes.isWell(replica);
@@ -65,7 +78,7 @@ final class StandIns {
     StandIn standIn = standIns.get(partition.id());
     if (standIn == null) {
       return nearest;
-    } else if (clock.getAsLong() - standIn.until() < 0 && isWell(partition, standIn.replica())) {
+    } else if (isValid(standIn) && isWell(partition, standIn.replica())) {
       return standIn.replica();
     }
     standIns.remove(partition.id(), standIn);

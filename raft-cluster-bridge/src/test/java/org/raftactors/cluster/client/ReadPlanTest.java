@@ -2,6 +2,8 @@ package org.raftactors.cluster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -28,11 +30,17 @@ class ReadPlanTest {
           ProposalPipelineTest.settings(),
           Stream.of(ONE, TWO, THREE).map(ReadPlanTest::replica).toList(),
           ONE,
+          this::rank,
           new RetryPauses(
               ProposalPipelineTest.settings(), new SplittableRandom(3), this::isReshaping),
           5 * SECOND);
 
+  private final Set<ReplicaId> unwell = new HashSet<>();
   private boolean reshaping;
+
+  private int rank(MappedReplica replica) {
+    return unwell.contains(replica.id()) ? 1 : 0;
+  }
 
   private boolean isReshaping() {
     return reshaping;
@@ -57,6 +65,33 @@ class ReadPlanTest {
     assertThat(asked(plan.lost(SECOND))).isEqualTo(TWO);
     assertThat(asked(plan.lost(2 * SECOND))).isEqualTo(THREE);
     assertThat(plan.lost(3 * SECOND)).isEqualTo(new ReadPlan.Step.Ask(ONE, 2 * SECOND));
+  }
+
+  @Test
+  void unwellReplica_isAskedLastInEachRound() {
+    unwell.add(TWO);
+    Rejected<byte[]> broken = Rejected.of(RejectCause.REPLICA_RESTARTING, Duration.ofSeconds(11));
+    assertThat(asked(plan.rejected(broken, 0))).isEqualTo(THREE);
+    assertThat(asked(plan.rejected(broken, 0))).isEqualTo(TWO);
+    assertThat(asked(plan.lost(SECOND))).isEqualTo(THREE);
+    assertThat(asked(plan.lost(2 * SECOND))).isEqualTo(ONE);
+    assertThat(asked(plan.lost(3 * SECOND))).isEqualTo(TWO);
+  }
+
+  @Test
+  void unwellReplica_isAsked_whenALaggingReplicaNamesABrokenLeader() {
+    unwell.add(TWO);
+    assertThat(asked(plan.rejected(rejected(RejectReason.RESTORING, THREE), 0))).isEqualTo(THREE);
+    plan.rejected(rejected(RejectReason.RESTORING, null), 0);
+    assertThat(asked(plan.proceed(1))).isEqualTo(TWO);
+  }
+
+  @Test
+  void unwellReplica_isNotAsked_whileAFollowerRefersToItsLeader() {
+    unwell.add(TWO);
+    assertThat(asked(plan.rejected(rejected(RejectReason.NOT_LEADER, THREE), 0))).isEqualTo(THREE);
+    plan.rejected(rejected(RejectReason.NOT_LEADER, null), 0);
+    assertThat(asked(plan.proceed(1))).isEqualTo(ONE);
   }
 
   @Test

@@ -58,6 +58,20 @@ class StandInsTest implements Routes {
   }
 
   @Test
+  void retries_askTheStandInFirstAndUnwellReplicasLast() {
+    here = true;
+    unwell.add(TWO);
+    standIns.served(PARTITION.id(), THREE);
+    assertThat(ranks()).containsExactly(1, 2, 0);
+    now += StandIns.LASTS;
+    assertThat(ranks()).containsExactly(1, 2, 1);
+  }
+
+  private List<Integer> ranks() {
+    return PARTITION.replicas().stream().map(each -> standIns.rank(PARTITION.id(), each)).toList();
+  }
+
+  @Test
   void localReplica_isAvoidedOnlyByReadsThatWouldWaitForIt() {
     here = true;
     unwell.add(ONE);

@@ -83,6 +83,26 @@ class ClientScenariosTest {
     }
   }
 
+  /** The replica on n3 cannot restart, so it names no leader. The map lists n4 right after it. */
+  @Test
+  @Tag("long")
+  void requests_avoidADeadNode_whileTheLocalReplicaRejectsThem() {
+    try (SteeredCluster cluster = new SteeredCluster(5, Map.of()).start()) {
+      assertThat(cluster.answer(cluster.clients.writeInSession(cluster.node(1).process(), KEY)))
+          .isTrue();
+      cluster.pass(2);
+      cluster.writing(true);
+      cluster.node(3).device().hang();
+      cluster.node(4).kill();
+      cluster.pass(30);
+      var kinds = cluster.clients.kinds();
+      kinds.put("writes in a session", cluster.clients::writeInSession);
+      Promptness judge = new Promptness(cluster.site, cluster.clients);
+
+      assertThat(judge.slowRequests(List.of(cluster.node(3).process()), KEY, kinds)).isEmpty();
+    }
+  }
+
   /** The follower's node answers its clients and reports a good disk, so only requests can tell. */
   @Test
   void remoteClients_areServedPromptly_whileAFollowerIsCutFromTheOtherNodes() {
