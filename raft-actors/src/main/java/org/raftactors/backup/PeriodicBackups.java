@@ -1,12 +1,14 @@
 package org.raftactors.backup;
 
+import java.util.List;
+import java.util.Collections;
+import org.raftactors.process.ProcessEnvironment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -71,11 +73,13 @@ public final class PeriodicBackups implements AutoCloseable {
   private final BackupArchive.Source source;
   private final Duration every;
   private final Listener listener;
-  private final CountDownLatch closed = new CountDownLatch(1);
-  private final Thread thread = new Thread(this::run, "raft-periodic-backups");
+  private final ProcessEnvironment process = ProcessEnvironment.ofCaller();
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private final BooleanSupplier isInCharge;
   private final Predicate<BackupName> counts;
   private BackOff retry;
+  private volatile Runnable interruption = () -> {};
 
   /** The first look since which this process has seen no backup that is young enough. */
   private volatile @Nullable Instant dueSince;
@@ -98,7 +102,7 @@ public final class PeriodicBackups implements AutoCloseable {
     this.archive = archive;
     this.source = source;
     this.every = every;
-    this.retry = BackOff.of(shortPause(), every);
+    this.retry = BackOff.of(Collections.min(List.of(FIRST_RETRY, every)), every);
     this.listener = listener;
     this.isInCharge = isInCharge;
     this.counts = counts;
@@ -162,19 +166,14 @@ public final class PeriodicBackups implements AutoCloseable {
   }
 
   private PeriodicBackups started() {
-    thread.setDaemon(true);
-    thread.start();
+    interruption = process.startThread("raft-periodic-backups", this::run);
     return this;
-  }
-
-  private Duration shortPause() {
-    return every.compareTo(FIRST_RETRY) < 0 ? every : FIRST_RETRY;
   }
 
   /** {@return the time for which a backup has been due and missing, as this process sees it} */
   @InternalApi
   public Duration overdue() {
-    return overdue(Instant.now());
+    return overdue(process.now());
   }
 
   Duration overdue(Instant now) {
@@ -197,15 +196,17 @@ public final class PeriodicBackups implements AutoCloseable {
   private void run() {
     try {
       long pause = 0;
-      while (!closed.await(pause, TimeUnit.MILLISECONDS)) {
-        long began = System.nanoTime();
-        long due = step(Instant.now()).toMillis();
-        long spent = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+      while (!process.await(closed, Duration.ofMillis(pause))) {
+        long began = process.nanoTime();
+        long due = step(process.now()).toMillis();
+        long spent = TimeUnit.NANOSECONDS.toMillis(process.nanoTime() - began);
         // Up to a tenth more, so that several nodes do not look at the same moment.
-        pause = Math.max(0, due - spent) + ThreadLocalRandom.current().nextLong(due / 10 + 1);
+        pause = Math.max(0, due - spent) + process.random().nextLong(due / 10 + 1);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    } finally {
+      ended.complete(true);
     }
   }
 
@@ -230,7 +231,8 @@ public final class PeriodicBackups implements AutoCloseable {
         noteBackup();
         return every.minus(age);
       } else if (!isInCharge.getAsBoolean() && overdue(now).compareTo(every) < 0) {
-        return shortPause();
+        // The next look must come while a punctual backup of the other node is still young.
+        return Collections.min(List.of(FIRST_RETRY, every.dividedBy(2)));
       }
       BackupName added = archive.add(source);
       noteBackup();
@@ -238,7 +240,7 @@ public final class PeriodicBackups implements AutoCloseable {
       return every;
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
-      if (closed.getCount() > 0) {
+      if (!closed.isDone()) {
         Exception cause = e instanceof Exception known ? known : new ExecutionException(e);
         lastingFailure = ++failures > 1 ? cause.toString() : null;
         tell(() -> listener.failed(cause));
@@ -255,13 +257,17 @@ public final class PeriodicBackups implements AutoCloseable {
    * @throws InterruptedException if the waiting thread is interrupted
    */
   public void awaitEnd() throws InterruptedException {
-    thread.join();
+    try {
+      ended.get();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the end of the backups cannot fail", e);
+    }
   }
 
   /** Interrupts a backup that is under way, and begins no other. Does not wait. */
   @Override
   public void close() {
-    closed.countDown();
-    thread.interrupt();
+    closed.complete(true);
+    interruption.run();
   }
 }

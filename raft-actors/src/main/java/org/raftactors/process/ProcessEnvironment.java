@@ -139,6 +139,9 @@ public abstract class ProcessEnvironment implements Extension {
   /** Returns the executor for short tasks that would otherwise run in the common pool. */
   public abstract Executor executor();
 
+  /** Starts work that blocks on a daemon thread, and returns the code that interrupts the work. */
+  public abstract Runnable startThread(String name, Runnable work);
+
   /** Blocks the calling thread until the future is done, whether or not it has failed. */
   protected abstract void block(CompletableFuture<?> future) throws InterruptedException;
 

@@ -89,6 +89,14 @@ final class RealProcess extends ProcessEnvironment {
   }
 
   @Override
+  public Runnable startThread(String name, Runnable work) {
+    Thread thread = new Thread(work, name);
+    thread.setDaemon(true);
+    thread.start();
+    return thread::interrupt;
+  }
+
+  @Override
   public Executor executor() {
     return executor;
   }

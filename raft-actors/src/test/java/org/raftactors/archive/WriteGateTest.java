@@ -158,6 +158,11 @@ class WriteGateTest {
     }
 
     @Override
+    public Runnable startThread(String name, Runnable work) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public Executor executor() {
       throw new UnsupportedOperationException();
     }

@@ -159,6 +159,11 @@ class ProcessEnvironmentTest {
     }
 
     @Override
+    public Runnable startThread(String name, Runnable work) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public Executor executor() {
       return Runnable::run;
     }

@@ -46,7 +46,6 @@ class DeterminismTest {
           "loop", // only the links and the dispatchers use it
           "security", // TLS is switched off
           "cluster.dispatcher", // lanes of the event loop replace the dispatchers
-          "backup.PeriodicBackups", // the simulated operator takes the backups itself
           "cluster.RefusedStart"); // its thread starts only with exit-jvm = on
 
   private static final String FUTURE = "java.util.concurrent.(CompletableFuture|CompletionStage)";

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.backup;
 
+import org.raftactors.cluster.environment.NodeEnvironment;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -37,18 +38,18 @@ public final class ScheduledBackups {
     }
     Duration every = reader.duration("every", Duration.ofSeconds(1), Duration.ofDays(365));
     String work = reader.text("work-directory");
-    BackupArchive archive =
+    ProcessEnvironment process = ProcessEnvironment.of(system);
+    BackupArchive archive = process.call(() ->
         new BackupArchive(
-            storeAt(reader.path("directory"), location),
+            storeAt(system, reader.path("directory"), location),
             reader.number("keep"),
-            ProcessEnvironment.of(system)
-                .path(work.isBlank() ? System.getProperty("java.io.tmpdir") : work));
+            process.path(work.isBlank() ? System.getProperty("java.io.tmpdir") : work)));
     var unused = state.started().thenRun(() -> run(system, state, archive, backups, every));
   }
 
-  private static BackupStore storeAt(String setting, String location) {
+  private static BackupStore storeAt(ActorSystem<?> system, String setting, String location) {
     try {
-      return BackupStore.at(location);
+      return NodeEnvironment.of(system).archive(location);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(setting + ": " + e.getMessage(), e);
     }
@@ -61,12 +62,12 @@ public final class ScheduledBackups {
       NodeBackups backups,
       Duration every) {
     PeriodicBackups running =
-        start(
+        ProcessEnvironment.of(system).call(() -> start(
             archive,
             () -> backups.begin(SNAPSHOT),
             every,
             state.clusterId(),
-            () -> SystemLeadership.bySample(system));
+            () -> SystemLeadership.bySample(system)));
     Monitor.get(system).watchBackups(running::overdue, running::lastingFailure);
     var unused = state.stopped().thenRun(running::close);
     unused = Stages.plain(system.getWhenTerminated()).thenRun(running::close).toCompletableFuture();

@@ -91,12 +91,12 @@ public final class NodeEnvironment extends Setup {
     return new NodeEnvironment(stores, system -> replacement, archives);
   }
 
-  /** Returns a copy of this environment that finds the store of the log archive in another way. */
+  /** Returns a copy of this environment that finds the stores for backups in another way. */
   public NodeEnvironment withArchives(Function<String, BackupStore> replacement) {
     return new NodeEnvironment(stores, membership, replacement);
   }
 
-  /** Returns the store at the location that {@code raft-actors.log-archive.directory} names. */
+  /** Returns the store at the location of the log archive, or of the periodic backups. */
   public BackupStore archive(String location) {
     return archives.apply(location);
   }

@@ -293,6 +293,13 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
     return future;
   }
 
+  /** No simulated work is interrupted, so the work goes on until it looks whether it should end. */
+  @Override
+  public Runnable startThread(String threadName, Runnable work) {
+    executeBlocking(work);
+    return () -> {};
+  }
+
   @Override
   public Executor executor() {
     return this;

@@ -192,6 +192,11 @@ class ModelWriterTest {
     }
 
     @Override
+    public Runnable startThread(String name, Runnable work) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
     public Executor executor() {
       return task -> after(0, task);
     }
