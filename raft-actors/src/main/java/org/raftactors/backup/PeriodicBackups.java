@@ -1,10 +1,9 @@
 package org.raftactors.backup;
 
-import java.util.List;
-import java.util.Collections;
-import org.raftactors.process.ProcessEnvironment;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +14,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

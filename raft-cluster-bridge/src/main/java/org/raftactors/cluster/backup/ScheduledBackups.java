@@ -1,12 +1,12 @@
 package org.raftactors.cluster.backup;
 
-import org.raftactors.cluster.environment.NodeEnvironment;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.PeriodicBackups;
+import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.SystemLeadership;
 import org.raftactors.monitoring.Monitor;
@@ -39,11 +39,13 @@ public final class ScheduledBackups {
     Duration every = reader.duration("every", Duration.ofSeconds(1), Duration.ofDays(365));
     String work = reader.text("work-directory");
     ProcessEnvironment process = ProcessEnvironment.of(system);
-    BackupArchive archive = process.call(() ->
-        new BackupArchive(
-            storeAt(system, reader.path("directory"), location),
-            reader.number("keep"),
-            process.path(work.isBlank() ? System.getProperty("java.io.tmpdir") : work)));
+    BackupArchive archive =
+        process.call(
+            () ->
+                new BackupArchive(
+                    storeAt(system, reader.path("directory"), location),
+                    reader.number("keep"),
+                    process.path(work.isBlank() ? System.getProperty("java.io.tmpdir") : work)));
     var unused = state.started().thenRun(() -> run(system, state, archive, backups, every));
   }
 
@@ -62,12 +64,15 @@ public final class ScheduledBackups {
       NodeBackups backups,
       Duration every) {
     PeriodicBackups running =
-        ProcessEnvironment.of(system).call(() -> start(
-            archive,
-            () -> backups.begin(SNAPSHOT),
-            every,
-            state.clusterId(),
-            () -> SystemLeadership.bySample(system)));
+        ProcessEnvironment.of(system)
+            .call(
+                () ->
+                    start(
+                        archive,
+                        () -> backups.begin(SNAPSHOT),
+                        every,
+                        state.clusterId(),
+                        () -> SystemLeadership.bySample(system)));
     Monitor.get(system).watchBackups(running::overdue, running::lastingFailure);
     var unused = state.stopped().thenRun(running::close);
     unused = Stages.plain(system.getWhenTerminated()).thenRun(running::close).toCompletableFuture();

@@ -56,6 +56,7 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Storm;
 import org.raftactors.cluster.nodesim.schedule.Volleys;
 import org.raftactors.cluster.nodesim.state.LeftRows;
+import org.raftactors.cluster.nodesim.tour.Excursion;
 import org.raftactors.cluster.nodesim.tour.Tour;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
@@ -119,9 +120,27 @@ final class Run {
     return until(schedule, counters -> false);
   }
 
-  /** Plays a schedule as the searches do: also with the cluster's data, and with a {@link Tour}. */
+  /**
+   * Plays a schedule as the searches do: also with the cluster's data, with a {@link Tour}, and
+   * with the {@link Excursion} of its seed.
+   */
   static Outcome withWholeApi(Schedule schedule) {
-    return play(schedule, counters -> false, true);
+    Outcome main = play(schedule, counters -> false, true);
+    Excursion excursion = Excursion.after(schedule.seed()).orElse(null);
+    if (main.violation() != null || excursion == null) {
+      return main;
+    }
+    Outcome further = of(excursion, Excursion.variantAfter(schedule.seed()));
+    further.counters().forEach((event, count) -> main.counters().merge(event, count, Long::sum));
+    return further.violation() == null
+        ? main
+        : new Outcome(further.violation(), further.trace(), main.counters());
+  }
+
+  static Outcome of(Excursion excursion, int variant) {
+    try (World world = new World(variant)) {
+      return outcomeOf(world, () -> excursion.make(world, variant));
+    }
   }
 
   /** Ends a run early, as if a judge had failed, when its counters show enough. */
@@ -139,22 +158,30 @@ final class Run {
               world.fail(STOPPED, "the run has reached what it was to reach");
             }
           });
-      Violation violation = null;
-      try {
-        if (HeavySchedules.has(schedule)) {
-          HeavyRun.perform(world, schedule, Shippers::new);
-        } else {
-          new Run(world, schedule).perform(usesWholeApi);
-        }
-      } catch (Violation found) {
-        violation = found;
-      } catch (RuntimeException | AssertionError e) {
-        violation = world.unexpected(e);
-      }
-      world.counters().put("tasks", world.tasks());
-      world.counters().put("virtual seconds", world.now() / 1_000_000_000);
-      return new Outcome(violation, world.trace(), world.counters());
+      return outcomeOf(
+          world,
+          () -> {
+            if (HeavySchedules.has(schedule)) {
+              HeavyRun.perform(world, schedule, Shippers::new);
+            } else {
+              new Run(world, schedule).perform(usesWholeApi);
+            }
+          });
     }
+  }
+
+  private static Outcome outcomeOf(World world, Runnable run) {
+    Violation violation = null;
+    try {
+      run.run();
+    } catch (Violation found) {
+      violation = found;
+    } catch (RuntimeException | AssertionError e) {
+      violation = world.unexpected(e);
+    }
+    world.counters().put("tasks", world.tasks());
+    world.counters().put("virtual seconds", world.now() / 1_000_000_000);
+    return new Outcome(violation, world.trace(), world.counters());
   }
 
   private void perform(boolean usesWholeApi) {
