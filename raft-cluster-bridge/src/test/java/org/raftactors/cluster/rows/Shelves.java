@@ -30,8 +30,8 @@ final class Shelves implements DiskMachine<String, String, String> {
       new Codecs<>(TEXT, TEXT, TEXT).withKeys(Shelves::keyOf, Shelves::keyOf);
 
   private static final HexFormat HEX = HexFormat.of();
-  private static final List<String> KEYS = List.of("a", "ab", "", "b\0", "ü", "c");
-  private static final List<String> NAMES =
+  static final List<String> KEYS = List.of("a", "ab", "", "b\0", "ü", "c");
+  static final List<String> NAMES =
       List.of("", "00", "0000", "61", "6100", "61ff", "62", "7f", "80", "ff", "ffff");
 
   /** Names as texts, each followed by its bytes. The last is half of a surrogate pair. */
@@ -257,7 +257,7 @@ final class Shelves implements DiskMachine<String, String, String> {
         });
   }
 
-  private static void listKeys(DiskState state, int limit, List<Object> seen) {
+  static void listKeys(DiskState state, int limit, List<Object> seen) {
     List<String> page = state.keys(limit);
     seen.add(page);
     // The bound lets the model report pages that do not advance.
@@ -281,7 +281,7 @@ final class Shelves implements DiskMachine<String, String, String> {
     return parts[3].equals("up") ? range : range.descending();
   }
 
-  private static String text(Row row) {
+  static String text(Row row) {
     return HEX.formatHex(row.nameBytes()) + "=" + row.value(TEXT) + "/" + row.valueSize();
   }
 }

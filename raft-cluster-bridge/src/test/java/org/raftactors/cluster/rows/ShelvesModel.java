@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
+import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeySpace;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Row;
@@ -27,7 +28,8 @@ final class ShelvesModel
 
   private static final HexFormat HEX = HexFormat.of();
   private static final Comparator<String> BY_POSITION =
-      Comparator.comparing(new KeySpace(1)::position, Long::compareUnsigned);
+      Comparator.comparing(new KeySpace(1)::position, Long::compareUnsigned)
+          .thenComparing(Comparator.<String>naturalOrder());
 
   record State(Map<String, TreeMap<String, String>> rows, long clock) {}
 
@@ -48,12 +50,11 @@ final class ShelvesModel
         input instanceof Operation.Command<String, String> command
             ? command.command()
             : ((Operation.Query<String, String>) input).query();
-    Maps maps = new Maps(state);
+    Maps maps = new Maps(state, key -> true);
     // The maps would take the writes, and the product must refuse them.
     String expected = new Shelves().query(request.replace(";tryToWrite", ";refused"), maps);
-    maps.rows.values().removeIf(Map::isEmpty);
     return output == null || (output.equals(expected) && !output.contains(Shelves.BROKEN))
-        ? new State(maps.rows, maps.clock)
+        ? maps.state()
         : null;
   }
 
@@ -62,23 +63,42 @@ final class ShelvesModel
     return input instanceof Operation.Query;
   }
 
-  private static final class Maps implements DiskState {
+  /** A copy of a state, of which a partition owns some keys. */
+  static final class Maps implements DiskState {
     private final Map<String, TreeMap<String, String>> rows = new TreeMap<>(BY_POSITION);
+    private final Predicate<String> owned;
     private long clock;
+    private @Nullable KeyNotOwnedException refusal;
 
-    Maps(State state) {
+    Maps(State state, Predicate<String> owned) {
+      this.owned = owned;
       state.rows().forEach((key, ofKey) -> rows.put(key, new TreeMap<>(ofKey)));
       clock = state.clock();
     }
 
+    State state() {
+      rows.values().removeIf(Map::isEmpty);
+      return new State(rows, clock);
+    }
+
+    void throwIfRefused() {
+      if (refusal != null) {
+        throw refusal;
+      }
+    }
+
     @Override
     public Rows of(String key) {
+      if (!owns(key)) {
+        refusal = new KeyNotOwnedException(key);
+        throw refusal;
+      }
       return new MapRows(rows.computeIfAbsent(key, any -> new TreeMap<>()));
     }
 
     @Override
     public boolean owns(String key) {
-      return true;
+      return owned.test(key);
     }
 
     @Override
@@ -88,6 +108,7 @@ final class ShelvesModel
 
     private List<String> keys(Predicate<String> wanted, int limit) {
       return rows.keySet().stream()
+          .filter(owned)
           .filter(wanted.and(key -> !rows.getOrDefault(key, new TreeMap<>()).isEmpty()))
           .limit(limit)
           .toList();
@@ -129,6 +150,10 @@ final class ShelvesModel
     public void deleteRange(RowRange range) {
       rows.keySet().removeIf(name -> isIn(range, name));
     }
+
+    /** Messages are not among the rows. */
+    @Override
+    public void send(String to, Object command) {}
 
     @Override
     public void scan(RowRange range, Predicate<Row> visitor) {

@@ -40,21 +40,38 @@ class StateOnDiskTest {
   public static final class Search implements Runnable {
     @Override
     public void run() {
-      checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.load(true)))
-          .faults(CRASHES, FAILING_DISKS)
-          .operations(40)
-          .splitsAndMerges()
-          .seeds(1, 60)
-          .run();
+      playShortRuns(1, 60);
+    }
+  }
+
+  private static void playShortRuns(long firstSeed, int seeds) {
+    checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.load(true)))
+        .faults(CRASHES, FAILING_DISKS)
+        .operations(40)
+        .splitsAndMerges()
+        .seeds(firstSeed, seeds)
+        .run();
+  }
+
+  /**
+   * Plays one seed for the search for blindly planted bugs. The seed has a run of each kind, so
+   * that a single search finds all kinds of bugs.
+   */
+  static Optional<Throwable> failureOf(long seed) {
+    try {
+      playWithSmallSteps(seed);
+      playShortRuns(seed, 1);
+      return Optional.empty();
+    } catch (SimulationFailure | DrivenRun.Failure failure) {
+      return Optional.of(failure);
     }
   }
 
   /**
-   * Plays one seed for the search for blindly planted bugs. Only commands that touch a single key
-   * allow splits and merges, so the seeds take turns. Three of four seeds lower the bounds of long
-   * work, since the few rows of a run would not reach them.
+   * Only commands that touch a single key allow splits and merges, so the seeds take turns. Three
+   * of four seeds lower the bounds of long work, since the few rows of a run would not reach them.
    */
-  static Optional<Throwable> failureOf(long seed) {
+  private static void playWithSmallSteps(long seed) {
     boolean hasSingleKeys = seed % 2 == 0;
     var plain =
         checked(DiskSimulation.of(Shelves.CODECS, new Shelves(), Shelves.wideLoad(hasSingleKeys)))
@@ -76,10 +93,8 @@ class StateOnDiskTest {
                               Math.min(bound.usual(), 8 * bound.least()))));
     }
     try {
+      DrivenRun.play(seed);
       (hasSingleKeys ? plain.using(Feature.values()).splitsAndMerges() : plain).run();
-      return Optional.empty();
-    } catch (SimulationFailure failure) {
-      return Optional.of(failure);
     } finally {
       StepBound.lowerAll(null);
     }
