@@ -69,8 +69,17 @@ record LimitStops(Visit visit, Writes writes, Roles roles) {
         .sum();
   }
 
-  /** Reads with a token and stale reads need only the replica on the caller's own node. */
+  /**
+   * Reads with a token and stale reads need only the replica on the caller's own node.
+   *
+   * <p>A sleeping replica does not compare its two clocks. If it first notices during a read that
+   * the wall clock has gained, it cannot tell when that happened, and adds the gain to the age of
+   * its state. So the bound of the stale read exceeds all jumps and drifts of a run.
+   */
   void readsWithoutAMajority() {
+    if (!roles.isSettled(visit.node())) {
+      return;
+    }
     Writes.Write write = writes.to(visit.oneOf(Clients.KEYS));
     String key = write.key();
     Token token = writes.plain(write);
@@ -84,8 +93,11 @@ record LimitStops(Visit visit, Writes writes, Roles roles) {
                 .anyMatch(each -> each.appliedIndex() >= token.index()));
     Runnable reconnect = visit.cutOff(machine);
     try {
-      for (ReadLevel level : List.of(ReadLevel.atLeast(token), ReadLevel.stale(Visit.WITHIN))) {
+      for (ReadLevel level :
+          List.of(ReadLevel.atLeast(token), ReadLevel.stale(Duration.ofDays(10_000)))) {
         var outcome = visit.ask(at, () -> at.client().read(key, key, level, Duration.ofSeconds(1)));
+        visit.need(
+            !(outcome instanceof Rejection), level + " at " + machine + " ends as " + outcome);
         String seen = writes.answered(outcome).result();
         visit.expect(seen.contains(write.entry()), level + " gives " + seen + " after " + write);
       }

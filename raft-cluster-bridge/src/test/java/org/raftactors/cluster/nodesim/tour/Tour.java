@@ -52,6 +52,7 @@ public final class Tour {
       visit.stopAt("spread of leaders", leaders::spread);
     }
     readReports(visit, new ReportStops(visit, roles));
+    ClientStops.make(visit, writes, roles);
     if (visit.inOneOf(3)) {
       visit.stopAt("farewell", nodes::farewell);
     } else if (visit.inOneOf(3)) {
@@ -64,10 +65,6 @@ public final class Tour {
   private static void testLimits(Visit visit, LimitStops limits) {
     rarely(visit, "overload", limits::overload);
     visit.stopAt("leases", limits::leases);
-    if (limits.writes().hasFixedRanges() && visit.inOneOf(3)) {
-      // A client may ask another replica first, and a replica that has slept asks its leader.
-      var unused = visit.tryAt("reads without a majority", limits::readsWithoutAMajority);
-    }
   }
 
   private static void watchPlacement(Visit visit, PlacementStops placement) {

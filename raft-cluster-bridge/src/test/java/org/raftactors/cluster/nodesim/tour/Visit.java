@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -138,16 +139,47 @@ public final class Visit {
   /** Returns the tour's own client without a replica, which the first call starts. */
   public RemoteProcess remote() {
     if (remote == null || !remote.isUp()) {
-      Map<String, Object> settings = new TreeMap<>(site.shape().settings());
-      settings.put("raft-actors.remote.cluster-id", node().clusterId());
-      settings.put(
-          "raft-actors.remote.nodes", site.serving().stream().map(Remotes::entryOf).toList());
-      settings.put("raft-actors.node.client.max-in-flight", MOST_IN_FLIGHT);
-      int number = newNumber();
-      remote = new RemoteProcess(site.network(), "tourist#" + number, "10.2.0." + number, settings);
-      need(world.runUntil(remote::isUp, PATIENCE), "the client does not start");
+      remote = start(Map.of("raft-actors.node.client.max-in-flight", MOST_IN_FLIGHT));
     }
     return remote;
+  }
+
+  private RemoteProcess start(Map<String, Object> own) {
+    Map<String, Object> settings = new TreeMap<>(site.shape().settings());
+    settings.put("raft-actors.remote.cluster-id", node().clusterId());
+    settings.put(
+        "raft-actors.remote.nodes", site.serving().stream().map(Remotes::entryOf).toList());
+    settings.putAll(own);
+    int number = newNumber();
+    var started =
+        new RemoteProcess(
+            site.network(),
+            "tourist#" + number,
+            "10.2.%d.%d".formatted(number / 256, number % 256),
+            settings);
+    need(world.runUntil(started::isUp, PATIENCE), "the client does not start");
+    return started;
+  }
+
+  /** Runs checks with a further client without a replica, which has some settings of its own. */
+  void withRemote(Map<String, Object> settings, Consumer<RemoteProcess> checks) {
+    RemoteProcess started = start(settings);
+    try {
+      checks.accept(started);
+    } finally {
+      started.process().kill();
+    }
+  }
+
+  /** Returns faults of the traffic between a client and all machines, one for each direction. */
+  List<Network.Fault> between(RemoteProcess client, double loss, Duration delay) {
+    Set<String> one = Set.of(client.host());
+    Set<String> all = new TreeSet<>();
+    site.machines().forEach(each -> all.add(each.name()));
+    Set<Network.Port> ports = Set.of(Network.Port.values());
+    return List.of(
+        new Network.Fault(one, all, ports, loss, delay.toNanos()),
+        new Network.Fault(all, one, ports, loss, delay.toNanos()));
   }
 
   /** Cuts a machine from all other machines, and returns the code that ends the cut. */

@@ -91,6 +91,13 @@ record Writes(Visit visit, Chronicle chronicle) {
     visit.need(outcome instanceof Rejection no && no.cause().equals(cause), text);
   }
 
+  /** Tells the chronicle if a write was rejected, so that no replica may apply it. */
+  void noteRejection(Write write, Object outcome) {
+    if (outcome instanceof Rejection) {
+      chronicle.rejected(write.entry, outcome);
+    }
+  }
+
   /** Lists the partitions with all changes that have been decided. */
   List<ClusterPartition> latest(Caller at) {
     return visit.ask(
