@@ -33,7 +33,7 @@ public enum MachineFault implements Action {
   }
 
   /** The actor of a state machine is a child of the actor {@code p-PARTITION[-REPLICA]}. */
-  private static boolean callsAnApplication(Runnable task) {
+  public static boolean callsAnApplication(Runnable task) {
     if (!(task instanceof Mailbox mailbox) || !mailbox.hasMessages()) {
       return false;
     }

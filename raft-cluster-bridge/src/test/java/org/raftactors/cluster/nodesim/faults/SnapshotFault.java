@@ -22,12 +22,7 @@ public enum SnapshotFault implements Action {
     marks.add(Mark.STALLED);
     SimulatedDisk disk = on.target().disk();
     on.say(this + " on " + on.target());
-    disk.intercept(
-        (operation, path) -> {
-          if (operation == Operation.WRITE && path.endsWith(".draft")) {
-            throw new IOException(path + ": Input/output error");
-          }
-        });
+    disk.intercept(SnapshotFault::failDrafts);
     on.endsWith(
         on.target() + " can write snapshots again",
         () -> {
@@ -35,5 +30,11 @@ public enum SnapshotFault implements Action {
           disk.intercept((operation, path) -> {});
         });
     return true;
+  }
+
+  public static void failDrafts(Operation operation, String path) throws IOException {
+    if (operation == Operation.WRITE && path.endsWith(".draft")) {
+      throw new IOException(path + ": Input/output error");
+    }
   }
 }

@@ -280,6 +280,15 @@ public final class NodeProcess implements Caller {
     return listed;
   }
 
+  /** Stops the node as an application would, and lets the process go on. */
+  public void stopOnlyTheNode() {
+    stopRequested = true;
+    process.execute(
+        () -> {
+          var unused = node().stop();
+        });
+  }
+
   void shutDown() {
     stopRequested = true;
     process.execute(

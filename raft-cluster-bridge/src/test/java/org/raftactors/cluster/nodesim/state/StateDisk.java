@@ -116,7 +116,7 @@ public final class StateDisk {
     return disk;
   }
 
-  void fill() {
+  public void fill() {
     filled = true;
   }
 
@@ -150,7 +150,7 @@ public final class StateDisk {
   }
 
   /** Ends the faults that have not struck yet. Damage stays until the store has met it. */
-  void mend() {
+  public void mend() {
     filled = false;
     disk.failReadAfter(-1);
     disk.failWriteAfter(-1);

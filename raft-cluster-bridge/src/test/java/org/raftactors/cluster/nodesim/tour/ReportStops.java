@@ -10,6 +10,7 @@ import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.StorageStatus;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -67,6 +68,10 @@ record ReportStops(Visit visit, Roles roles) {
         due.add("too-few-nodes in " + partition.id());
       }
     }
+    visit.nodes().stream()
+        .filter(each -> each.node().alarms().stateDifferences() > 0)
+        .filter(each -> up.contains(each.node().id()))
+        .forEach(each -> due.add("states-differ at " + each.node().id()));
     List<String> zones = roles.preferredZones();
     if (zones.size() > 1) {
       due.add("preferred-zone-differs");
@@ -95,7 +100,10 @@ record ReportStops(Visit visit, Roles roles) {
     visit.awaitNone("the list of nodes is wrong", () -> wrongFigures(at));
     ScrubReport report = visit.ask(at, at.node()::scrub);
     visit.expect(report.complete() && report.damages().isEmpty(), "a scrub finds " + report);
-    visit.expect(at.node().storage().isPresent(), "a running node tells nothing of its storage");
+    Optional<StorageStatus> storage = at.node().storage();
+    visit.expect(
+        storage.filter(it -> it.scrub().isPresent() && it.damages().isEmpty()).isPresent(),
+        "after a scrub, the storage is " + storage);
   }
 
   private List<String> wrongFigures(NodeProcess at) {

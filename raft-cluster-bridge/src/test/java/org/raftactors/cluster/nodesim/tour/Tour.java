@@ -21,6 +21,7 @@ public final class Tour {
     ChangeStops changes = new ChangeStops(visit, writes, roles);
     UpkeepStops upkeep = new UpkeepStops(visit, writes, roles);
     LeaderStops leaders = new LeaderStops(visit, roles, upkeep);
+    visit.stopAt("level", new FigureStops(visit, writes, roles)::level);
     visit.stopAt("lookups", nodes::lookups);
     visit.stopAt("members", nodes::members);
     sometimes(visit, "sleep", upkeep::sleep);
@@ -53,6 +54,9 @@ public final class Tour {
     }
     readReports(visit, new ReportStops(visit, roles));
     ClientStops.make(visit, writes, roles);
+    if (!new Incidents(visit, writes, roles).leaveTheClusterWhole()) {
+      return;
+    }
     if (visit.inOneOf(3)) {
       visit.stopAt("farewell", nodes::farewell);
     } else if (visit.inOneOf(3)) {
