@@ -49,6 +49,7 @@ final class Hosts {
   private final Site site;
   private final Remotes remotes;
   private final Map<SimulatedProcess, Reads> reads = new HashMap<>();
+  private final Map<SimulatedProcess, Pace> paces = new HashMap<>();
 
   /** Installs the journal on each machine that is added from now on. */
   Hosts(Site site) {
@@ -109,6 +110,10 @@ final class Hosts {
   Optional<Caller> any(RandomGenerator random) {
     List<Caller> up = up();
     return up.isEmpty() ? Optional.empty() : Optional.of(up.get(random.nextInt(up.size())));
+  }
+
+  Pace paceOf(Caller at) {
+    return paces.computeIfAbsent(at.process(), process -> new Pace());
   }
 
   /** Returns the queries of a process. Call this only in a task of that process. */

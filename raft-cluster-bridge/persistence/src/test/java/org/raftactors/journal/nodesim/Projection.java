@@ -146,11 +146,12 @@ final class Projection {
     return true;
   }
 
-  private CompletionStage<Void> handle(Stream mine, Seen seen, long nanos) {
+  private CompletionStage<Void> handle(Stream mine, Seen seen, long ownNanos) {
     if (mine.equals(stream)) {
       say(mine.at, "gets " + seen);
       judge(seen);
     }
+    long nanos = Math.max(ownNanos, hosts.paceOf(mine.at).waitAfterAChange(world.now()));
     return nanos == 0 ? CompletableFuture.completedFuture(null) : mine.at.process().timer(nanos);
   }
 
