@@ -68,7 +68,7 @@ record EventStops(Visit visit) {
       visit.ask(at, () -> entity.snapshot("replaced"));
       visit.ask(at, () -> entity.snapshot("s2"));
     }
-    visit.ask(at, () -> entity.persistEach(List.of(tagged("e3", type), tagged("e4", type + "0"))));
+    visit.ask(at, () -> entity.persistEach(List.of(tagged("e3", type), tagged("e4", type + "+"))));
     if (withSnapshots) {
       visit.ask(at, () -> entity.snapshot("s4" + Instance.PADDING));
     }

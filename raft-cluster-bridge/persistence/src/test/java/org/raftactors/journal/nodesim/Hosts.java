@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.typed.ExtensionSetup;
 import org.apache.pekko.persistence.Persistence;
 import org.raftactors.cluster.Started;
 import org.raftactors.cluster.nodesim.clients.Remotes;
@@ -24,6 +25,7 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.journal.RaftLease;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.connection.ConnectionParts;
 import org.raftactors.journal.connection.JournalSetup;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
@@ -73,6 +75,10 @@ final class Hosts {
     process.install(
         new JournalSetup(
             process::nanoTime, () -> new UUID(random.nextLong(), random.nextLong()), LONGEST_SAVE));
+    process.install(
+        new ExtensionSetup<Connection>(
+            Connection.id(),
+            system -> ConnectionParts.connect(system, cluster -> new Tap(process, cluster))) {});
   }
 
   private CompletionStage<Started> start(NodeProcess process) {

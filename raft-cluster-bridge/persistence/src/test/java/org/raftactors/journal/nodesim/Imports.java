@@ -160,7 +160,7 @@ final class Imports {
             }));
   }
 
-  private static void block(Caller at, CompletableFuture<?> call) {
+  static void block(Caller at, CompletableFuture<?> call) {
     at.process().join(call.handleAsync((result, failure) -> true, Runnable::run));
   }
 

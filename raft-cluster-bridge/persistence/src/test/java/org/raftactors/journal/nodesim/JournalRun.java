@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +30,7 @@ import org.raftactors.cluster.nodesim.process.Violation;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.resources.HeavyRun;
 import org.raftactors.cluster.nodesim.resources.HeavySchedules;
+import org.raftactors.cluster.nodesim.resources.SmallSteps;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
@@ -47,6 +49,15 @@ final class JournalRun {
 
   private static final Duration WITHIN = Duration.ofSeconds(10);
   private static final int BUSY_WRITES = 200;
+
+  /** Step bounds that only reads use, so that a running cluster can lower them. */
+  private static final Map<String, Integer> SMALLEST_READS =
+      new TreeMap<>(
+          Map.of(
+              "bytes in a batch of a query", 200,
+              "bytes in a page of the journal", 512,
+              "changes in a page of an index", 4,
+              "events in a page of a replay", 8));
 
   private final World world;
   private final Schedule schedule;
@@ -164,6 +175,9 @@ final class JournalRun {
   /** Calls the parts of the API that the entities and projections leave out. */
   private void makeATour() {
     Visit visit = new Visit(site);
+    if (visit.inOneOf(2)) {
+      SMALLEST_READS.forEach(site.part(SmallSteps.class)::set);
+    }
     EventStops events = new EventStops(visit);
     StateStops states = new StateStops(visit);
     LeaseStops leases = new LeaseStops(visit);
@@ -176,6 +190,29 @@ final class JournalRun {
     if (visit.inOneOf(3)) {
       visit.stopAt("loss of a lease", leases::loss);
     }
+    visit.stopAt("model of events", () -> new EventModel(visit).perform());
+    visit.stopAt("model of snapshots", () -> new SnapshotModel(visit).perform());
+    visit.stopAt("races of live queries", () -> new LiveRaces(visit).perform());
+    RaceStops races = new RaceStops(visit);
+    ValueStops values = new ValueStops(visit);
+    MoveStops moves = new MoveStops(visit);
+    visit.stopAt("overtaken recovery", races::recovery);
+    visit.stopAt("overtaken save", races::save);
+    // These stops hardly depend on the seed, so a third of the tours is enough.
+    Map<String, Runnable> fixed = new TreeMap<>();
+    fixed.put("order of batches", races::batches);
+    fixed.put("adapters", values::adapters);
+    fixed.put("limits", values::limits);
+    fixed.put("damaged values", values::damagedValues);
+    fixed.put("arguments", values::arguments);
+    fixed.put("metrics", values::metrics);
+    fixed.put("typed entities", values::typedEntities);
+    fixed.put("erased state", states::erasure);
+    fixed.put("moved events", moves::events);
+    fixed.put("moved states", moves::states);
+    fixed.put("late commands of a lease", leases::lateCommands);
+    fixed.keySet().removeIf(any -> !visit.inOneOf(3));
+    fixed.forEach(visit::stopAt);
   }
 
   /** The judge remembers the partitions of one cluster, and knows them only if they are ranges. */

@@ -127,6 +127,7 @@ final class JournalSchedules {
         .forEach(each -> settings.put(each.getKey(), each.getValue().unwrapped()));
     // A simulated process gets its network only after its actor system has started.
     settings.put(JournalSettings.PATH + ".start-with-actor-system", false);
+    CopyingAdapter.addTo(settings);
     settings.put(MODE, "client");
     settings.put(MODE_OF_NODES, random.nextInt(6) == 0 ? "beside" : "alone");
     settings.put(JournalSettings.PATH + ".partitions-beside", random.nextInt(1, 4));

@@ -68,6 +68,7 @@ class JournalSimulationTest {
               "deletion",
               "lease refused",
               "tour: hand-over of a lease",
+              "write during a request of a live query",
               "lost node replaced",
               "deletion of a state",
               "query from a stored offset",

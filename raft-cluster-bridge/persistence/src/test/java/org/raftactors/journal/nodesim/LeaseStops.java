@@ -4,11 +4,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
+import org.raftactors.ProposalResult;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.tour.Visit;
 import org.raftactors.journal.RaftLease;
+import org.raftactors.journal.connection.Leases;
+import org.raftactors.journal.lease.LeaseAnswer;
+import org.raftactors.journal.lease.LeaseCommand;
 
 /** The stops of a tour for the lease. Each stop has a lease of its own. */
 record LeaseStops(Visit visit) {
@@ -55,6 +61,43 @@ record LeaseStops(Visit visit) {
         losses.isEmpty() && beside.checkLease(), "a release has caused the losses " + losses);
     visit.ask(other, second::release);
     visit.ask(other, beside::release);
+  }
+
+  /** Sends the commands of one holder's two attempts, with late copies of the first attempt. */
+  void lateCommands() {
+    String name = "tour" + visit.newNumber();
+    UUID holder = new UUID(1, 1);
+    UUID stranger = new UUID(1, 2);
+    long millis = Duration.ofHours(1).toMillis();
+    var first = new LeaseCommand.Acquire(name, "one", holder, 1, millis);
+    var second = new LeaseCommand.Acquire(name, "one", holder, 2, millis);
+    LeaseAnswer earlier = send(first);
+    LeaseAnswer later = send(second);
+    visit.expect(
+        earlier instanceof LeaseAnswer.Granted one
+            && later instanceof LeaseAnswer.Granted two
+            && two.grant() > one.grant(),
+        "two attempts of a holder get " + earlier + " and " + later);
+    send(new LeaseCommand.Release(name, holder, 1));
+    send(new LeaseCommand.Release(name, stranger, 3));
+    visit.expectEqual("a late attempt", send(first), new LeaseAnswer.Held("one"));
+    visit.expectEqual("a retried attempt", send(second), later);
+    List<Long> grants =
+        Stream.of(earlier, later).map(it -> ((LeaseAnswer.Granted) it).grant()).toList();
+    visit.expectEqual(
+        "a renewal",
+        send(new LeaseCommand.Renew(grants)),
+        new LeaseAnswer.Renewed(grants.subList(0, 1)));
+    send(new LeaseCommand.Release(name, holder, 2));
+    visit.expectEqual(
+        "a late renewal", send(new LeaseCommand.Renew(grants)), new LeaseAnswer.Renewed(grants));
+  }
+
+  private LeaseAnswer send(LeaseCommand command) {
+    Caller at = visit.caller();
+    var result = visit.ask(at, () -> Leases.of(at.system()).propose(command, Visit.WITHIN));
+    visit.need(result instanceof ProposalResult.Committed, command + " gives " + result);
+    return ((ProposalResult.Committed<LeaseAnswer>) result).result();
   }
 
   void loss() {

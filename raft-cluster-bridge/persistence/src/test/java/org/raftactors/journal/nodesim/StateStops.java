@@ -2,12 +2,14 @@ package org.raftactors.journal.nodesim;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.persistence.query.DeletedDurableState;
 import org.apache.pekko.persistence.query.DurableStateChange;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.persistence.query.UpdatedDurableState;
 import org.apache.pekko.persistence.query.javadsl.DurableStateStoreQuery;
 import org.apache.pekko.persistence.query.typed.javadsl.DurableStateStoreBySliceQuery;
@@ -21,6 +23,7 @@ import org.raftactors.cluster.nodesim.tour.Visit;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.StaleWriterException;
+import org.raftactors.journal.machine.Slices;
 
 /** The stops of a tour for durable state. The store for Java passes most calls on to Scala's. */
 record StateStops(Visit visit) {
@@ -101,6 +104,56 @@ record StateStops(Visit visit) {
     expectChanges("the slice", List.of("3 deleted"), in -> bySlice(in, type, id, false));
     visit.ask(at, () -> writes(at).upsertObject(id, 4, "four", type));
     expectState(visit.caller(), id, "4 four");
+  }
+
+  /** Also checks the offsets of states, their slices, and late copies of their commands. */
+  @SuppressWarnings("deprecation") // Pekko's interface still has the deletion without a revision.
+  void erasure() {
+    String type = "tour" + visit.newNumber();
+    String id = type + "|state";
+    Caller at = visit.caller();
+    Calls calls = new Calls(visit, at);
+    try (Tap tap = calls.openTap()) {
+      calls.ask(() -> writes(at).deleteObject(id));
+      visit.expect(!calls.ask(() -> calls.erase(id)), "an unknown id is erased");
+      tap.loseTheNextAnswer(true);
+      calls.ask(() -> writes(at).upsertObject(id, 1, Optional.of("one"), ""));
+      expectChanges(
+          "the empty tag",
+          List.of(),
+          in -> byTag(in, "", false).filter(it -> it.persistenceId().equals(id)));
+      var first =
+          (UpdatedDurableState<Object>) visit.all(at, () -> bySlice(at, type, id, false)).get(0);
+      EventModel.expectALogTime(visit, first.timestamp(), first.offset());
+      var store = (DurableStateStoreBySliceQuery<Object>) calls.states();
+      int slice = Slices.of(id);
+      int other = slice ^ 1;
+      var after = store.currentChangesBySlices(type, slice, slice, first.offset());
+      var beside = store.currentChangesBySlices(type, other, other, Offset.noOffset());
+      visit.expectEqual("the other states", calls.all(after.concat(beside)), List.of());
+      calls.ask(() -> writes(at).upsertObject(id, 2, "two", type));
+      calls.ask(calls.queries()::currentOffset); // All partitions reach the first offset.
+      var byTag = (DurableStateStoreQuery<Object>) store;
+      Offset second =
+          calls.all(byTag.currentChanges(type, first.offset())).stream()
+              .map(DurableStateChange::offset)
+              .findAny()
+              .orElse(Offset.noOffset());
+      visit.expect(second instanceof Sequence, "an update is missing after its former offset");
+      visit.expectEqual(
+          "the later states", calls.all(byTag.currentChanges(type, second)), List.of());
+      visit.expect(calls.ask(() -> calls.erase(id)), "a state is unknown to an erasure");
+      expectState(at, id, "3 none");
+      expectChanges(
+          "the erased state",
+          List.of(),
+          in -> byTag(in, type, false).concat(bySlice(in, type, id, false)));
+      calls.ask(() -> writes(at).upsertObject(id, 4, "four", type));
+      tap.commandsOf(id).forEach(calls::send);
+      expectState(at, id, "4 four");
+      var ids = calls.queries().currentPersistenceIds().filter(id::equals);
+      visit.expectEqual("the ids of events", calls.all(ids), List.of());
+    }
   }
 
   void liveChanges() {
