@@ -3,6 +3,8 @@ package org.raftactors.codec;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.io.NotSerializableException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
@@ -28,6 +30,10 @@ public final class CborSerializer extends SerializerWithStringManifest {
   private final ExtendedActorSystem system;
   private final int identifier;
   private final MessageNames names;
+
+  /** The class of each accepted manifest, so its size is bounded by the number of message types. */
+  private final Map<String, Class<?>> types = new ConcurrentHashMap<>();
+
   private volatile @Nullable CborMessages messages;
 
   /**
@@ -64,7 +70,7 @@ public final class CborSerializer extends SerializerWithStringManifest {
 
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {
-    Class<?> type = bound(manifest);
+    Class<?> type = types.computeIfAbsent(manifest, this::bound);
     try {
       Object message = messages().read(bytes, type);
       if (message == null) {

@@ -39,6 +39,7 @@ final class OwnReports {
   private final OwnFacts own;
   private final Monitor monitor;
   private final SnapshotDisk snapshots;
+  private final long reserve;
 
   private KeyTraffic.Sample sample = new KeyTraffic.Sample(0, List.of());
   private boolean measured;
@@ -49,8 +50,13 @@ final class OwnReports {
   OwnReports(OwnFacts own) {
     this.own = own;
     this.monitor = Monitor.get(own.system());
-    PartitionSettings settings =
-        StorageSettings.partitionSettings(own.system().settings().config());
+    Config config = own.system().settings().config();
+    this.reserve =
+        config
+            .getConfig(StorageSettings.storePath(config))
+            .withFallback(config.getConfig("raft-actors.persistence.rocksdb.store"))
+            .getBytes("min-free-disk");
+    PartitionSettings settings = StorageSettings.partitionSettings(config);
     this.snapshots = new SnapshotDisk(ProcessEnvironment.of(own.system()), settings.snapshots());
   }
 
@@ -171,12 +177,6 @@ final class OwnReports {
       return 0;
     }
     RocksDbCounters counters = store.counters();
-    Config config = own.system().settings().config();
-    long reserve =
-        config
-            .getConfig(StorageSettings.storePath(config))
-            .withFallback(config.getConfig("raft-actors.persistence.rocksdb.store"))
-            .getBytes("min-free-disk");
     return counters.diskTotalBytes() == 0
         ? Long.MAX_VALUE
         : Math.max(0, counters.diskFreeBytes() - reserve);
