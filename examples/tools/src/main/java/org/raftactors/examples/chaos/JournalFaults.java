@@ -125,7 +125,7 @@ final class JournalFaults {
 
   private boolean hasNoPlan(ChaosNode node) {
     Reply reply = client.get(node.process(), "/cluster/partitions");
-    return reply.status() == 200 && reply.json().path("plans").isEmpty();
+    return reply.status() == 200 && reply.json().findValues("plan").isEmpty();
   }
 
   private void replace(int place) throws IOException, InterruptedException {
