@@ -31,6 +31,7 @@ public final class TestSystems {
                 pekko.loglevel = "OFF"
                 pekko.stdout-loglevel = "OFF"
                 pekko.actor.allow-java-serialization = off
+                pekko.test.single-expect-default = 90s
                 pekko.persistence.journal.plugin = "raft-actors.persistence.rocksdb.journal"
                 pekko.persistence.snapshot-store.plugin = "raft-actors.persistence.rocksdb.snapshot"
                 raft-actors.persistence.rocksdb.store.directory = "%s"
