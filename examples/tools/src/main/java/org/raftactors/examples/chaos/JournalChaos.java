@@ -167,7 +167,7 @@ final class JournalChaos {
 
   private static double promptPercent(List<JournalLoad.Timing> timings) {
     long prompt = timings.stream().filter(JournalLoad.Timing::isPrompt).count();
-    return Math.floor(prompt * 10_000.0 / Math.max(1, timings.size())) / 100;
+    return timings.isEmpty() ? 100 : Math.floor(prompt * 10_000.0 / timings.size()) / 100;
   }
 
   /** Shows for each fault, and for the calm after it, how many requests were prompt. */
