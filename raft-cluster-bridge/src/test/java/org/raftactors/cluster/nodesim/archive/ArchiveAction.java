@@ -79,9 +79,21 @@ enum ArchiveAction implements Action {
     on.say("purge all nodes");
     for (Machine machine : on.site().serving()) {
       NodeProcess at = machine.process();
-      at.process().execute(() -> at.node().purge(grace));
+      at.process().execute(() -> purge(on, at, grace));
     }
     return !on.site().serving().isEmpty();
+  }
+
+  /** An operator may ask again while a purge runs, and the node refuses that call. */
+  private static void purge(Occasion on, NodeProcess at, Duration grace) {
+    try {
+      var unused = at.node().purge(grace);
+    } catch (IllegalStateException refusal) {
+      if (!String.valueOf(refusal.getMessage()).startsWith("an earlier purge is still")) {
+        throw refusal;
+      }
+      on.say("refused: " + refusal.getMessage());
+    }
   }
 
   private static boolean delayPauses(Occasion on, Pauses pauses) {

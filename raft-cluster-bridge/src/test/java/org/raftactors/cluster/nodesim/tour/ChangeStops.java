@@ -135,7 +135,12 @@ record ChangeStops(Visit visit, Writes writes, Roles roles) {
     NodeProcess at = visit.node();
     ClusterPartitions partitions = at.node().cluster().partitions();
     String name = "j" + visit.newNumber();
-    PartitionId id = carriedOut(at, visit.ask(at, () -> partitions.create(name))).orElse(null);
+    // A recovery can leave too few nodes for the cluster's factor, which the node then refuses.
+    int nodes = Roles.up(at).size();
+    boolean areEnough = nodes / 2 >= at.state().map().replicationFactor() / 2;
+    PartitionChange answer =
+        visit.ask(at, () -> areEnough ? partitions.create(name) : partitions.create(name, nodes));
+    PartitionId id = carriedOut(at, answer).orElse(null);
     if (id == null) {
       return;
     }
