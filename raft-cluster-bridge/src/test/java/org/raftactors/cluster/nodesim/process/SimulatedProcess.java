@@ -177,10 +177,15 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
   /** Runs a task that must not block, at a moment that the seed chooses. */
   @Override
   public void execute(Runnable task) {
+    execute(task, task);
+  }
+
+  /** The task carries out the work, which decides about the delay. */
+  private void execute(Runnable work, Runnable task) {
     if (starting != null) {
       starting.add(task);
     } else if (alive) {
-      long delay = delays.applyAsLong(task);
+      long delay = delays.applyAsLong(work);
       Runnable submit = () -> world.loop().execute(name, () -> run(task));
       if (delay > 0) {
         world.after(delay, submit);
@@ -217,6 +222,7 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
   public void executeBlocking(Runnable task) {
     SlicedTask sliced = new SlicedTask(world.loop(), task, this, SlicedTask::goOnLater);
     execute(
+        task,
         () -> {
           sliced.goOn();
           if (!sliced.isOver()) {
