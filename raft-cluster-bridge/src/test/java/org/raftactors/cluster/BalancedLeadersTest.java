@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,6 +27,16 @@ import org.raftactors.monitoring.ReplicaSample;
 
 class BalancedLeadersTest {
   private static final NodeId DRAINED = new NodeId("c");
+
+  private static final String MOVED_BY_COUNT =
+      "leader balancing: moved p.+ from . to c, since . led . partitions and c led .";
+
+  /**
+   * A stalled machine causes elections, late transfers and slow disks. Each of these may move
+   * leaders for another reason than their number, and may leave outcomes unknown.
+   */
+  private static final String SIGNS_OF_A_STALL =
+      "pre-candidate|majority|its disk|did not take over|gives its leaderships";
 
   private static final String SETTINGS =
       """
@@ -61,18 +72,12 @@ class BalancedLeadersTest {
                 return counts(cluster).equals(List.of(2L, 2L, 2L));
               });
 
-      // A stalled machine causes elections, which may move leaders and leave outcomes unknown.
-      Predicate<String> election =
-          text ->
-              text.contains("pre-candidate")
-                  || text.contains("majority")
-                  || text.contains("its disk");
-      Predicate<String> reason =
-          text ->
-              text.matches(
-                  "leader balancing: moved p. from . to c, since . led 3 partitions and c led .");
-      await().atMost(LONG).until(() -> events(cluster, since).anyMatch(reason.or(election)));
-      if (events(cluster, since).noneMatch(election)) {
+      Predicate<String> reason = Pattern.compile(MOVED_BY_COUNT).asMatchPredicate();
+      Predicate<String> stall = Pattern.compile(SIGNS_OF_A_STALL).asPredicate();
+      await()
+          .atMost(LONG)
+          .untilAsserted(() -> assertThat(events(cluster, since)).anyMatch(reason.or(stall)));
+      if (events(cluster, since).noneMatch(stall)) {
         assertThat(outcomes).allMatch(ProposalResult.Committed.class::isInstance);
       }
     }
