@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.archive.Page;
 import org.raftactors.cluster.settings.ArchiveSettings;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.monitoring.Counter;
@@ -172,6 +174,11 @@ final class Archiver implements LogCopy.Sink {
     instantMillis = paused.millis();
     Layout after = Layout.of(map);
     lines.follow(after);
+    long dueMillis = instantMillis - settings.baseEvery().toMillis();
+    for (MappedNode each : map.nodes()) {
+      Set<PartitionId> failed = node.state().presence().damaged(each.id());
+      lines.noteFailures(each.id(), failed, nextStamp().number(), dueMillis);
+    }
     Optional<Line> disowned = lines.find(paused.cut()::disowns);
     if (disowned.isPresent()) {
       standDown("entries of %s that this cluster has never had".formatted(disowned.get().id()));
@@ -185,7 +192,7 @@ final class Archiver implements LogCopy.Sink {
     upkeep.takeAudit().ifPresent(this::apply);
     LogCopy copy = new LogCopy(node, lines, this, answerTime);
     copy.run(map, paused.cut(), tenure);
-    lines.nameBases();
+    lines.nameBases(nextStamp().number(), dueMillis);
     Optional<String> obstacle =
         lines
             .missingBase()

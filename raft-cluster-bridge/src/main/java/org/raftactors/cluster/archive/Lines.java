@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.SnapshotBase;
@@ -29,6 +30,7 @@ final class Lines {
 
   private final SortedMap<PartitionId, Line> lines = new TreeMap<>();
   private final Map<PartitionId, WantedBase> wanted = new TreeMap<>();
+  private final Map<NodeId, Set<PartitionId>> failed = new HashMap<>();
   private long namedBases;
   private String gap = "";
   private long gapMillis;
@@ -68,6 +70,32 @@ final class Lines {
     for (PartitionId partition : ended.keySet()) {
       lines.remove(partition);
       drop(partition);
+    }
+  }
+
+  /**
+   * Notes the partitions whose replicas have failed on a node, and makes a new base due after each
+   * new failure. The replica may have been outvoted, and its wrong state may be in the present base
+   * or in a running upload. The points go on meanwhile.
+   *
+   * @param dueMillis a time that is older than any base may get
+   */
+  void noteFailures(NodeId node, Set<PartitionId> partitions, long segment, long dueMillis) {
+    Set<PartitionId> before = failed.getOrDefault(node, Set.of());
+    failed.put(node, Set.copyOf(partitions));
+    for (PartitionId partition : partitions) {
+      Line line = lines.get(partition);
+      if (line == null || before.contains(partition)) {
+        continue;
+      }
+      if (line.start().base() != null) {
+        Start due = line.start().backdated(segment, dueMillis);
+        put(new Line(line.place(), line.end(), due, line.previous()));
+      }
+      WantedBase request = wanted.get(partition);
+      if (request != null) {
+        request.isDoubted = true;
+      }
     }
   }
 
@@ -137,8 +165,12 @@ final class Lines {
     }
   }
 
-  /** Names each stored base up to whose index the log is archived. */
-  void nameBases() {
+  /**
+   * Names each stored base up to whose index the log is archived.
+   *
+   * @param dueMillis as for {@link #noteFailures}
+   */
+  void nameBases(long segment, long dueMillis) {
     for (WantedBase request : List.copyOf(wanted.values())) {
       Start base = request.stored;
       Line line = get(request.partition);
@@ -151,6 +183,7 @@ final class Lines {
             base.index() == line.lastIndex()
                 ? base
                 : base.continuedIn(request.log.since(), request.log.sinceMillis());
+        start = request.isDoubted ? start.backdated(segment, dueMillis) : start;
         put(new Line(line.place(), line.end(), start, line.start()));
         namedBases++;
       }

@@ -283,8 +283,8 @@ public final class LogArchive {
         differences.add(
             where
                 + "the commands have written other values than on the replicas. This program has"
-                + " another version of the state machine, or the state machine is not"
-                + " deterministic");
+                + " another version of the state machine, the state machine is not deterministic,"
+                + " or a base comes from a replica that was outvoted later");
       }
       return comparable;
     }

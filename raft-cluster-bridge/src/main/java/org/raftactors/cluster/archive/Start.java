@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param base the snapshot; null if the log is archived from index 1, or the base is missing
  * @param bytes the size of the base, 0 if none is needed, and -1 while it is missing
  * @param since no segment before this number has an entry after the base; 0 if no segment has any
- * @param sinceMillis the time of that segment
+ * @param sinceMillis the time of that segment, or an earlier time if a new base is due early
  */
 record Start(@Nullable BaseName base, long bytes, long since, long sinceMillis) {
 
@@ -28,6 +28,11 @@ record Start(@Nullable BaseName base, long bytes, long since, long sinceMillis) 
   /** Notes that a segment has entries of the partition. */
   Start continuedIn(long segment, long millis) {
     return since == 0 ? new Start(base, bytes, segment, millis) : this;
+  }
+
+  /** Makes the base look older, so that each later archiver renews it, too. */
+  Start backdated(long segment, long millis) {
+    return new Start(base, bytes, since == 0 ? segment : since, millis);
   }
 
   /**

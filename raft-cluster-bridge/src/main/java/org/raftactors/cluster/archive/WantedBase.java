@@ -22,6 +22,9 @@ final class WantedBase {
   /** The monotonic time before which a failed attempt is not retried. Only for the other thread. */
   OptionalLong notBefore = OptionalLong.empty();
 
+  /** A replica has failed since the request. Only for the archiver's thread. */
+  boolean isDoubted;
+
   /** The base, once it has been read back. */
   volatile @Nullable Start stored;
 

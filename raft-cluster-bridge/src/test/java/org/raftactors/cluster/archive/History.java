@@ -101,7 +101,7 @@ final class History {
   }
 
   Segment segment(boolean isFull) {
-    lines.nameBases();
+    lines.nameBases(next().number(), 0);
     int previous = stored == null ? 0 : stored.name().id();
     int id = (int) term * 1_000_000 + ++ids;
     var name =

@@ -18,6 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
+import org.raftactors.cluster.nodesim.machine.Application;
+import org.raftactors.cluster.nodesim.machine.Application.Defect;
+import org.raftactors.cluster.nodesim.machine.Application.Symptom;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.state.StateDisk;
@@ -73,6 +76,33 @@ class ArchiveHazardsTest {
 
       assertThat(archived.store.named(".base.")).singleElement().asString().contains(".base.1.");
       archived.assertLatest("a ");
+      assertThat(archived.alarms()).isEmpty();
+    }
+  }
+
+  /** The first base may be a snapshot of the changed replica. */
+  @Test
+  void base_isRenewedOnce_whenAReplicaIsOutvoted() {
+    try (var archived =
+        start(
+            Map.of(
+                StateDisk.SETTING, true, Application.SETTING, true, SETTINGS + "directory", ""))) {
+      ApplicationCluster cluster = archived.cluster;
+      archived.write("a");
+      snapshotEverywhere(cluster, 1);
+      cluster.site.machines().forEach(each -> each.settings().put(SETTINGS + "directory", "m"));
+      restartAll(cluster);
+      archived.awaitPoint();
+      assertThat(archived.store.named(".base.1.")).hasSize(1);
+
+      Machine changed = cluster.node(3);
+      changed.application().spoil(new Defect(Symptom.DIFFERS, any -> false, false));
+      archived.write("b");
+      cluster.until("a new base", () -> archived.store.named(".base.1.").size() > 1);
+      changed.application().correct();
+      cluster.pass(40);
+
+      assertThat(archived.store.named(".base.1.")).hasSize(2);
       assertThat(archived.alarms()).isEmpty();
     }
   }

@@ -28,6 +28,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.archive.LogArchive;
 import org.raftactors.cluster.nodesim.clients.Backup;
 import org.raftactors.cluster.nodesim.files.SimulatedDisk;
+import org.raftactors.cluster.nodesim.judges.Applications;
 import org.raftactors.cluster.nodesim.judges.ClusterHistory;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Ledger;
@@ -155,7 +156,9 @@ final class Restores {
     LogArchive.Comparison check =
         archive.compare(
             new LogArchive.Means(this::application, Files.createDirectories(scratch())));
-    demand(check.differences().isEmpty() || isBulky(), "check reports " + check);
+    demand(
+        check.differences().stream().allMatch(this::followsAnOutvotedBase) || isBulky(),
+        "check reports " + check);
     if (check.replayed() > 0) {
       world.count("archive: check from base to base");
     }
@@ -174,6 +177,13 @@ final class Restores {
             point + " restores " + restored + ", but a replica has " + theirs);
       }
     }
+  }
+
+  /** known-limits.md: the previous base may come from a replica that was outvoted later. */
+  private boolean followsAnOutvotedBase(String difference) {
+    return difference.contains("the commands have written other values")
+        && site.part(Applications.class).outvoted().stream()
+            .anyMatch(partition -> difference.startsWith(partition + " "));
   }
 
   /** The replay leaves the costly ballast of bulky commands out, and so writes other rows. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
@@ -21,6 +22,7 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.monitoring.Monitor;
 
 /**
  * Judges that only a replica with wrong rows is outvoted, and that all replicas work again after
@@ -38,6 +40,7 @@ public final class Applications {
 
   private final Site site;
   private final World world;
+  private final Set<PartitionId> outvoted = new TreeSet<>();
   private @Nullable Machine changed;
   private long changedAt;
 
@@ -140,10 +143,19 @@ public final class Applications {
     site.marks(machine).add(Mark.DIVERGED);
   }
 
+  /** Returns the partitions in which a machine had other writes when it was outvoted. */
+  public Set<PartitionId> outvoted() {
+    return outvoted;
+  }
+
   private void crashed(Machine machine, @Nullable Throwable cause) {
     if (!isAVerdict(cause) || !site.machines().contains(machine)) {
       return;
-    } else if (machine == changed) {
+    }
+    Monitor.get(machine.process().system()).events().stream()
+        .filter(event -> event.text().contains("has computed other writes"))
+        .forEach(event -> event.partition().ifPresent(outvoted::add));
+    if (machine == changed) {
       world.count("changed replica outvoted");
     } else if (changed != null && mayHaveSpread()) {
       world.count("excused: a snapshot of the changed replica has misled the others");
