@@ -77,15 +77,22 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
                     .thenComparing(sight::isSuspected)
                     .thenComparingInt(node -> nodes.neighbours(node, fit)));
     int wanted = systemVoters(stayingNodes());
-    for (MappedReplica voter : unfit) {
-      if (!nodes.isWell(system, voter)) {
-        if (next.isPresent() || voters.size() > wanted) {
-          return move(next.orElse(null), VOTER, voter, nodes.whyLeaving(map.system(), voter));
-        }
-        return nodes.canRenew(system, voter)
-            ? move(voter.node(), VOTER, voter, nodes.whyLeaving(map.system(), voter))
-            : withoutSuccessor(unfit);
+    // Of two voters that do not work, the operator waits for the voter whose node is to leave.
+    List<MappedReplica> unwell =
+        unfit.stream()
+            .filter(voter -> !nodes.isWell(system, voter))
+            .sorted(Comparator.comparing(voter -> !nodes.isLeaving(voter.node())))
+            .toList();
+    if (!unwell.isEmpty()) {
+      MappedReplica first = unwell.get(0);
+      if (next.isPresent() || voters.size() > wanted) {
+        return move(next.orElse(null), VOTER, first, nodes.whyLeaving(system, first));
       }
+      return unwell.stream()
+          .filter(voter -> nodes.canRenew(system, voter))
+          .findFirst()
+          .flatMap(voter -> move(voter.node(), VOTER, voter, nodes.whyLeaving(system, voter)))
+          .or(() -> withoutSuccessor(unfit));
     }
     if (fit.size() < wanted) {
       return next.flatMap(

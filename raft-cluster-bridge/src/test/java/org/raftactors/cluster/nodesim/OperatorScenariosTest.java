@@ -127,6 +127,24 @@ class OperatorScenariosTest {
   }
 
   @Test
+  void leaveBesideADeadVoter_ends_byTwoNewNodes() {
+    cluster = new SteeredCluster(5, SOON).start();
+    cluster.ask(cluster.node(1), node -> node.cluster().replicate(3));
+    Machine learner = NodeCall.join(cluster.site, null);
+    await(() -> cluster.site.serving().contains(learner));
+    cluster.pass(10);
+    kill(learner);
+    kill(cluster.node(4));
+    cluster.pass(30);
+    leave(5);
+
+    followOnly("add_a_node");
+
+    assertThat(cluster.world.counters()).containsEntry("advice add_a_node", 2L);
+    assertThat(map().named("n5").standing()).isEqualTo(NodeStanding.GONE);
+  }
+
+  @Test
   void repairWithoutASpareNode_ends_byANewNode() {
     cluster = new SteeredCluster(3, SOON).start();
     kill(cluster.node(3));

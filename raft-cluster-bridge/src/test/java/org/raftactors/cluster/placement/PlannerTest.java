@@ -162,6 +162,21 @@ class PlannerTest {
   }
 
   @Test
+  void newNode_takesTheSystemVoterOfTheLeavingNode_whenTwoVotersAreDead() {
+    put(4, NodeStanding.JOINING);
+    put(5, NodeStanding.JOINING);
+    finish("join");
+    assertThat(nodesOf(map.now().system(), ReplicaRole.VOTER)).hasSize(5);
+    put(6, NodeStanding.JOINING);
+    dead.addAll(List.of(new NodeId("n2"), new NodeId("n5")));
+    put(5, NodeStanding.LEAVING);
+    finish("leave");
+
+    assertThat(nodesOf(map.now().system(), ReplicaRole.VOTER))
+        .containsExactlyInAnyOrder("n1", "n2", "n3", "n4", "n6");
+  }
+
+  @Test
   void deadNode_isReplacedByTheNewOne() {
     dead.add(new NodeId("n2"));
     replace(2, 5);

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -20,7 +21,10 @@ import org.raftactors.cluster.nodesim.operator.Advice.Way;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Move;
+import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.ReplicaRole;
 
 /**
  * Lets the operator do what {@code explain} advises about a change that has not ended, and nothing
@@ -63,6 +67,14 @@ final class Consultation {
       return advice.partitions().stream()
           .flatMap(id -> Stream.ofNullable(map.partition(id)))
           .flatMap(partition -> partition.move().stream())
+          .toList();
+    }
+
+    private List<NodeId> voters(PartitionId id) {
+      return Stream.ofNullable(map.partition(id))
+          .flatMap(partition -> partition.replicas().stream())
+          .filter(replica -> replica.role() == ReplicaRole.VOTER)
+          .map(MappedReplica::node)
           .toList();
     }
 
@@ -194,12 +206,33 @@ final class Consultation {
     Optional<String> outcome = actions.carryOut(way, heard.advice());
     if (!Convergence.comesTrue(world, () -> !isOpen(), actions.patienceAfter(way))
         && outcome.isPresent()
-        && ask().stream().anyMatch(heard::isLike)) {
+        && ask().stream().anyMatch(now -> heard.isLike(now) && !hasHelped(way, heard, now))) {
       if (wasFair && isFair(heard, way)) {
         fail("has not ended after '%s' (%s), and still %s".formatted(way, outcome.get(), heard));
       }
       world.count("excused: advice beside a further fault");
     }
+  }
+
+  /**
+   * A new node rightly takes the place of a voter that is down before it relieves a leaving voter
+   * that works. The leave then needs a further node.
+   */
+  private boolean hasHelped(Way way, Heard before, Heard now) {
+    Predicate<NodeId> runs =
+        node -> site.serving().stream().anyMatch(each -> each.nodeId().equals(node.value()));
+    Predicate<NodeId> leaves =
+        node ->
+            Stream.ofNullable(before.map().node(node))
+                .anyMatch(each -> each.standing() == NodeStanding.LEAVING);
+    return way.kind() == Kind.ADD_A_NODE
+        && before.advice().partitions().stream()
+            .anyMatch(
+                id ->
+                    now.voters(id).stream().anyMatch(node -> before.map().node(node) == null)
+                        && now.voters(id).stream().filter(leaves).allMatch(runs)
+                        && before.voters(id).stream()
+                            .anyMatch(node -> !runs.test(node) && !now.voters(id).contains(node)));
   }
 
   private static List<Way> narrow(List<Way> ways, Predicate<Way> wanted) {
