@@ -2,6 +2,7 @@ package org.raftactors.cluster.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,7 +13,6 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
-import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
@@ -56,6 +56,8 @@ final class Upkeep {
   /** Intervals between two attempts of the same. */
   private static final int PAUSE = 8;
 
+  private static final int MOST_INFORMANTS = 256;
+
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   /** A disk that takes no writes for less than this time costs its node no leadership. */
@@ -79,13 +81,13 @@ final class Upkeep {
   /** Version of the last map that was seen at two intervals, and of the last one in a snapshot. */
   private long steady;
 
-  /**
-   * The newest version that was heard of, and from whom; intervals for which this node lacks it.
-   */
+  /** The newest version that was heard of, and the intervals for which this node lacks it. */
   private long newest;
 
-  private @Nullable ActorRef<NodeCommand> newestAt;
   private long behind;
+
+  /** The addresses of the nodes with a newer map, in the order in which they will be asked. */
+  private final Set<String> informants = new LinkedHashSet<>();
 
   private volatile long kept;
 
@@ -128,9 +130,10 @@ final class Upkeep {
       setup.state().lag().heard(sender.id(), hello.map().orElse(0L));
     }
     long version = hello.map().orElse(0L);
-    if (version > 0 && version >= newest) {
-      newest = version;
-      newestAt = setup.addresses().actorAt(address).orElse(newestAt);
+    newest = Math.max(newest, version);
+    if (version > Math.max(0, setup.state().map().version())
+        && informants.size() < MOST_INFORMANTS) {
+      informants.add(address);
     }
   }
 
@@ -155,11 +158,20 @@ final class Upkeep {
 
   /**
    * A node whose replica of the system partition was taken away while it was down hears of no new
-   * map. Another one tells it where the next replica is to run, or that there will be one.
+   * map. Another one tells it where the next replica is to run, or that there will be one. The
+   * nodes are asked in turn, since this node may hear a node that it cannot reach.
    */
   private Optional<ActorRef<NodeCommand>> informant() {
     behind = newest > setup.state().map().version() ? behind + 1 : 0;
-    return behind > 0 && behind % PAUSE == 0 ? Optional.ofNullable(newestAt) : Optional.empty();
+    if (behind == 0) {
+      informants.clear();
+    }
+    if (informants.isEmpty() || behind % PAUSE != 0) {
+      return Optional.empty();
+    }
+    String address = informants.iterator().next();
+    informants.remove(address); // Its next hello puts the node last.
+    return setup.addresses().actorAt(address);
   }
 
   /** Does what is due. Returns a node to ask where the others are, if this one has lost track. */

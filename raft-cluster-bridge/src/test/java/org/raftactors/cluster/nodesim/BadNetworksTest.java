@@ -25,6 +25,7 @@ import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.schedule.Site;
 
 /** Some connections are cut or slow, while every partition has a working majority. */
@@ -82,6 +83,26 @@ class BadNetworksTest {
       cluster.site.network().heal();
       cluster.pass(20);
       assertThat(cluster.leaders()).containsExactlyInAnyOrder("n1", "n2", "n3");
+    }
+  }
+
+  /**
+   * The hellos of the four other nodes still arrive, so they seem to be as good as the new node.
+   */
+  @Test
+  void node_usesANewNodeAsRelay_whenItHearsTheOthersButCannotReachThem() {
+    // With one append in flight, the log of the system partition does not bring the new map.
+    Map<String, Object> settings = Map.of("raft-actors.partition.max-inflight-appends", 1);
+    try (SteeredCluster cluster = new SteeredCluster(5, settings).start()) {
+      cluster.site.network().add(Network.Fault.cut(Set.of("n5"), Set.of("n1", "n2", "n3", "n4")));
+      cluster.ask(cluster.node(1), at -> at.cluster().replicate(3));
+      cluster.world.runFor(Duration.ofMillis(15_250));
+      Machine joiner = NodeCall.join(cluster.site, null);
+      cluster.pass(40);
+
+      assertThat(cluster.site.serving()).contains(joiner);
+      assertThat(cluster.answer(cluster.clients.writeAndRead(cluster.node(5).process(), "k0")))
+          .isTrue();
     }
   }
 
