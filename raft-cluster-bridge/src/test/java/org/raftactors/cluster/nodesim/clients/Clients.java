@@ -238,6 +238,11 @@ public final class Clients {
     return calls.remotes.up();
   }
 
+  /** Tells whether a client without a replica has the address of a running node. */
+  public boolean knowsARunningNode(RemoteProcess remote) {
+    return calls.remotes.knowsARunningNode(remote);
+  }
+
   /** Returns the kinds of requests by their names. Each tells whether it has succeeded. */
   public Map<String, BiFunction<Caller, String, CompletableFuture<Boolean>>> kinds() {
     Map<String, BiFunction<Caller, String, CompletableFuture<Boolean>>> kinds = new TreeMap<>();

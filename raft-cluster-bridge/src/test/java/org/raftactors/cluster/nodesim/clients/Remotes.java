@@ -180,17 +180,25 @@ public final class Remotes {
    * {@code RaftRemote} says, a client needs a running node at one of the addresses that it knows.
    */
   void finish(BiFunction<Caller, String, CompletableFuture<Boolean>> writeAndRead) {
-    List<String> running = nodes.get().stream().map(Remotes::entryOf).toList();
     for (Client client : List.copyOf(clients)) {
       RemoteProcess at = client.at();
       at.process().resume();
-      if (client.contacts().stream().noneMatch(running::contains) && !mapNamesARunningNode(at)) {
+      if (!knowsARunningNode(at)) {
         at.process().kill(); // A projection in this process goes on in another process.
       } else if (at.isUp()) {
         Clients.keys(site).forEach(key -> demand(at, key, writeAndRead));
         world.count("remote client serves at the end");
       }
     }
+  }
+
+  /** Tells whether the settings or the map of a client have the address of a running node. */
+  boolean knowsARunningNode(RemoteProcess at) {
+    List<String> running = nodes.get().stream().map(Remotes::entryOf).toList();
+    return mapNamesARunningNode(at)
+        || clients.stream()
+            .filter(client -> client.at() == at)
+            .anyMatch(client -> client.contacts().stream().anyMatch(running::contains));
   }
 
   /** The map's address of a node is certainly right only if that node has never moved. */

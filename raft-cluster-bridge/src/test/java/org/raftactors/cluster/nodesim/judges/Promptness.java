@@ -16,6 +16,7 @@ import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.judges.Majorities.View;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
@@ -132,7 +133,7 @@ public final class Promptness {
                 .filter(each -> reaches(each.name(), leader))
                 .map(Machine::process),
             clients.remotes().stream()
-                .filter(each -> reaches(each.host(), leader) && isAnyAddressKnown(each.host())))
+                .filter(each -> reaches(each.host(), leader) && isAnyAddressKnown(each)))
         .filter(at -> at.partitions().stream().anyMatch(known -> isSame(known, partition)))
         .toList();
   }
@@ -142,9 +143,10 @@ public final class Promptness {
   }
 
   /** As {@code RaftRemote} says, a client needs a running node at an address that it knows. */
-  private boolean isAnyAddressKnown(String host) {
-    return site.serving().stream().anyMatch(each -> !each.hasMoved())
-        && site.machines().stream().allMatch(each -> site.network().isSound(host, each.name()));
+  private boolean isAnyAddressKnown(RemoteProcess client) {
+    return clients.knowsARunningNode(client)
+        && site.machines().stream()
+            .allMatch(each -> site.network().isSound(client.host(), each.name()));
   }
 
   private static boolean isSame(ClusterPartition one, ClusterPartition other) {
