@@ -37,8 +37,11 @@ public final class WriteGate implements Extension {
   /** The time for which a pause, or a read of the archiver, holds a log. */
   public static final Duration HOLD = Duration.ofSeconds(30);
 
-  /** The least time from the beginning of a pause to the beginning of the next. */
-  private static final long SPACING_NANOS = 1_000_000_000;
+  /**
+   * The least time from the beginning of a pause to the beginning of the next. Rounds are at least
+   * a second apart, but by another node's clock, and their requests differ in their delay.
+   */
+  private static final long SPACING_NANOS = 900_000_000;
 
   private static final ExtensionId<WriteGate> ID =
       new ExtensionId<>() {

@@ -76,9 +76,9 @@ class WriteGateTest {
   }
 
   @Test
-  void laterPause_doesNotStandForAnEarlierOneAndComesAfterASecond() {
+  void laterPause_doesNotStandForAnEarlierOneAndComesAfterNearlyASecond() {
     long first = gate.close("c", LONGEST);
-    process.pass(999);
+    process.pass(899);
     assertThat(gate.close("c", LONGEST)).isEqualTo(WriteGate.NO_PAUSE);
     assertThat(gate.open("c", WriteGate.NO_PAUSE).unbroken()).isFalse();
 
