@@ -30,9 +30,11 @@ record Start(@Nullable BaseName base, long bytes, long since, long sinceMillis) 
     return since == 0 ? new Start(base, bytes, segment, millis) : this;
   }
 
-  /** Makes the base look older, so that each later archiver renews it, too. */
+  /** Makes the base look older, so that each later archiver renews it, but never younger. */
   Start backdated(long segment, long millis) {
-    return new Start(base, bytes, since == 0 ? segment : since, millis);
+    return since == 0
+        ? new Start(base, bytes, segment, millis)
+        : new Start(base, bytes, since, Math.min(sinceMillis, millis));
   }
 
   /**
