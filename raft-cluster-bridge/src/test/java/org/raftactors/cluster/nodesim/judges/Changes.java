@@ -21,7 +21,8 @@ import org.raftactors.cluster.system.ClusterMap;
 /**
  * Compares the answers to the operator with the maps that the system partition has gone through. A
  * change that was reported as done must be in a map between the call and its answer. A change that
- * was refused must never happen, unless another call has asked for it, too.
+ * was refused must never happen, unless another call has asked for it, too. A split that was
+ * cancelled too late goes on, so its cancellation has not happened.
  */
 final class Changes {
 
@@ -42,6 +43,9 @@ final class Changes {
     long last = Long.MAX_VALUE;
 
     @Nullable Object answer;
+
+    /** The map at the answer shows that the call has come too late to have a lasting effect. */
+    boolean isOvertaken;
 
     Call(Request request, NodeProcess at, long sentAt) {
       this.request = request;
@@ -107,6 +111,7 @@ final class Changes {
   private void answered(Call call, Object answer) {
     call.answer = answer;
     call.last = call.at.state().map().version();
+    call.isOvertaken = call.request.isOvertakenIn(call.at.state().map());
     if (call.isRefused()) {
       demandNoEffect(call);
     } else if (answer instanceof ClusterChange.Unknown
@@ -138,6 +143,7 @@ final class Changes {
       if (after != null
           && refused.couldChange(cluster, before)
           && refused.request.isMadeBy(before, after)
+          && !refused.isOvertaken
           && !mayBeARepair(refused.request)
           && calls.stream()
               .filter(other -> other.couldChange(cluster, before))

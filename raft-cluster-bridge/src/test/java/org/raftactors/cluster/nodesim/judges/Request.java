@@ -2,6 +2,7 @@ package org.raftactors.cluster.nodesim.judges;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
@@ -80,6 +81,15 @@ record Request(String what) {
       case "cancel" -> !isCancelled(before) && isCancelled(after);
       default -> false;
     };
+  }
+
+  /** A cancelled split goes on if the log of its source had the split already. */
+  boolean isOvertakenIn(ClusterMap map) {
+    return verb().equals("cancel")
+        && Stream.concat(map.plan(number(1)).stream(), map.ended().stream())
+            .filter(plan -> plan.id() == number(1) && plan.kind() == Plan.Kind.SPLIT)
+            .anyMatch(
+                plan -> plan.phase() == Plan.Phase.SWITCHED || plan.phase() == Plan.Phase.DONE);
   }
 
   private boolean becomesTrue(ClusterMap before, ClusterMap after) {
