@@ -7,6 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
+import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
@@ -18,6 +19,9 @@ public final class CallOrder {
 
   /** The default of {@code suspect-after}, on the fastest clock that a schedule has. */
   private static final long SUSPECT_AFTER = 950_000_000;
+
+  /** The same on the slowest clock, with a tick of the scheduler. */
+  private static final long LONGEST_HOLD = 1_100_000_000;
 
   /** What the manual promises for the commands that go one way. */
   public enum Promise {
@@ -39,6 +43,14 @@ public final class CallOrder {
   /** The partition of a key, as a caller knows it at its call. */
   private record Home(@Nullable PartitionId partition, long generation) {
     static final Home UNKNOWN = new Home(null, -1);
+
+    static Home of(String key, List<ClusterPartition> known) {
+      return known.stream()
+          .filter(partition -> SecondLedger.holds(partition, key))
+          .map(partition -> new Home(partition.id(), partition.generation()))
+          .findFirst()
+          .orElse(UNKNOWN);
+    }
   }
 
   /** One command, from its call to its outcome. */
@@ -48,6 +60,7 @@ public final class CallOrder {
     private final int place;
     private final String key;
     private final String entry;
+    private final List<ClusterPartition> known;
     private final Home home;
     private final long calledAt = world.now();
     private boolean isAnswered;
@@ -55,13 +68,14 @@ public final class CallOrder {
     private boolean isAppliedAtHome;
     private @Nullable Call overtaker;
 
-    private Call(Way way, String key, String entry, Home home) {
+    private Call(Way way, String key, String entry, List<ClusterPartition> known) {
       this.promise = way.promise;
       this.all = ways.computeIfAbsent(way, any -> new ArrayList<>());
       this.place = all.size();
       this.key = key;
       this.entry = entry;
-      this.home = home;
+      this.known = known;
+      this.home = Home.of(key, known);
       all.add(this);
       unapplied.put(entry, this);
     }
@@ -97,9 +111,25 @@ public final class CallOrder {
         fail(later);
       } else if (later.isAnswered) {
         world.count("order: plain call overtaken");
+      } else if (hasJustMet(later)) {
+        world.count("excused: order of two keys just after their merge");
       } else if (isAppliedAtHome || world.now() - calledAt < SUSPECT_AFTER) {
         overtaker = later; // RaftClient, "Splits and merges", allows the other case.
       }
+    }
+
+    /** RaftClient, "Splits and merges": the commands may still wait for two former owners. */
+    private boolean hasJustMet(Call later) {
+      int first = place;
+      while (first > 0 && Home.of(key, all.get(first - 1).known).equals(home)) {
+        first--;
+      }
+      if (first == 0 || later.calledAt - all.get(first).calledAt > LONGEST_HOLD) {
+        return false;
+      }
+      PartitionId own = Home.of(key, all.get(first - 1).known).partition;
+      PartitionId other = Home.of(later.key, all.get(first - 1).known).partition;
+      return own != null && other != null && !own.equals(other);
     }
 
     /** Takes the outcome, in the task in which the client gives it. */
@@ -131,18 +161,12 @@ public final class CallOrder {
 
   /** Notes a plain proposal, in the task that hands it to the client. */
   public Call proposed(Caller at, String key, String entry) {
-    Home home =
-        at.partitions().stream()
-            .filter(partition -> SecondLedger.holds(partition, key))
-            .map(partition -> new Home(partition.id(), partition.generation()))
-            .findFirst()
-            .orElse(Home.UNKNOWN);
-    return new Call(new Way(Promise.PLAIN, at.client(key)), key, entry, home);
+    return new Call(new Way(Promise.PLAIN, at.client(key)), key, entry, at.partitions());
   }
 
   /** Notes the next command of a session or a flow, which the sender identifies. */
   public void called(Promise promise, Object sender, String key, String entry) {
-    var unused = new Call(new Way(promise, sender), key, entry, Home.UNKNOWN);
+    var unused = new Call(new Way(promise, sender), key, entry, List.of());
   }
 
   /** Judges an entry that a flow hands to its client. */
