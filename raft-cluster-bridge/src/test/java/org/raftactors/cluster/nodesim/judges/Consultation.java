@@ -215,12 +215,15 @@ final class Consultation {
   }
 
   /**
-   * A new node rightly takes the place of a voter that is down before it relieves a leaving voter
-   * that works. The leave then needs a further node.
+   * A new node rightly takes the place of a lost voter before it relieves a leaving voter that
+   * works. The leave then needs a further node.
    */
   private boolean hasHelped(Way way, Heard before, Heard now) {
-    Predicate<NodeId> runs =
-        node -> site.serving().stream().anyMatch(each -> each.nodeId().equals(node.value()));
+    Predicate<NodeId> works =
+        node ->
+            site.serving().stream()
+                .filter(each -> Majorities.hasWorkingDisk(site, each))
+                .anyMatch(each -> each.nodeId().equals(node.value()));
     Predicate<NodeId> leaves =
         node ->
             Stream.ofNullable(before.map().node(node))
@@ -230,9 +233,9 @@ final class Consultation {
             .anyMatch(
                 id ->
                     now.voters(id).stream().anyMatch(node -> before.map().node(node) == null)
-                        && now.voters(id).stream().filter(leaves).allMatch(runs)
+                        && now.voters(id).stream().filter(leaves).allMatch(works)
                         && before.voters(id).stream()
-                            .anyMatch(node -> !runs.test(node) && !now.voters(id).contains(node)));
+                            .anyMatch(node -> !works.test(node) && !now.voters(id).contains(node)));
   }
 
   private static List<Way> narrow(List<Way> ways, Predicate<Way> wanted) {
