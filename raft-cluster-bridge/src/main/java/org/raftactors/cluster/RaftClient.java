@@ -71,8 +71,9 @@ import org.raftactors.cluster.client.RequestKeys;
  * and retries. Commands for one key keep their order across the change. The exception is a plain
  * proposal that the former partition leaves unanswered for {@code
  * raft-actors.node.client.suspect-after}, which later commands may overtake. Commands for two
- * different keys have no order across a split. If a merge brings two keys together, their commands
- * have an order from {@code suspect-after} after the client has learned of the merge.
+ * different keys have no order across a split. After a merge, two keys that had different
+ * partitions still have no order for the time {@code suspect-after}, which begins when the client
+ * learns of the merge.
  *
  * <p><b>Batches.</b> There is no need to gather commands: one that is proposed while none is under
  * way to its partition is sent at once; those that are proposed meanwhile leave in few messages, of

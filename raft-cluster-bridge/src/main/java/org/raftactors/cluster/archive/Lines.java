@@ -78,7 +78,7 @@ final class Lines {
    * new failure. The replica may have been outvoted, and its wrong state may be in the present base
    * or in a running upload. The points go on meanwhile.
    *
-   * @param dueMillis a time that is older than any base may get
+   * @param dueMillis the present time minus {@code base-every}; a base of that age is due
    */
   void noteFailures(NodeId node, Set<PartitionId> partitions, long segment, long dueMillis) {
     Set<PartitionId> before = failed.getOrDefault(node, Set.of());
