@@ -55,11 +55,11 @@ import org.slf4j.LoggerFactory;
  * cluster-not-reached}. The clients stop in the last phase of Pekko's coordinated shutdown, so
  * entities and servers can still write while they stop.
  *
- * <p>The process needs one running node at an address that it knows, from its settings at the start
- * and from its last map afterwards. After five probes without a usable answer, the logger of this
- * class warns, and says for each address what it has found. If an address does not answer, check
- * that host and port are spelled as in the node's settings, that the names of the actor systems are
- * equal, that both sides or neither use TLS, and that the node can connect to this process.
+ * <p>The process needs one running node at an address that it knows, from its settings or from its
+ * last map. After five probes without a usable answer, the logger of this class warns, and says for
+ * each address what it has found. If an address does not answer, check that host and port are
+ * spelled as in the node's settings, that the names of the actor systems are equal, that both sides
+ * or neither use TLS, and that the node can connect to this process.
  *
  * <p>Every read takes a network round trip, even a stale read. The nodes keep no record of this
  * process, so {@code explain} and the status page do not list it, and its sessions and streams

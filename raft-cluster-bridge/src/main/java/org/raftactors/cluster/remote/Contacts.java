@@ -3,6 +3,7 @@ package org.raftactors.cluster.remote;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,7 +67,8 @@ final class Contacts {
       List<Detour> detours,
       List<String> applications,
       boolean unwell,
-      List<String> connected) {
+      List<String> connected,
+      List<Detour> guesses) {
     String cluster() {
       return lineage.isEmpty() ? "" : lineage.get(lineage.size() - 1);
     }
@@ -117,17 +119,27 @@ final class Contacts {
   }
 
   /**
-   * Begins a round, and returns the addresses to probe. Configured addresses at which the map has
-   * no node are left out while another node answers, since the settings may be old.
+   * Begins a round, and returns the addresses to probe. A silent node is also looked for at its
+   * configured address and where the other nodes look for it, since the map may be old. The other
+   * configured addresses are left out while any node answers, since the settings may be old.
    */
   List<Place> nextRound(ClusterMap map) {
     round++;
     List<Place> places = new ArrayList<>();
     ways(map).values().forEach(way -> places.add(way.place()));
-    members(map).filter(node -> own(node.id()) == null).forEach(node -> places.add(mapped(node)));
-    if (answering().isEmpty()) {
-      configured.forEach(node -> places.add(Place.of(node)));
+    Set<NodeId> silent = new HashSet<>();
+    for (MappedNode node : members(map).filter(each -> own(each.id()) == null).toList()) {
+      silent.add(node.id());
+      places.add(mapped(node));
     }
+    words()
+        .flatMap(heard -> heard.guesses().stream())
+        .filter(guess -> silent.contains(new NodeId(guess.node())))
+        .forEach(guess -> places.add(new Place(guess.host(), guess.port())));
+    boolean noneAnswers = answering().isEmpty();
+    configured.stream()
+        .filter(node -> noneAnswers || silent.contains(node.id()))
+        .forEach(node -> places.add(Place.of(node)));
     contacts.keySet().retainAll(places);
     places.forEach(place -> contacts.computeIfAbsent(place, any -> new Contact(round)));
     return List.copyOf(contacts.keySet());
@@ -185,6 +197,13 @@ final class Contacts {
         .toList();
   }
 
+  /** Returns the last introductions of the nodes of the client's cluster that answer. */
+  private Stream<Heard> words() {
+    return contacts.values().stream()
+        .filter(contact -> isOwn(contact) && !isSilent(contact))
+        .map(contact -> Objects.requireNonNull(contact.heard));
+  }
+
   /** Returns a number from 0 to 2^16 - 1. */
   private int preference(Place place) {
     return ((place.toString().hashCode() ^ salt) * 0x9E3779B9) >>> 16;
@@ -193,11 +212,7 @@ final class Contacts {
   /** Returns the way to each node of a map. What a node says itself counts most. */
   Map<NodeId, Way> ways(ClusterMap map) {
     Map<String, Detour> detours = new HashMap<>();
-    for (Contact contact : contacts.values()) {
-      if (contact.heard != null && isOwn(contact) && !isSilent(contact)) {
-        contact.heard.detours().forEach(detour -> detours.put(detour.node(), detour));
-      }
-    }
+    words().flatMap(heard -> heard.detours().stream()).forEach(it -> detours.put(it.node(), it));
     Map<NodeId, Way> ways = new TreeMap<>();
     members(map).forEach(node -> ways.put(node.id(), way(node, detours.get(node.id().value()))));
     return ways;

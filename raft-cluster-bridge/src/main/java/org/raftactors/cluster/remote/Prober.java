@@ -222,7 +222,8 @@ final class Prober extends AbstractBehavior<Object> {
             node.detours(),
             node.applications(),
             node.unwell(),
-            node.connected().orElse(List.of()));
+            node.connected().orElse(List.of()),
+            node.guesses().orElse(List.of()));
     if (!contacts.heard(place, heard)) {
       contacts.replacement().ifPresent(listener::replaced);
       return;

@@ -13,6 +13,7 @@ import org.raftactors.cluster.state.MapMessage.Detour;
 import org.raftactors.cluster.state.MapMessage.Introduction;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.monitoring.KeyTraffic;
 
 /**
@@ -58,7 +59,22 @@ final class ClientDesk {
         releases.gate().reachable(state.map()),
         !NodeRoutes.keepsUp(presence.conditions().disk(presence.self()))
             || presence.conditions().isStopping(presence.self()),
-        Optional.of(presence.connections().own()));
+        Optional.of(presence.connections().own()),
+        Optional.of(guesses(map)).filter(guesses -> !guesses.isEmpty()));
+  }
+
+  /** A node that is cut off from a moved node may not have the map with the new address. */
+  private List<Detour> guesses(ClusterMap map) {
+    List<Detour> guesses = new ArrayList<>();
+    for (MappedNode node : map.nodes()) {
+      RosterNode at = addresses.locate(node);
+      if (node.standing() != NodeStanding.GONE
+          && !addresses.sightings().isRecent(node.id())
+          && !at.equals(Addresses.mapped(node))) {
+        guesses.add(new Detour(node.id().value(), at.host(), at.port(), false));
+      }
+    }
+    return guesses;
   }
 
   private List<Detour> detours(ClusterMap map) {

@@ -53,6 +53,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    * @param unwell true if clients should prefer other nodes, because this node stops or has a bad
    *     disk
    * @param connected the nodes to which this node relays requests; release 0.3.0 leaves it out
+   * @param guesses where this node looks for the nodes that it does not hear, if its map has other
+   *     addresses; a client only probes there. Release 0.3.0 leaves it out.
    */
   record Introduction(
       String node,
@@ -66,7 +68,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
       ActorRef<MapMessage> courier,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) int reachableLevel,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unwell,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> connected)
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> connected,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Detour>> guesses)
       implements MapMessage {}
 
   /**

@@ -33,7 +33,8 @@ class ContactsTest {
   private boolean hear(String host, String node, String... lineage) {
     return contacts.heard(
         new Place(host, 1),
-        new Heard(new NodeId(node), List.of(lineage), List.of(), List.of(), false, List.of()));
+        new Heard(
+            new NodeId(node), List.of(lineage), List.of(), List.of(), false, List.of(), List.of()));
   }
 
   private void rounds(int count, Runnable answers) {
@@ -109,11 +110,39 @@ class ContactsTest {
   }
 
   @Test
+  void silentNode_isLookedForAtItsConfiguredAddress_untilItAnswers() {
+    Contacts told =
+        new Contacts(Roster.parse("nodes", List.of("n1@a:1", "n2@moved:1")).nodes(), "", 7);
+    told.nextRound(MAP);
+    told.heard(new Place("a", 1), introduction("n1", List.of()));
+    assertThat(told.nextRound(MAP)).contains(new Place("b", 1), new Place("moved", 1));
+    told.heard(new Place("b", 1), introduction("n2", List.of()));
+    assertThat(told.nextRound(MAP)).doesNotContain(new Place("moved", 1));
+  }
+
+  @Test
+  void addressThatAnotherNodeGuesses_isProbedButUsedOnlyAfterAnAnswer() {
+    Place moved = new Place("moved", 1);
+    contacts.heard(
+        new Place("a", 1), introduction("n1", List.of(new Detour("n3", "moved", 1, false))));
+    assertThat(contacts.nextRound(MAP)).contains(moved);
+    assertThat(way("n3").place()).isEqualTo(new Place("c", 1));
+    hear("moved", "n3", "own");
+    assertThat(way("n3").place()).isEqualTo(moved);
+  }
+
+  private static Heard introduction(String node, List<Detour> guesses) {
+    return new Heard(
+        new NodeId(node), List.of("own"), List.of(), List.of(), false, List.of(), guesses);
+  }
+
+  @Test
   void plainPathOfAnOlderNode_isUsedOnlyWhileAnotherNodeVouchesForIt() {
     List<Detour> detours = List.of(new Detour("n3", "moved", 1, true));
     contacts.heard(
         new Place("a", 1),
-        new Heard(new NodeId("n1"), List.of("own"), detours, List.of(), false, List.of()));
+        new Heard(
+            new NodeId("n1"), List.of("own"), detours, List.of(), false, List.of(), List.of()));
     assertThat(way("n3").plain()).isTrue();
     assertThat(contacts.nextRound(MAP)).contains(new Place("moved", 1));
     rounds(1, () -> {});
