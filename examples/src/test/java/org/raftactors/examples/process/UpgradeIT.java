@@ -48,6 +48,7 @@ class UpgradeIT {
   @RegisterExtension final TestCluster cluster = new TestCluster(TestCluster.BALANCED);
 
   private final Set<NodeProcess> upgraded = new HashSet<>();
+  private final Set<String> excusedErrors = new HashSet<>();
   private int adds;
   private boolean isOnDisk;
 
@@ -222,6 +223,9 @@ class UpgradeIT {
         }
         exchange(number, release, load);
         assertLevels(release);
+        if (!upgraded.contains(cluster.node(number))) {
+          excuseMessagesForTheFormerProcess(cluster.node(number), release, load);
+        }
       }
       if (release != EarlierRelease.FIRST) {
         assertAddsApplyOnce();
@@ -234,8 +238,34 @@ class UpgradeIT {
     }
     System.err.println("UpgradeIT: " + Verdict.check(cluster, attempts, adds));
     for (NodeProcess node : cluster.nodes()) {
-      assertThat(node.output().lines().filter(line -> line.contains(" ERROR "))).isEmpty();
+      assertThat(node.output().lines().filter(line -> line.contains(" ERROR ")))
+          .as("the errors of %s", node)
+          .isSubsetOf(excusedErrors);
     }
+  }
+
+  /**
+   * Until the other nodes have heard a node that has gone back, they take it for its former
+   * process, and may send it messages that it cannot read. After that, no such message is excused.
+   */
+  private void excuseMessagesForTheFormerProcess(
+      NodeProcess back, EarlierRelease release, Workload load) throws Exception {
+    for (NodeProcess node : upgraded) {
+      awaiting(node + " hears the release of " + back)
+          .untilAsserted(
+              () ->
+                  assertThat(adminAt(List.of(node), 0, "nodes"))
+                      .containsPattern(rowOf(back, release.level())));
+    }
+    load.awaitProgress(cluster.nodes(), 5);
+    back.output()
+        .lines()
+        .filter(line -> line.contains("Failed to deserialize message"))
+        .forEach(excusedErrors::add);
+  }
+
+  private static String rowOf(NodeProcess node, int level) {
+    return "%s +\\S+ +up +%d ".formatted(node, level);
   }
 
   /** The nodes that change to the other release, in order. All are new in the end. */
@@ -314,9 +344,7 @@ class UpgradeIT {
       return;
     }
     for (NodeProcess node : cluster.nodes()) {
-      String row =
-          "%s +\\S+ +up +%d "
-              .formatted(node, upgraded.contains(node) ? NEW_LEVEL : release.level());
+      String row = rowOf(node, upgraded.contains(node) ? NEW_LEVEL : release.level());
       awaiting("the level of " + node)
           .untilAsserted(() -> assertThat(admin(0, "nodes")).containsPattern(row));
     }
@@ -361,8 +389,13 @@ class UpgradeIT {
 
   /** Runs {@code kv-admin}, checks its exit status, and returns all that it has printed. */
   private String admin(int status, String... arguments) throws InterruptedException {
+    return adminAt(cluster.nodes(), status, arguments);
+  }
+
+  private static String adminAt(List<NodeProcess> asked, int status, String... arguments)
+      throws InterruptedException {
     String nodes =
-        cluster.nodes().stream()
+        asked.stream()
             .map(node -> "http://" + node.host() + ":" + node.httpPort())
             .collect(Collectors.joining(","));
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
