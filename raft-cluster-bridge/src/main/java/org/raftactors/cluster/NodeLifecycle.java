@@ -290,7 +290,9 @@ final class NodeLifecycle {
   RocksDbLogStore logStore() {
     RocksDbLogStore known = logStore;
     if (known == null) {
-      known = new RocksDbLogStore(system, state::lost, missedEnd, state.standstill()::isRuledOut);
+      known =
+          new RocksDbLogStore(
+              system, state::lost, state.seemingNew(), missedEnd, state.standstill()::isRuledOut);
       logStore = known;
     }
     return known;

@@ -20,6 +20,8 @@ import org.raftactors.persistence.rocksdb.StorePressure;
 /** Services of a node's RocksDB store to the replicas whose logs are in it. */
 public final class RocksDbLogStore implements LogStore {
 
+  private static final String DELETED =
+      "it is empty, but the store has a note that it was deleted at ";
   private static final Set<String> MARKED = Set.of(RocksDbWriteHints.MARKED);
   private static final Set<String> RESERVED = Set.of(RocksDbWriteHints.RESERVED);
   private static final Set<String> BOTH =
@@ -28,6 +30,7 @@ public final class RocksDbLogStore implements LogStore {
   private final RocksDbStore store;
   private final StoreCleanup cleanup;
   private final Function<String, Optional<String>> lost;
+  private final Set<String> seemingNew;
   private final MissedEnd missedEnd;
   private final BooleanSupplier mayPromise;
   private final boolean usesReserve;
@@ -37,16 +40,20 @@ public final class RocksDbLogStore implements LogStore {
    *
    * @param system configured for a node
    * @param lost tells by persistence id why a journal that looks new is a lost one
+   * @param seemingNew the persistence ids that begin without a journal. This class removes an id
+   *     once the store has said that it has never deleted that journal
    * @param missedEnd of the node
    * @param mayPromise gives true if nobody else can have gone on with the store
    */
   public RocksDbLogStore(
       ActorSystem<?> system,
       Function<String, Optional<String>> lost,
+      Set<String> seemingNew,
       MissedEnd missedEnd,
       BooleanSupplier mayPromise) {
     this.mayPromise = mayPromise;
     this.lost = lost;
+    this.seemingNew = seemingNew;
     this.missedEnd = missedEnd;
     String path = StorageSettings.storePath(system.settings().config());
     NodeStores stores = NodeEnvironment.of(system).stores();
@@ -58,6 +65,7 @@ public final class RocksDbLogStore implements LogStore {
   private RocksDbLogStore(RocksDbLogStore ordinary) {
     this.mayPromise = ordinary.mayPromise;
     this.lost = ordinary.lost;
+    this.seemingNew = ordinary.seemingNew;
     this.missedEnd = ordinary.missedEnd;
     this.store = ordinary.store;
     this.cleanup = ordinary.cleanup;
@@ -86,7 +94,25 @@ public final class RocksDbLogStore implements LogStore {
       listener.accept(reason.get());
       return () -> {};
     }
+    if (seemingNew.contains(persistenceId)) {
+      checkForDeletion(persistenceId, listener);
+    }
     return store.watchDamage(persistenceId, listener);
+  }
+
+  /**
+   * A starting node checks only the replicas of its stored map, which may lack recent partitions.
+   * If the store cannot answer, the replica cannot recover either, and its next start asks again.
+   */
+  private void checkForDeletion(String persistenceId, Consumer<String> listener) {
+    var unused =
+        cleanup
+            .forgotten(persistenceId)
+            .thenAccept(
+                deleted ->
+                    deleted.ifPresentOrElse(
+                        time -> listener.accept(DELETED + time),
+                        () -> seemingNew.remove(persistenceId)));
   }
 
   @Override

@@ -52,6 +52,23 @@ class RenewalsTest {
     assertThat(cluster.findings("replica-failed")).isEmpty();
   }
 
+  /** Neither the notes of the node nor its stored map know the new partition yet. */
+  @Test
+  void deletedJournalOfANewPartition_isNoticed() {
+    start(3);
+    cluster.ask(cluster.node(1), node -> node.cluster().partitions().create("new"));
+    cluster.pass(3);
+    Machine first = cluster.node(1);
+    long partition = first.process().state().map().lastPartition();
+    String journal = first.process().clusterId() + "|" + partition + "|1";
+    first.kill();
+    first.device().forget(first.disk().path(NodeConfiguration.DIRECTORY), journal);
+    first.start();
+    cluster.pass(10);
+
+    assertThat(cluster.findings("replica-failed")).isNotEmpty();
+  }
+
   @Test
   void correctedReplica_servesAgain_whenItsSuccessorHasFailedAndAnotherDiskIsFull() {
     start(3);

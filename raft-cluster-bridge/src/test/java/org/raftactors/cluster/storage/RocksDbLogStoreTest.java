@@ -286,6 +286,7 @@ class RocksDbLogStoreTest {
     return new RocksDbLogStore(
         system,
         persistenceId -> Optional.empty(),
+        Set.of(),
         new MissedEnd(Set::of, Runnable::run),
         () -> true);
   }

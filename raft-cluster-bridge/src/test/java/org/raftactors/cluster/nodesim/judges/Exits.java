@@ -137,7 +137,9 @@ public final class Exits {
     site.world().count("crash of a replica");
     List<Throwable> causes = Stream.iterate(cause, Objects::nonNull, Throwable::getCause).toList();
     if (site.marks(machine).contains(Mark.LOST_REPLICA)
-        && causes.stream().anyMatch(each -> each.toString().contains("it is empty, but node"))) {
+        && causes.stream()
+            .anyMatch(
+                each -> each.toString().matches("(?s).*it is empty, but (node|the store) .*"))) {
       return; // nodes.md: a damaged replica is replaced. It must not start with an empty journal.
     }
     if (site.marks(machine).contains(Mark.CLOCK_JUMPED)
