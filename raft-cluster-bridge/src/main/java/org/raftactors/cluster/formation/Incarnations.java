@@ -24,7 +24,7 @@ public final class Incarnations {
   private record Quarantine(String incarnation, long since, Set<String> membersThen) {
 
     boolean isSucceededBy(String member) {
-      return member.startsWith(incarnation.substring(0, incarnation.lastIndexOf('#') + 1))
+      return member.startsWith(addressOf(incarnation))
           && !member.equals(incarnation)
           && !membersThen.contains(member);
     }
@@ -79,10 +79,29 @@ public final class Incarnations {
   /**
    * Tells whether a later process of a member's node has joined. Pekko sees that by itself only if
    * both have the same address.
+   *
+   * <p>The later process also counts if another lost member still has its address. The process
+   * cannot join until Pekko has removed that member, and Pekko removes no member while it waits for
+   * the former process.
    */
   public boolean isSuperseded(String member) {
     NodeId node = members.get(member);
-    return node != null && !member.equals(latest.get(node)) && reachable.contains(latest.get(node));
+    String later = node == null ? null : latest.get(node);
+    return later != null
+        && !member.equals(later)
+        && (reachable.contains(later) || isKeptOut(later, member));
+  }
+
+  private boolean isKeptOut(String process, String former) {
+    return !known.contains(process)
+        && !addressOf(process).equals(addressOf(former))
+        && known.stream()
+            .anyMatch(
+                each -> addressOf(each).equals(addressOf(process)) && !reachable.contains(each));
+  }
+
+  private static String addressOf(String incarnation) {
+    return incarnation.substring(0, incarnation.lastIndexOf('#') + 1);
   }
 
   /** This process takes nothing more from another one, for ever. */

@@ -73,4 +73,18 @@ class IncarnationsTest {
     assertThat(incarnations.isSuperseded("old")).isTrue();
     assertThat(incarnations.isSuperseded("new")).isFalse();
   }
+
+  @Test
+  void formerProcess_isSuperseded_ifALostMemberKeepsItsSuccessorOut() {
+    Incarnations incarnations = new Incarnations();
+    Set<String> members = Set.of("a#1", "b#1");
+    incarnations.heard(N2, "a#1");
+    incarnations.see(members, Set.of("b#1"));
+    incarnations.heard(N2, "c#2");
+    assertThat(incarnations.isSuperseded("a#1")).as("its new address is free").isFalse();
+    incarnations.heard(N2, "b#2");
+    assertThat(incarnations.isSuperseded("a#1")).as("the other member is reachable").isFalse();
+    incarnations.see(members, Set.of());
+    assertThat(incarnations.isSuperseded("a#1")).isTrue();
+  }
 }
