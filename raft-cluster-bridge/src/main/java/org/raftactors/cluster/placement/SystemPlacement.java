@@ -94,7 +94,10 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
           .flatMap(voter -> move(voter.node(), VOTER, voter, nodes.whyLeaving(system, voter)))
           .or(() -> withoutSuccessor(unfit));
     }
-    if (fit.size() < wanted) {
+    // Nodes that are down count for the wanted number. A leave does not wait for them if its voter
+    // only makes the number even, since the other voters survive as many failures.
+    boolean hasSpareVoter = !unfit.isEmpty() && fit.size() >= 3 && voters.size() % 2 == 0;
+    if (fit.size() < wanted && (next.isPresent() || !hasSpareVoter)) {
       return next.flatMap(
               node ->
                   move(

@@ -177,6 +177,22 @@ class PlannerTest {
   }
 
   @Test
+  void leave_endsWithThreeSystemVoters_whenDeadLearnersWouldMakeFive() {
+    put(4, NodeStanding.JOINING);
+    finish("join");
+    dead.add(new NodeId("n4"));
+    put(2, NodeStanding.LEAVING);
+    put(5, NodeStanding.JOINING);
+    dead.add(new NodeId("n5"));
+    put(5, NodeStanding.UP);
+    put(6, NodeStanding.JOINING);
+    finish("leave");
+
+    assertThat(nodesOf(map.now().system(), ReplicaRole.VOTER))
+        .containsExactlyInAnyOrder("n1", "n3", "n6");
+  }
+
+  @Test
   void deadNode_isReplacedByTheNewOne() {
     dead.add(new NodeId("n2"));
     replace(2, 5);
