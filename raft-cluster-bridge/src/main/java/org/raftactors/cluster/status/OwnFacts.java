@@ -33,6 +33,7 @@ import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.state.SystemLeadership;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.Vitals;
 import org.raftactors.core.hosted.TableUsage;
 import org.raftactors.monitoring.Monitor;
@@ -174,10 +175,13 @@ record OwnFacts(
 
   private List<NodeFacts.Peer> peers() {
     Presence presence = state.presence();
-    if (state.stopped().isDone()) {
-      return List.of(); // it listens no more
+    // Silence says nothing about the network once a node has stopped or left. A node that has left
+    // runs on until its disk has stored that.
+    if (state.stopped().isDone() || state.isRemoved()) {
+      return List.of();
     }
     return state.map().nodes().stream()
+        .filter(node -> node.standing() != NodeStanding.GONE)
         .map(MappedNode::id)
         .filter(id -> !id.equals(presence.self()))
         .map(

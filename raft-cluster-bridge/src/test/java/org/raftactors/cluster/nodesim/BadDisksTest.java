@@ -115,6 +115,21 @@ class BadDisksTest {
   }
 
   @Test
+  void nodeThatHasLeftWithAHangingDisk_doesNotBlameTheNetwork() {
+    start(1, SOON);
+    Machine spare = cluster.node(4);
+    spare.device().hang();
+    cluster.ask(cluster.node(1), node -> node.cluster().leaveAnyway(new NodeId("n4")));
+    await(() -> map().node(new NodeId("n4")).standing() == NodeStanding.GONE);
+    cluster.pass(20);
+
+    assertThat(cluster.ask(spare, node -> node.cluster().explain()).findings())
+        .extracting(each -> each.code())
+        .contains("disk-slow")
+        .doesNotContain("network-cut", "one-way-cut");
+  }
+
+  @Test
   void replacement_ends_despiteASpareWhoseDiskHangs() {
     start(1, Map.of());
     cluster.node(4).device().hang();
