@@ -190,6 +190,10 @@ final class Archiver implements LogCopy.Sink {
     }
     upkeep.mayPrune(true);
     upkeep.takeAudit().ifPresent(this::apply);
+    upkeep
+        .takeEndedLoss()
+        .map(id -> "the store has lost a base that the points before the end of " + id + " need")
+        .ifPresent(loss -> lines.lose(loss, instantMillis));
     LogCopy copy = new LogCopy(node, lines, this, answerTime);
     copy.run(map, paused.cut(), tenure);
     lines.nameBases(nextStamp().number(), dueMillis);

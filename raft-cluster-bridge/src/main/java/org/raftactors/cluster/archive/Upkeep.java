@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ThrottledLog;
@@ -72,6 +73,8 @@ final class Upkeep {
   private final Archive archive;
   private final Tenure tenure;
   private final AtomicReference<@Nullable Audit> audit = new AtomicReference<>();
+  private final EndedLines ended = new EndedLines();
+  private final AtomicReference<@Nullable PartitionId> endedLoss = new AtomicReference<>();
   private volatile List<WantedBase> wanted = List.of();
   private volatile @Nullable Table newest;
   private volatile boolean storeWorks;
@@ -90,6 +93,10 @@ final class Upkeep {
   /** Takes the archiver's requests, and the newest table that it has stored. */
   void want(List<WantedBase> bases, @Nullable Table stored) {
     wanted = bases;
+    Table before = newest;
+    if (before != null && stored != null && !before.name().equals(stored.name())) {
+      ended.note(before, stored);
+    }
     newest = stored;
   }
 
@@ -105,6 +112,11 @@ final class Upkeep {
 
   Optional<Audit> takeAudit() {
     return Optional.ofNullable(audit.getAndSet(null));
+  }
+
+  /** Returns a partition that has ended, and whose base the store has lost. */
+  Optional<PartitionId> takeEndedLoss() {
+    return Optional.ofNullable(endedLoss.getAndSet(null));
   }
 
   /** Deleted data would stay in the archive unnoticed. */
@@ -140,6 +152,10 @@ final class Upkeep {
     try {
       Table stored = newest;
       Inventory inventory = Inventory.ofNode(archive, process);
+      // This audit comes first, because it must choose its bases before the store is listed.
+      ended
+          .audit(inventory, node.settings().keep(), process.currentTimeMillis())
+          .ifPresent(endedLoss::set);
       if (stored != null) {
         audit(inventory, stored);
       }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -96,6 +97,35 @@ class ChainTest {
         assertThat(found).as("seed %d, limit %d", seed, limit).isEqualTo(writer.listing().chain());
       }
     }
+  }
+
+  @Test
+  void lostBaseOfAnEndedLine_isReportedOnce_unlessItMayHaveBeenDeletedOnPurpose()
+      throws IOException {
+    history.stretch(2, P2);
+    BaseName base = history.base(P2);
+    history.stretch(2, P1);
+    Table last = history.listing().newestTable().orElseThrow();
+    Table next = new Table(last.name(), 5, 2, 2, 0, "", 0, new TreeMap<>(last.lines()));
+    next.lines().remove(P2);
+    long now = last.name().millis();
+    EndedLines ended = new EndedLines();
+    ended.note(last, next);
+    assertThat(lossOf(ended, now)).isEmpty();
+
+    history.archive.delete(base);
+    assertThat(lossOf(ended, now)).contains(P2);
+    assertThat(lossOf(ended, now)).as("the second audit").isEmpty();
+
+    ended.note(last, next);
+    assertThat(lossOf(ended, now + SETTINGS.keep().toMillis())).as("pruned").isEmpty();
+    ended.note(last, next);
+    history.archive.delete(last.name());
+    assertThat(lossOf(ended, now)).as("purged").isEmpty();
+  }
+
+  private Optional<PartitionId> lossOf(EndedLines ended, long now) throws IOException {
+    return ended.audit(new Inventory(history.archive, 4), SETTINGS.keep(), now);
   }
 
   @Test
