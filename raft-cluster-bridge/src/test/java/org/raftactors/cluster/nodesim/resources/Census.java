@@ -26,6 +26,9 @@ final class Census {
   private final Queue<Object> open = new ArrayDeque<>();
   private final List<Object> holders = new ArrayList<>();
 
+  /** The part of the last walk that is in arrays of bytes. */
+  private long encodedBytes;
+
   /** Returns the bytes of each pool. For {@link Pool#REPLICA} it is those of the largest holder. */
   Map<Pool, Long> count(Collection<?> roots) {
     seen.clear();
@@ -40,8 +43,13 @@ final class Census {
     for (Object holder : holders) {
       Pool pool = Layout.of(holder).pool;
       long bytes = walk(holder, pool);
-      pools.merge(pool, bytes, pool == Pool.REPLICA ? Math::max : Long::sum);
       rest -= bytes;
+      if (pool == Pool.KEPT_RESULTS) {
+        // The budget of results is for their encoded bytes. Their records are rows of the tables.
+        pools.merge(Pool.TABLES, bytes - encodedBytes, Long::sum);
+        bytes = encodedBytes;
+      }
+      pools.merge(pool, bytes, pool == Pool.REPLICA ? Math::max : Long::sum);
     }
     pools.put(Pool.REST, rest);
     return pools;
@@ -51,6 +59,7 @@ final class Census {
    * Counts the unseen objects within a pool. Without a pool, it counts all and finds the holders.
    */
   private long walk(Object root, @Nullable Pool within) {
+    encodedBytes = 0;
     if (Layout.of(root).isOutside || !seen.add(root)) {
       return 0;
     }
@@ -67,6 +76,7 @@ final class Census {
         holders.add(object);
       }
       bytes += layout.bytes(object);
+      encodedBytes += object instanceof byte[] ? layout.bytes(object) : 0;
       layout.references(object, reach);
     }
     return bytes;
