@@ -1,6 +1,9 @@
 package org.raftactors;
 
+import java.time.Instant;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
@@ -63,6 +66,21 @@ public interface LogStore {
   default Runnable watchDamage(
       ActorSystem<?> system, String persistenceId, Consumer<String> listener) {
     return () -> {};
+  }
+
+  /**
+   * Tells whether an empty journal was deleted, and so is not a new journal. A replica whose
+   * journal is empty takes part in nothing until it has the answer. It stops for good if the
+   * journal was deleted, because it has forgotten its promises. If the answer fails, the replica
+   * starts again. Called on the replica's thread: must not block.
+   *
+   * @param system the actor system of the journal
+   * @param persistenceId of the replica
+   * @return the time of the deletion; empty if the store knows of none
+   */
+  default CompletionStage<Optional<Instant>> deletedAt(
+      ActorSystem<?> system, String persistenceId) {
+    return CompletableFuture.completedFuture(Optional.empty());
   }
 
   /**

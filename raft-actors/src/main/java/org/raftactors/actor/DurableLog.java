@@ -57,8 +57,9 @@ final class DurableLog {
      *
      * @param durable state after all events
      * @param log the same with a tail of entries
+     * @param isEmpty true if the journal has never had an event
      */
-    void recovered(DurableState durable, RaftLog log);
+    void recovered(DurableState durable, RaftLog log, boolean isEmpty);
 
     /** The journal ends with the mark of a replica that has left its partition for good. */
     void removed();
@@ -292,6 +293,6 @@ final class DurableLog {
     replayed = null; // the core owns it now
     start.recovered();
     deletion.reached(events, state);
-    listener.recovered(state, log);
+    listener.recovered(state, log, events == 0);
   }
 }

@@ -1,5 +1,6 @@
 package org.raftactors.actor;
 
+import java.time.Instant;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.BehaviorInterceptor;
@@ -21,6 +22,7 @@ import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.process.Stages;
 import org.raftactors.remoting.LargeMessages;
 
 /**
@@ -124,6 +126,8 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
     RunningReplica<C, Q, R> replica = running;
     if (message instanceof ShellMessage.Damaged damaged) {
       throw new LogDamaged(damaged.what());
+    } else if (message instanceof ShellMessage.DeletionUnknown unknown) {
+      return die(unknown.cause());
     } else if (message instanceof ShellMessage.MachineGone gone) {
       return die(gone.cause());
     } else if (message instanceof ShellMessage.Removed) {
@@ -218,8 +222,24 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
   }
 
   @Override
-  public void recovered(DurableState durable, RaftLog log) {
-    context.getSelf().tell(new ShellMessage.Recovered(durable, log));
+  public void recovered(DurableState durable, RaftLog log, boolean isEmpty) {
+    ActorRef<RaftPartition.Command> self = context.getSelf();
+    ShellMessage recovered = new ShellMessage.Recovered(durable, log);
+    if (!isEmpty) {
+      self.tell(recovered);
+      return;
+    }
+    String journal = blueprint.spec().persistenceId();
+    var unused =
+        Stages.plain(blueprint.logStore().deletedAt(context.getSystem(), journal))
+            .thenApply(time -> time.map(PartitionShell::deleted).orElse(recovered))
+            .exceptionally(ShellMessage.DeletionUnknown::new)
+            .thenAccept(self::tell);
+  }
+
+  private static ShellMessage deleted(Instant time) {
+    return new ShellMessage.Damaged(
+        "it is empty, but the store has a note that it was deleted at " + time);
   }
 
   @Override

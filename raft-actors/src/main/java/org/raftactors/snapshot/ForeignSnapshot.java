@@ -6,6 +6,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.core.hosted.ResultMemory;
 
 /**
  * A snapshot whose bytes are somewhere else than in the store of a replica, such as in a backup.
@@ -70,7 +71,8 @@ public final class ForeignSnapshot {
    * @throws IOException if the hosted state is damaged or cannot be read
    */
   public SnapshotView copy() throws IOException {
-    return HostedSections.read(frames, Long.MAX_VALUE).addForRecoveryTo(input::transferTo);
+    return HostedSections.read(frames, Long.MAX_VALUE, ResultMemory.UNSHARED)
+        .addForRecoveryTo(input::transferTo);
   }
 
   /**
@@ -80,7 +82,7 @@ public final class ForeignSnapshot {
    * @throws IOException if the hosted state is damaged or cannot be read
    */
   public SnapshotView copyWithoutSessions() throws IOException {
-    return HostedSections.read(frames, Long.MAX_VALUE)
+    return HostedSections.read(frames, Long.MAX_VALUE, ResultMemory.UNSHARED)
         .addWithoutSessionsTo(input::transferTo, header().base().position().index());
   }
 
@@ -92,7 +94,7 @@ public final class ForeignSnapshot {
    * @throws IOException if it is damaged or cannot be read
    */
   public HostedState hostedState(long keptResultsBytes) throws IOException {
-    return HostedSections.read(frames, keptResultsBytes);
+    return HostedSections.read(frames, keptResultsBytes, ResultMemory.UNSHARED);
   }
 
   /**

@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.raftactors.core.hosted.HostedRestore;
+import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.reshape.Span;
 
 /**
@@ -49,7 +50,8 @@ final class HostedSections {
    *
    * @param frames stand behind the header, and afterwards before the state of the state machine
    */
-  static HostedState read(FrameReader frames, long keptResultsBytes) throws IOException {
+  static HostedState read(FrameReader frames, long keptResultsBytes, ResultMemory memory)
+      throws IOException {
     SnapshotHeader header = frames.header();
     if (!frames.hasHostedState()) {
       return HostedState.empty(
@@ -59,7 +61,7 @@ final class HostedSections {
     }
     try {
       return new HostedSections(frames)
-          .readInto(new HostedRestore(header.partition().value(), keptResultsBytes));
+          .readInto(new HostedRestore(header.partition().value(), keptResultsBytes, memory));
     } catch (IllegalArgumentException e) {
       throw frames.unusable("its hosted state cannot be read: " + e.getMessage());
     }

@@ -20,6 +20,7 @@ import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultChanges;
+import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Fence;
@@ -319,13 +320,14 @@ public final class HostedState {
   }
 
   /**
-   * Drops large and old results beyond a bound. No decision depends on them.
+   * Drops large and old results beyond the allowance of a memory. No decision depends on them.
    *
-   * @param maxBytes bound on their encoded size
-   * @return the encoded size of those that stay
+   * @return the encoded size of the results that stay, which the memory now holds
    */
-  public long trimResults(long maxBytes) {
-    return table.trimResults(maxBytes);
+  public long trimResults(ResultMemory memory) {
+    long kept = table.trimResults(memory.allowance());
+    memory.hold(kept);
+    return kept;
   }
 
   /** {@return true if this state or its log holds something that release 0.2.0 cannot read} */

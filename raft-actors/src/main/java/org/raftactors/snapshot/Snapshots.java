@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotView;
+import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.monitoring.SnapshotEffort;
 
@@ -55,6 +56,7 @@ public final class Snapshots implements Closeable {
   private final Map<String, UnusableSnapshotException> foundDamaged = new ConcurrentHashMap<>();
   private final AtomicReference<@Nullable SnapshotInfo> postponed = new AtomicReference<>();
   private volatile SnapshotEffort effort = new SnapshotEffort();
+  private volatile ResultMemory resultMemory = ResultMemory.UNSHARED;
 
   /** For readers that answer no requests, and so need no kept results. */
   Snapshots(ReplicaSpec spec, SnapshotStore store) {
@@ -221,6 +223,11 @@ public final class Snapshots implements Closeable {
   /** Names the counts of all writing, checking and restoring from now on. */
   public void countIn(SnapshotEffort counts) {
     effort = counts;
+  }
+
+  /** Names the memory that bounds the results of each snapshot that is read from now on. */
+  public void keepResultsIn(ResultMemory memory) {
+    resultMemory = memory;
   }
 
   SnapshotEffort effort() {
@@ -432,7 +439,7 @@ public final class Snapshots implements Closeable {
   }
 
   HostedState hostedState(FrameReader frames) throws IOException {
-    return HostedSections.read(frames, keptResultsBytes);
+    return HostedSections.read(frames, keptResultsBytes, resultMemory);
   }
 
   /** Opens the bytes of a snapshot, as they stand in the store. */

@@ -10,6 +10,7 @@ import static org.raftactors.actor.HostedClient.text;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ProposeHosted;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
+import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotResult;
 import org.raftactors.StateMachine;
 import org.raftactors.TakeSnapshot;
@@ -226,22 +228,60 @@ class HostedEntriesTest {
         .isEqualTo("TOO_LARGE");
   }
 
+  /** Two of its results fit the memory of the actor system, and three do not. */
+  private static class Wordy extends Ledger {
+    @Override
+    public synchronized String apply(ApplyContext at, String command) {
+      return super.apply(at, command).repeat(40_000);
+    }
+  }
+
   @Test
-  void resultsOfAllPartitions_shareOneBound() {
-    Supplier<StateMachine<String, String, String>> wordy =
+  void resultsOfASnapshot_count_whileItsStateIsRestored() {
+    Gate restoring = new Gate();
+    create(
+        1,
+        "",
         () ->
-            new Ledger() {
+            new Wordy() {
               @Override
-              public synchronized String apply(ApplyContext at, String command) {
-                return super.apply(at, command).repeat(40_000);
+              public synchronized void restore(SnapshotReader in) throws IOException {
+                Gate.pass(restoring);
+                super.restore(in);
               }
-            };
+            });
     List<Once> requests =
         List.of(new Once(1, ID, 7, HOUR, body("a")), new Once(2, ID, 7, HOUR, body("b")));
-    create(1, "", wordy);
+    partition.start(ONE);
+    requests.forEach(client::send);
+    client.compact(ONE);
+    partition.stop(ONE);
+    partition.start(ONE);
+    restoring.awaitEntered();
+    TestPartition other =
+        new TestPartition(kit, 1, HostedClient.settings(directory.resolve("other"), 1), Wordy::new);
+    other.start(ONE);
+    try {
+      HostedClient second = new HostedClient(kit, other);
+      requests.forEach(second::send);
+
+      assertThat(requests)
+          .map(each -> second.send(each).kind())
+          .containsExactly(Kind.LOST, Kind.RESULT);
+    } finally {
+      restoring.open();
+      other.stopAll();
+    }
+  }
+
+  @Test
+  void resultsOfAllPartitions_shareOneBound() {
+    List<Once> requests =
+        List.of(new Once(1, ID, 7, HOUR, body("a")), new Once(2, ID, 7, HOUR, body("b")));
+    create(1, "", Wordy::new);
     partition.start(ONE);
     TestPartition other =
-        new TestPartition(kit, 1, HostedClient.settings(directory.resolve("other"), 1), wordy);
+        new TestPartition(kit, 1, HostedClient.settings(directory.resolve("other"), 1), Wordy::new);
     other.start(ONE);
     try {
       HostedClient first = new HostedClient(kit, other);

@@ -3,6 +3,7 @@ package org.raftactors.actor;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -131,6 +132,10 @@ public final class TestPartition {
   final List<ReplicaId> discards = new CopyOnWriteArrayList<>();
 
   volatile @Nullable Gate beforeDiscard;
+
+  /** Answers whether an empty journal was deleted. */
+  volatile Supplier<CompletionStage<Optional<Instant>>> deletedAt =
+      () -> CompletableFuture.completedFuture(Optional.empty());
 
   private final Map<ReplicaId, String> damages = new ConcurrentHashMap<>();
   private final Map<ReplicaId, Consumer<String>> damageWatches = new ConcurrentHashMap<>();
@@ -322,39 +327,49 @@ public final class TestPartition {
             discards.add(id);
           }
         },
-        new LogStore() {
-          @Override
-          public boolean isDamage(Throwable failure) {
-            return failure instanceof TestStore.BadRecord;
-          }
-
-          @Override
-          public Runnable watchDamage(
-              ActorSystem<?> system, String persistenceId, Consumer<String> listener) {
-            damageWatches.put(id, listener);
-            String known = damages.get(id);
-            if (known != null) {
-              listener.accept(known);
-            }
-            return () -> damageWatches.remove(id, listener);
-          }
-
-          @Override
-          public boolean mayPromise(ActorSystem<?> system) {
-            return !doubtful.contains(id);
-          }
-
-          @Override
-          public boolean hasRoom(ActorSystem<?> system) {
-            return !full.contains(id);
-          }
-
-          @Override
-          public boolean hasRoomToFinish(ActorSystem<?> system) {
-            return !brimful.contains(id);
-          }
-        },
+        logStore(id),
         environment.with(other -> Optional.ofNullable(replicas.get(other))));
+  }
+
+  private LogStore logStore(ReplicaId id) {
+    return new LogStore() {
+      @Override
+      public boolean isDamage(Throwable failure) {
+        return failure instanceof TestStore.BadRecord;
+      }
+
+      @Override
+      public Runnable watchDamage(
+          ActorSystem<?> system, String persistenceId, Consumer<String> listener) {
+        damageWatches.put(id, listener);
+        String known = damages.get(id);
+        if (known != null) {
+          listener.accept(known);
+        }
+        return () -> damageWatches.remove(id, listener);
+      }
+
+      @Override
+      public CompletionStage<Optional<Instant>> deletedAt(
+          ActorSystem<?> system, String persistenceId) {
+        return deletedAt.get();
+      }
+
+      @Override
+      public boolean mayPromise(ActorSystem<?> system) {
+        return !doubtful.contains(id);
+      }
+
+      @Override
+      public boolean hasRoom(ActorSystem<?> system) {
+        return !full.contains(id);
+      }
+
+      @Override
+      public boolean hasRoomToFinish(ActorSystem<?> system) {
+        return !brimful.contains(id);
+      }
+    };
   }
 
   /**

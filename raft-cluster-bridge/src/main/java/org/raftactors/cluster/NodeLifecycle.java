@@ -292,7 +292,11 @@ final class NodeLifecycle {
     if (known == null) {
       known =
           new RocksDbLogStore(
-              system, state::lost, state.seemingNew(), missedEnd, state.standstill()::isRuledOut);
+              system,
+              state::lost,
+              () -> !state.wasCreated(),
+              missedEnd,
+              state.standstill()::isRuledOut);
       logStore = known;
     }
     return known;

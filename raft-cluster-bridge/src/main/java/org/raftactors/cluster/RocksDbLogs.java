@@ -36,7 +36,8 @@ public final class RocksDbLogs {
           MissedEnd missedEnd =
               new MissedEnd(() -> Set.copyOf(store.journals("")), blocking, blocking);
           return new Shared(
-              new RocksDbLogStore(system, id -> Optional.empty(), Set.of(), missedEnd, () -> true));
+              new RocksDbLogStore(
+                  system, id -> Optional.empty(), () -> false, missedEnd, () -> true));
         }
       };
 

@@ -12,6 +12,7 @@ import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.TableBudget;
@@ -42,7 +43,7 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   private final UnansweredRequests.Progress progress;
   private final CommandCheck check;
   private final ReplicaLookup lookup;
-  private final ResultBudget.Share memory;
+  private final ResultMemory memory;
   private final TableBudget.Share rows;
   private HostedState state;
   private boolean changed = true;
@@ -67,20 +68,17 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     this.alarms = WriteAlarms.get(system);
     this.check = new CommandCheck(start.blueprint(), repeated);
     this.state = start.hosted();
-    this.memory = ResultBudget.get(system).join();
+    this.memory = start.tenancy().resultMemory();
     this.rows = TableBudget.get(system).join();
     publish();
   }
 
   void stop() {
-    memory.leave();
     rows.leave();
   }
 
   private void trimResults() {
-    long kept = state.trimResults(memory.allowance());
-    memory.hold(kept);
-    rows.holdResults(kept);
+    rows.holdResults(state.trimResults(memory));
   }
 
   @Override

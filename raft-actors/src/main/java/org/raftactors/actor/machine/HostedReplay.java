@@ -196,6 +196,7 @@ final class HostedReplay<C, Q, R> {
     HostedState hosted = outcome.start().hosted();
     Attachment attachment = Attachment.of(entry);
     hosted.replay(entry, results.of(entry));
+    hosted.trimResults(incarnation.tenancy().resultMemory());
     if (attachment instanceof Attachment.Split split) {
       hosted.split(split, Birth.SEED.index());
       seeds.add(Seeding.header(incarnation.blueprint().spec(), entry, split));

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingsReader;
 
@@ -46,25 +47,28 @@ public final class ResultBudget implements Extension {
     return new Share();
   }
 
-  /** The part of one replica. Belongs to the thread that applies its entries. */
-  final class Share {
+  /** The part of one replica. Thread-safe. */
+  final class Share implements ResultMemory {
     private long heldBytes;
+    private boolean left;
 
-    /** Bytes that the replica may hold now. */
-    long allowance() {
-      return Math.max(memory / replicas.get(), memory - (usedBytes.get() - heldBytes));
+    @Override
+    public synchronized long allowance() {
+      return Math.max(memory / Math.max(1, replicas.get()), memory - (usedBytes.get() - heldBytes));
     }
 
-    void hold(long bytes) {
-      if (bytes != heldBytes) {
+    @Override
+    public synchronized void hold(long bytes) {
+      if (bytes != heldBytes && !left) {
         usedBytes.addAndGet(bytes - heldBytes);
         heldBytes = bytes;
       }
     }
 
-    /** Gives all back. The last call. */
-    void leave() {
+    /** Gives all back for good. Called once. */
+    synchronized void leave() {
       hold(0);
+      left = true;
       replicas.decrementAndGet();
     }
   }

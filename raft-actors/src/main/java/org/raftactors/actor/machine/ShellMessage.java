@@ -71,6 +71,13 @@ public sealed interface ShellMessage extends RaftPartition.Command {
   record Damaged(String what) implements ShellMessage {}
 
   /**
+   * From the storage: it cannot tell whether the replica's empty journal was deleted.
+   *
+   * @param cause failure that ends the replica
+   */
+  record DeletionUnknown(Throwable cause) implements ShellMessage {}
+
+  /**
    * From the state machine's host: to be compared with the others'.
    *
    * @param index up to where all was applied

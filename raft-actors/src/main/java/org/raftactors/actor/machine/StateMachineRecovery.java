@@ -272,6 +272,7 @@ public final class StateMachineRecovery<C, Q, R> {
       throw new UncheckedIOException(blueprint.label() + " cannot open its snapshots", e);
     }
     snapshots.countIn(monitor.snapshotEffort());
+    snapshots.keepResultsIn(tenancy.resultMemory());
     if (!keep(snapshots)) {
       close(snapshots, blueprint.label());
       failIf(true);

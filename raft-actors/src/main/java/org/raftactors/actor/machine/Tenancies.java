@@ -56,7 +56,11 @@ public final class Tenancies {
             .orElse(spec.persistenceId());
     Key key = new Key(user, place == null ? system.classicSystem() : place);
     Tenancy tenancy =
-        new Tenancy(spec.partition() + "/" + spec.self(), instances, over -> pass(key, over));
+        new Tenancy(
+            spec.partition() + "/" + spec.self(),
+            instances,
+            ResultBudget.get(system).join(),
+            over -> pass(key, over));
     boolean first;
     synchronized (this) {
       ArrayDeque<Tenancy> queue = queues.computeIfAbsent(key, k -> new ArrayDeque<>());

@@ -14,6 +14,7 @@ import org.raftactors.ResultStore;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
+import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.post.Post;
@@ -50,6 +51,7 @@ public final class Tenancy {
 
   private final String label;
   private final MachineInstances instances;
+  private final ResultBudget.Share resultMemory;
   private final Consumer<Tenancy> whenOver;
   private final CompletableFuture<@Nullable Void> opened = new CompletableFuture<>();
   private final Map<Use, Integer> uses = new EnumMap<>(Use.class);
@@ -77,11 +79,17 @@ public final class Tenancy {
    *
    * @param label names the replica in logs
    * @param instances those of the whole process
+   * @param resultMemory is given back when the tenancy is over
    * @param whenOver told once, on any thread
    */
-  Tenancy(String label, MachineInstances instances, Consumer<Tenancy> whenOver) {
+  Tenancy(
+      String label,
+      MachineInstances instances,
+      ResultBudget.Share resultMemory,
+      Consumer<Tenancy> whenOver) {
     this.label = label;
     this.instances = instances;
+    this.resultMemory = resultMemory;
     this.whenOver = whenOver;
   }
 
@@ -260,6 +268,11 @@ public final class Tenancy {
     return results;
   }
 
+  /** Returns the memory for the results that the replica keeps for retries. */
+  ResultMemory resultMemory() {
+    return resultMemory;
+  }
+
   /** Notes the post of the state machine that is being made. */
   void attach(Post letters) {
     post = letters;
@@ -385,6 +398,7 @@ public final class Tenancy {
     }
     guests().forEach(this::dismiss);
     close(takeMachine());
+    resultMemory.leave();
     whenOver.accept(this);
   }
 }

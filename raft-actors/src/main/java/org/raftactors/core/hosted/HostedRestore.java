@@ -12,9 +12,19 @@ import org.raftactors.core.hosted.Outcome.Kind;
 /** Makes one table from the sections of a {@link HostedImage}. Without any, the table is empty. */
 @InternalApi
 public final class HostedRestore {
+  /** The results may exceed their bound by one part in so many, so that they are seldom sorted. */
+  private static final int SLACK_PART = 4;
+
   private final long partition;
   private final long keptResultBytes;
+  private final ResultMemory memory;
+
+  /** The records that were read since the results were last sorted by their age. */
   private final List<KeptResults.Holder> holders = new ArrayList<>();
+
+  /** The encoded size of all results that were read and not dropped. */
+  private long heldBytes;
+
   private Ranges skipped = Ranges.EMPTY;
   private @Nullable TableState state;
   private @Nullable LaneState lane;
@@ -25,8 +35,10 @@ public final class HostedRestore {
    *
    * @param partition the partition, as the ids of its lanes name it
    * @param keptResultBytes memory for results, beyond which large and old results are lost
+   * @param memory bounds the results too, even before the last section
    */
-  public HostedRestore(long partition, long keptResultBytes) {
+  public HostedRestore(long partition, long keptResultBytes, ResultMemory memory) {
+    this.memory = memory;
     this.partition = partition;
     this.keptResultBytes = keptResultBytes;
   }
@@ -47,13 +59,33 @@ public final class HostedRestore {
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("section " + id + " is cut off", e);
     }
+    long allowance = Math.min(keptResultBytes, memory.allowance());
+    if (heldBytes - allowance > allowance / SLACK_PART) {
+      keepNewestResults();
+    }
+    memory.hold(heldBytes);
+  }
+
+  /** Sections are not ordered by age, so the results that were kept before are sorted in again. */
+  private void keepNewestResults() {
+    if (state != null) {
+      state.results.moveTo(holders);
+      holders.sort(Comparator.comparingLong(holder -> holder.outcome().index()));
+      holders.forEach(state.results::add);
+      holders.clear();
+      heldBytes = state.results.trim(memory.allowance());
+    }
+  }
+
+  private void hold(KeptResults.Holder holder) {
+    holders.add(holder);
+    heldBytes += holder.outcome().resultBytes();
   }
 
   /** {@return the table, after the last section} */
   public HostedTable finish() {
-    holders.sort(Comparator.comparingLong(holder -> holder.outcome().index()));
-    holders.forEach(holder -> state().results.add(holder));
-    holders.clear();
+    keepNewestResults();
+    memory.hold(heldBytes);
     HostedTable table = new HostedTable(partition, keptResultBytes, state, new Skipped(skipped));
     if (hasRefusal) {
       table.noteRefusal();
@@ -111,14 +143,14 @@ public final class HostedRestore {
     if (lane == null || !lane.fitsNext(number, outcome)) {
       throw new IllegalArgumentException("the record " + number + " does not fit into a lane");
     }
-    holders.add(lane.record(number, position, outcome));
+    hold(lane.record(number, position, outcome));
   }
 
   private Receipts.Receipt receipt(Id owner, ByteBuffer in) {
     Receipts.Receipt receipt =
         new Receipts.Receipt(key(in), owner, in.getLong(), duration(in), outcome(in));
     if (receipt.outcome().kind() == Kind.RESULT) {
-      holders.add(receipt);
+      hold(receipt);
     }
     return receipt;
   }

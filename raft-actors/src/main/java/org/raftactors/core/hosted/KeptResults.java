@@ -1,6 +1,7 @@
 package org.raftactors.core.hosted;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +87,16 @@ final class KeptResults {
     for (SizeClass sizes : classes) {
       for (Holder each = sizes.oldest; each != null; each = each.newer) {
         all.add(each.outcome);
+      }
+    }
+  }
+
+  /** Moves all records to a list. They keep their results, which no longer count here. */
+  void moveTo(List<Holder> taken) {
+    for (SizeClass sizes : classes) {
+      for (Holder each = sizes.oldest; each != null; each = sizes.oldest) {
+        taken.add(each);
+        remove(each);
       }
     }
   }

@@ -28,7 +28,7 @@ public final class Images {
   }
 
   public static HostedTable restore(long partition, byte[] bytes, long keptResultBytes) {
-    HostedRestore restore = new HostedRestore(partition, keptResultBytes);
+    HostedRestore restore = new HostedRestore(partition, keptResultBytes, ResultMemory.UNSHARED);
     ByteBuffer in = ByteBuffer.wrap(bytes);
     while (in.remaining() >= 5) {
       restore.section(in.get(), Buffers.take(in, in.getInt()));

@@ -27,7 +27,7 @@ class RefusedInLaneTest {
   }
 
   private static HostedTable restored(HostedTable table) {
-    HostedRestore restore = new HostedRestore(1, 1 << 20);
+    HostedRestore restore = new HostedRestore(1, 1 << 20, ResultMemory.UNSHARED);
     table.image().writeTo(restore::section);
     return restore.finish();
   }

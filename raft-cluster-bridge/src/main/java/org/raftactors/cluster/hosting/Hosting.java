@@ -342,9 +342,6 @@ public final class Hosting {
   private Behavior<RaftPartition.Command> replica(MappedPartition partition, ReplicaSpec spec) {
     StoredReplica replica = StoredReplica.of(partition.id(), spec.self());
     boolean hasJournal = withJournal.contains(replica);
-    if (!hasJournal && !state.wasCreated()) {
-      state.seemingNew().add(spec.persistenceId());
-    }
     boolean isNewChild = !hasJournal && HostingRules.originOf(partition, spec.self()).isPresent();
     int partitions = Objects.requireNonNull(cluster).partitions();
     ReplicaLookup lookup =

@@ -102,7 +102,6 @@ public final class NodeState {
   private volatile String waitsFor = "";
   private volatile List<NodeId> apart = List.of();
   private final Map<String, String> lost = new ConcurrentHashMap<>();
-  private final Set<String> seemingNew = ConcurrentHashMap.newKeySet();
   private volatile Map<PartitionId, ActorRef<RaftPartition.Command>> partitions = Map.of();
 
   /**
@@ -473,14 +472,6 @@ public final class NodeState {
   /** To be called before the replica starts. */
   public void lose(String persistenceId, String reason) {
     lost.put(persistenceId, reason);
-  }
-
-  /**
-   * The persistence ids of the replicas that begin without a journal, until the store has said that
-   * it has never deleted a journal of theirs. For any thread.
-   */
-  public Set<String> seemingNew() {
-    return seemingNew;
   }
 
   /** Shows the replicas that run, that of the system partition among them. */

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.storage;
 
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -20,8 +21,6 @@ import org.raftactors.persistence.rocksdb.StorePressure;
 /** Services of a node's RocksDB store to the replicas whose logs are in it. */
 public final class RocksDbLogStore implements LogStore {
 
-  private static final String DELETED =
-      "it is empty, but the store has a note that it was deleted at ";
   private static final Set<String> MARKED = Set.of(RocksDbWriteHints.MARKED);
   private static final Set<String> RESERVED = Set.of(RocksDbWriteHints.RESERVED);
   private static final Set<String> BOTH =
@@ -30,7 +29,7 @@ public final class RocksDbLogStore implements LogStore {
   private final RocksDbStore store;
   private final StoreCleanup cleanup;
   private final Function<String, Optional<String>> lost;
-  private final Set<String> seemingNew;
+  private final BooleanSupplier mayBeDeleted;
   private final MissedEnd missedEnd;
   private final BooleanSupplier mayPromise;
   private final boolean usesReserve;
@@ -40,20 +39,19 @@ public final class RocksDbLogStore implements LogStore {
    *
    * @param system configured for a node
    * @param lost tells by persistence id why a journal that looks new is a lost one
-   * @param seemingNew the persistence ids that begin without a journal. This class removes an id
-   *     once the store has said that it has never deleted that journal
+   * @param mayBeDeleted gives true if a replica may have run before whose journal is empty now
    * @param missedEnd of the node
    * @param mayPromise gives true if nobody else can have gone on with the store
    */
   public RocksDbLogStore(
       ActorSystem<?> system,
       Function<String, Optional<String>> lost,
-      Set<String> seemingNew,
+      BooleanSupplier mayBeDeleted,
       MissedEnd missedEnd,
       BooleanSupplier mayPromise) {
     this.mayPromise = mayPromise;
     this.lost = lost;
-    this.seemingNew = seemingNew;
+    this.mayBeDeleted = mayBeDeleted;
     this.missedEnd = missedEnd;
     String path = StorageSettings.storePath(system.settings().config());
     NodeStores stores = NodeEnvironment.of(system).stores();
@@ -65,7 +63,7 @@ public final class RocksDbLogStore implements LogStore {
   private RocksDbLogStore(RocksDbLogStore ordinary) {
     this.mayPromise = ordinary.mayPromise;
     this.lost = ordinary.lost;
-    this.seemingNew = ordinary.seemingNew;
+    this.mayBeDeleted = ordinary.mayBeDeleted;
     this.missedEnd = ordinary.missedEnd;
     this.store = ordinary.store;
     this.cleanup = ordinary.cleanup;
@@ -94,25 +92,15 @@ public final class RocksDbLogStore implements LogStore {
       listener.accept(reason.get());
       return () -> {};
     }
-    if (seemingNew.contains(persistenceId)) {
-      checkForDeletion(persistenceId, listener);
-    }
     return store.watchDamage(persistenceId, listener);
   }
 
-  /**
-   * A starting node checks only the replicas of its stored map, which may lack recent partitions.
-   * If the store cannot answer, the replica cannot recover either, and its next start asks again.
-   */
-  private void checkForDeletion(String persistenceId, Consumer<String> listener) {
-    var unused =
-        cleanup
-            .forgotten(persistenceId)
-            .thenAccept(
-                deleted ->
-                    deleted.ifPresentOrElse(
-                        time -> listener.accept(DELETED + time),
-                        () -> seemingNew.remove(persistenceId)));
+  /** A starting node checks only the replicas of its stored map, which may lack new partitions. */
+  @Override
+  public CompletionStage<Optional<Instant>> deletedAt(ActorSystem<?> system, String persistenceId) {
+    return mayBeDeleted.getAsBoolean()
+        ? cleanup.forgotten(persistenceId)
+        : LogStore.super.deletedAt(system, persistenceId);
   }
 
   @Override

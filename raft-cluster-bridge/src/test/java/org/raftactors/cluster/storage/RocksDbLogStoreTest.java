@@ -286,7 +286,7 @@ class RocksDbLogStoreTest {
     return new RocksDbLogStore(
         system,
         persistenceId -> Optional.empty(),
-        Set.of(),
+        () -> false,
         new MissedEnd(Set::of, Runnable::run),
         () -> true);
   }

@@ -1,0 +1,26 @@
+package org.raftactors.core.hosted;
+
+import org.apache.pekko.annotation.InternalApi;
+
+/** The part of a node's memory in which one table keeps the encoded results of requests. */
+@InternalApi
+public interface ResultMemory {
+
+  /** For a table that only its own bound limits. */
+  ResultMemory UNSHARED =
+      new ResultMemory() {
+        @Override
+        public long allowance() {
+          return Long.MAX_VALUE;
+        }
+
+        @Override
+        public void hold(long bytes) {}
+      };
+
+  /** Returns the bytes that the table may hold now. */
+  long allowance();
+
+  /** Tells the other tables of the node how many bytes this table holds now. */
+  void hold(long bytes);
+}

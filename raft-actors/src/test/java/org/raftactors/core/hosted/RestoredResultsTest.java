@@ -1,0 +1,60 @@
+package org.raftactors.core.hosted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.core.hosted.TestTable.body;
+import static org.raftactors.core.hosted.TestTable.id;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.raftactors.core.hosted.HostedEntry.Numbered;
+import org.raftactors.core.hosted.HostedEntry.Once;
+import org.raftactors.core.hosted.Outcome.Kind;
+
+/** The results of a snapshot obey the node's memory while the snapshot is still being read. */
+class RestoredResultsTest {
+
+  private static final int RESULT_BYTES = 10_000;
+  private static final int FITTING = 60;
+  private static final long ALLOWANCE = (long) FITTING * RESULT_BYTES;
+
+  private static final class Memory implements ResultMemory {
+    final List<Long> held = new ArrayList<>();
+
+    @Override
+    public long allowance() {
+      return ALLOWANCE;
+    }
+
+    @Override
+    public void hold(long bytes) {
+      held.add(bytes);
+    }
+  }
+
+  @Test
+  void newestResultsStay_andNoRequestIsAppliedTwice() {
+    TestTable log = new TestTable();
+    List<LaneId> lanes = List.of(log.open(100), log.open(100));
+    Body large = body("x".repeat(RESULT_BYTES));
+    List<HostedEntry> requests = new ArrayList<>();
+    for (int number = 1; number <= 300; number++) {
+      for (LaneId lane : lanes) {
+        requests.add(new Numbered(0, lane, number, 0, 0, large));
+      }
+      requests.add(new Once(0, id(number), 0, 100, large));
+    }
+    requests.forEach(log::apply);
+    Memory memory = new Memory();
+    HostedRestore restore = new HostedRestore(Images.PARTITION, Long.MAX_VALUE, memory);
+
+    log.table.image().writeTo(restore::section);
+    log.table = restore.finish();
+
+    assertThat(memory.held).allMatch(bytes -> bytes <= ALLOWANCE * 5 / 4).endsWith(ALLOWANCE);
+    int lost = requests.size() - FITTING;
+    requests.subList(0, lost).forEach(request -> log.expect(Kind.LOST, request));
+    requests.subList(lost, requests.size()).forEach(request -> log.expect(Kind.RESULT, request));
+    assertThat(log.applied).hasSameSizeAs(requests);
+  }
+}
