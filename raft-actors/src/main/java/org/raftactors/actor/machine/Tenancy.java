@@ -182,6 +182,7 @@ public final class Tenancy {
               throw e;
             }
           }
+          resultMemory.hold(0);
           clear();
           throw found;
         });

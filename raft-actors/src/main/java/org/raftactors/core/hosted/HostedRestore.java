@@ -22,7 +22,6 @@ public final class HostedRestore {
   /** The records that were read since the results were last sorted by their age. */
   private final List<KeptResults.Holder> holders = new ArrayList<>();
 
-  /** The encoded size of all results that were read and not dropped. */
   private long heldBytes;
 
   private Ranges skipped = Ranges.EMPTY;
@@ -63,7 +62,12 @@ public final class HostedRestore {
     if (heldBytes - allowance > allowance / SLACK_PART) {
       keepNewestResults();
     }
-    memory.hold(heldBytes);
+    memory.hold(Math.min(heldBytes, allowance)); // the slack must not displace others' results
+  }
+
+  /** Returns the encoded size of the results that were read and not dropped. */
+  long heldBytes() {
+    return heldBytes;
   }
 
   /** Sections are not ordered by age, so the results that were kept before are sorted in again. */

@@ -48,10 +48,18 @@ class RestoredResultsTest {
     Memory memory = new Memory();
     HostedRestore restore = new HostedRestore(Images.PARTITION, Long.MAX_VALUE, memory);
 
-    log.table.image().writeTo(restore::section);
+    List<Long> inHeap = new ArrayList<>();
+    log.table
+        .image()
+        .writeTo(
+            (id, bytes) -> {
+              restore.section(id, bytes);
+              inHeap.add(restore.heldBytes());
+            });
     log.table = restore.finish();
 
-    assertThat(memory.held).allMatch(bytes -> bytes <= ALLOWANCE * 5 / 4).endsWith(ALLOWANCE);
+    assertThat(inHeap).allMatch(bytes -> bytes <= ALLOWANCE * 5 / 4);
+    assertThat(memory.held).allMatch(bytes -> bytes <= ALLOWANCE).endsWith(ALLOWANCE);
     int lost = requests.size() - FITTING;
     requests.subList(0, lost).forEach(request -> log.expect(Kind.LOST, request));
     requests.subList(lost, requests.size()).forEach(request -> log.expect(Kind.RESULT, request));
