@@ -270,7 +270,7 @@ public final class Hosting {
     if (cluster != null) {
       found();
       resume(cluster, state.routingMap());
-      state.arrivals().tick();
+      state.arrivals().tick(state.map());
       deletions.tick();
       List<StoredReplica> unwritten = deletions.unwrittenThatHaveLeft(state.map());
       stored.addAll(unwritten);

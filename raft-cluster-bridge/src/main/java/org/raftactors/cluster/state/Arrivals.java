@@ -6,6 +6,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.system.ClusterMap;
 
 /**
  * The replicas of partitions that have just come into being, as far as the node's readiness goes. A
@@ -18,11 +19,16 @@ public final class Arrivals {
   /** Hello intervals for the seed and the first election. */
   static final int GRACE = 20;
 
+  /** Hello intervals within which the planner begins a change that it wants. */
+  private static final int PLANNING = 60;
+
   private final Map<PartitionId, Integer> graces = new ConcurrentHashMap<>();
   private final Map<PartitionId, PartitionId> parents = new ConcurrentHashMap<>();
 
   private volatile boolean hadItsShare;
   private volatile boolean hadItsMap;
+  private volatile int intervalsAtRest;
+  private long lastVersion;
 
   /** Notes that the map is not one of those that a start goes through. Called on any thread. */
   public void markMapReplayed() {
@@ -49,9 +55,25 @@ public final class Arrivals {
     graces.put(partition, GRACE);
   }
 
-  public void tick() {
+  /**
+   * Tells whether the planner has left the map alone for so long that it evidently wants no change.
+   * The planner goes by its own view of the nodes, which may differ from this node's view for good.
+   */
+  public boolean isMapAtRest() {
+    return intervalsAtRest >= PLANNING;
+  }
+
+  /** A hello interval is over, at the end of which the node has the given map. */
+  public void tick(ClusterMap map) {
+    boolean rests = map.version() == lastVersion && map.plans().isEmpty() && !isMoving(map);
+    intervalsAtRest = rests ? Math.min(PLANNING, intervalsAtRest + 1) : 0;
+    lastVersion = map.version();
     graces.replaceAll((partition, left) -> left - 1);
     graces.values().removeIf(left -> left == 0);
+  }
+
+  private static boolean isMoving(ClusterMap map) {
+    return map.system().move().isPresent() || !map.partitions().moving().isEmpty();
   }
 
   public boolean isInGrace(PartitionId partition) {

@@ -2,6 +2,7 @@ package org.raftactors.cluster.state;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,9 @@ import org.raftactors.core.membership.ReplicaId;
  *
  * <p>The membership of the Pekko cluster is only advice, too. If Pekko finds a node unreachable or
  * leaving, that node counts as silent after four hello intervals instead of six. It also becomes
- * the last choice for new replicas, and for clients that look for a leader.
+ * the last choice for new replicas, and for clients that look for a leader. That verdict lapses if
+ * the hellos contradict it for long, because Pekko keeps the last verdicts of a dead member until
+ * somebody downs that member.
  */
 public final class Presence {
 
@@ -37,6 +40,9 @@ public final class Presence {
 
   /** The same for a node that Pekko suspects: a single hello at rest is overdue. */
   private static final int MISSED_IF_SUSPECTED = 4;
+
+  /** Intervals for which all nodes must hear a node well before Pekko's verdict on it lapses. */
+  private static final int VERDICT_LAPSES = 20;
 
   /**
    * Intervals before a replica of the system partition can be lost. A node whose own is damaged
@@ -72,6 +78,10 @@ public final class Presence {
   private final Conditions conditions = new Conditions(this::elapsed);
   private final Connections connections;
   private final Map<NodeId, Absence> absences = new ConcurrentHashMap<>();
+
+  /** For each node that Pekko suspects, the last interval in which that verdict may have held. */
+  private final Map<NodeId, Long> plausibleAt = new ConcurrentHashMap<>();
+
   private volatile Set<NodeId> suspected = Set.of();
   private volatile Optional<ClusterMap> followed = Optional.empty();
 
@@ -173,7 +183,22 @@ public final class Presence {
 
   /** Pekko's cluster finds these nodes unreachable, or on their way out. */
   public void suspect(Set<NodeId> nodes) {
-    suspected = Set.copyOf(nodes);
+    long now = intervals.get();
+    plausibleAt.keySet().retainAll(nodes);
+    Set<NodeId> plausible = new HashSet<>();
+    for (NodeId node : nodes) {
+      long at = plausibleAt.merge(node, now, (old, same) -> isHeardByAll(node) ? old : now);
+      if (now - at < VERDICT_LAPSES) {
+        plausible.add(node);
+      }
+    }
+    suspected = Set.copyOf(plausible);
+  }
+
+  private boolean isHeardByAll(NodeId node) {
+    return connections.count(node) >= 0
+        && heard.keySet().stream()
+            .allMatch(other -> !isPresent(other) || connections.areConnected(node, other));
   }
 
   /** Tells whether Pekko's cluster suspects a node, which may still be heard here. */

@@ -14,6 +14,7 @@ import org.raftactors.StartProgress;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.rollback.StoredReplica;
+import org.raftactors.cluster.state.Arrivals;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.storage.MissedEnd;
@@ -164,10 +165,13 @@ public final class Health {
           "the node takes the place of %s, which still counts in some partitions"
               .formatted(replaced.get().id()));
     }
+    Arrivals arrivals = state.arrivals();
     List<String> missing =
-        state.arrivals().hadItsShare() ? List.of() : missingShare(map, self, nextChange);
+        arrivals.hadItsShare() || arrivals.isMapAtRest()
+            ? List.of()
+            : missingShare(map, self, nextChange);
     if (missing.isEmpty()) {
-      state.arrivals().markShareComplete();
+      arrivals.markShareComplete();
     }
     return missing;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,28 @@ class PresenceTest {
     assertThat(presence.isPresent(NEW)).isFalse();
     presence.heard(NEW, List.of());
     assertThat(presence.isPresent(NEW)).isTrue();
+  }
+
+  /** Pekko suspects the new node in each interval, whose hellos list its good connections. */
+  private boolean isSuspectedAfter(int intervals, List<String> connected) {
+    for (int i = 0; i < intervals; i++) {
+      presence.tick();
+      presence.heard(SELF, List.of());
+      presence.heard(NEW, List.of());
+      var signal = new Connections.Signal(0, 0, Optional.of(0L), true, connected, Optional.empty());
+      presence.connections().heard(NEW, Optional.of(signal));
+      presence.connections().tick(List.of(NEW));
+      presence.suspect(Set.of(NEW));
+    }
+    return presence.isSuspected(NEW);
+  }
+
+  @Test
+  void verdictOfPekko_lapses_whileAllNodesHearTheNodeWell() {
+    assertThat(isSuspectedAfter(100, List.of())).as("it lacks a connection").isTrue();
+    assertThat(isSuspectedAfter(10, List.of("n1"))).as("too soon").isTrue();
+    assertThat(isSuspectedAfter(10, List.of("n1"))).isFalse();
+    assertThat(isSuspectedAfter(1, List.of())).as("a new trouble").isTrue();
   }
 
   @Test
