@@ -215,6 +215,11 @@ public final class Connections {
     return one.equals(other) || (mayList(lists, one, other) && mayList(lists, other, one));
   }
 
+  /** Tells whether a node is among the good connections that another node is known to have. */
+  boolean isListed(NodeId node, NodeId by) {
+    return view.lists().getOrDefault(by.value(), List.of()).contains(node.value());
+  }
+
   private static boolean mayList(Map<String, List<String>> lists, NodeId node, NodeId listed) {
     List<String> list = lists.get(node.value());
     return list == null || list.contains(listed.value());

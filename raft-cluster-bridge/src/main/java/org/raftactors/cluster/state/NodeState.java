@@ -421,11 +421,7 @@ public final class NodeState {
             .filter(replica -> replica.role() == ReplicaRole.VOTER)
             .map(MappedReplica::node)
             .toList();
-    long connected =
-        voters.stream()
-            .filter(each -> presence.works(id, each))
-            .filter(each -> presence.connections().areConnected(node, each))
-            .count();
+    long connected = voters.stream().filter(each -> presence.worksFor(node, id, each)).count();
     return 2 * connected > voters.size();
   }
 

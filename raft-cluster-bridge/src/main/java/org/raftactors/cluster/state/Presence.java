@@ -292,8 +292,21 @@ public final class Presence {
 
   /** Tells whether a node is heard, and its replica of a partition is known to have no trouble. */
   public boolean works(PartitionId partition, NodeId node) {
-    return isPresent(node)
-        && conditions.disk(node).stores()
+    return isPresent(node) && hasNoKnownTrouble(partition, node);
+  }
+
+  /**
+   * Tells whether a replica works and has a good connection to a leader on some node. A cut may
+   * hide the replica's node from this node, and then the word of the leader's node counts.
+   */
+  boolean worksFor(NodeId leader, PartitionId partition, NodeId node) {
+    return (isPresent(node) || connections.isListed(node, leader))
+        && connections.areConnected(leader, node)
+        && hasNoKnownTrouble(partition, node);
+  }
+
+  private boolean hasNoKnownTrouble(PartitionId partition, NodeId node) {
+    return conditions.disk(node).stores()
         && !damaged(node).contains(partition)
         && !announcements.lacks(node, partition);
   }

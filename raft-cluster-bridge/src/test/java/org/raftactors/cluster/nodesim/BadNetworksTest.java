@@ -86,6 +86,26 @@ class BadNetworksTest {
     }
   }
 
+  /** Node 1 knows only from node 3 that node 2 runs, and so that node 3 has a majority. */
+  @Test
+  void leader_handsOver_whenItIsCutFromOneVoterAndSlowToTheOther() {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of()).start()) {
+      for (PartitionId id : SteeredCluster.PARTITIONS) {
+        cluster.transfer(1, id.value(), "n1");
+      }
+      cluster.writing(true);
+      long delay = Duration.ofMillis(600).toNanos();
+      Set<Network.Port> ports = Set.of(Network.Port.REMOTING);
+      cluster.site.network().add(new Network.Fault(Set.of("n1"), Set.of("n3"), ports, 0, delay));
+      cluster.site.network().add(new Network.Fault(Set.of("n3"), Set.of("n1"), ports, 0, delay));
+      cluster.pass(5);
+      cut(cluster.site, "n1", "n2");
+      cluster.pass(40);
+
+      assertThat(leadersSeenBy(cluster, 3)).isSubsetOf("n2", "n3");
+    }
+  }
+
   /**
    * The hellos of the four other nodes still arrive, so they seem to be as good as the new node.
    */
