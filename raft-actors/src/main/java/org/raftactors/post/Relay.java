@@ -453,7 +453,11 @@ public final class Relay {
         List<Letter> letters = List.copyOf(stalls.keySet());
         when(
             carrier.propose(letters.get(0).from(), Body.carrying(Kind.STALL, letters)),
-            done -> {
+            verdict -> {
+              if (verdict != Post.DONE) {
+                failed();
+                return;
+              }
               stalls.forEach(host::stalled);
               stalls.clear();
               lag().finish();

@@ -99,18 +99,13 @@ public final class NodePost {
       return null;
     }
     state.releases().gate().dataNeeds(LEVEL);
-    ClusterMap map = state.map();
     PartitionId id = replica.partition();
-    MappedPartition partition = map.partition(id);
-    if (partition != null) {
-      return carrierOf(partition);
-    }
-    // The child of a split may run before the map has it. Any other partition has been removed.
-    boolean isChild =
-        id.value() > map.lastPartition()
-            || map.plans().stream().anyMatch(plan -> plan.target().equals(Optional.of(id)));
-    NodeCarrier main = carriers.computeIfAbsent(Optional.empty(), this::newCarrier);
-    return isChild ? main : main.with(id, null);
+    // After a start, a replica may run by another node's map. A partition in neither map has ended.
+    return Optional.ofNullable(state.map().partition(id))
+        .or(() -> Optional.ofNullable(state.routingMap().partition(id)))
+        .map(this::carrierOf)
+        .orElseGet(
+            () -> carriers.computeIfAbsent(Optional.empty(), this::newCarrier).with(id, null));
   }
 
   private NodeCarrier carrierOf(MappedPartition partition) {

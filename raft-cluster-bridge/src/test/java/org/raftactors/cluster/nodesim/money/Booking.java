@@ -12,7 +12,7 @@ package org.raftactors.cluster.nodesim.money;
 public record Booking(
     int number, String command, String sender, String sent, long millis, long balance) {
 
-  static Booking parse(String text) {
+  public static Booking parse(String text) {
     String[] parts = text.split("\\|", -1);
     return new Booking(
         Integer.parseInt(parts[0]),

@@ -66,6 +66,7 @@ class RelayWorkTest {
     private final Relay relay;
     int roundTrips;
     int stalls;
+    boolean stallsMisfit;
 
     Scene(int partitionBits) {
       this.partitionBits = partitionBits;
@@ -123,6 +124,9 @@ class RelayWorkTest {
     @Override
     public CompletionStage<Integer> propose(String key, Body body) {
       Packet packet = Objects.requireNonNull(body.packet());
+      if (stallsMisfit && packet.kind() == Kind.STALL) {
+        return completedStage(Post.MISFIT);
+      }
       Partition owner = packet.kind() == Kind.DELIVER ? target : sender;
       List<String> commands =
           body.commands().stream()
@@ -183,6 +187,21 @@ class RelayWorkTest {
             "healthy messages delivered after %d round trips and %d stalls",
             scene.roundTrips, scene.stalls)
         .hasSizeGreaterThan(280);
+  }
+
+  /** A node with an outdated map may send the stall to a partition that lacks the sender's key. */
+  @Test
+  void stall_isReported_onlyOnceItIsStored() {
+    Scene scene = new Scene(0);
+    scene.stallsMisfit = true;
+    scene.sender.send("payer", "payee", REFUSED);
+    scene.endBatch();
+    IntStream.range(0, 20).forEach(i -> scene.step());
+    assertThat(scene.stalls).isZero();
+
+    scene.stallsMisfit = false;
+    IntStream.range(0, 20).forEach(i -> scene.step());
+    assertThat(scene.stalls).isOne();
   }
 
   @Test
