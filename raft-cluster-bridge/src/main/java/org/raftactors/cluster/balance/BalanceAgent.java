@@ -296,10 +296,11 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
     return this;
   }
 
-  /** A node whose network has a trouble would give such a leadership away again. */
+  /** A node with a bad network or an outdated map would give such a leadership away again. */
   private boolean wouldKeep(PartitionId partition) {
-    return state.presence().connections().lastingTroubles().isEmpty()
-        || state.hasConnectedMajority(partition, state.presence().self());
+    return !state.isBorrowed(partition)
+        && (state.presence().connections().lastingTroubles().isEmpty()
+            || state.hasConnectedMajority(partition, state.presence().self()));
   }
 
   private Behavior<Command> onGive(Give give) {

@@ -72,6 +72,14 @@ public final class HandOver {
   private static final int TRIES_ON_A_SLOW_NETWORK = 8;
 
   /**
+   * A partition that the node's own map lacks is offered in the first turns, and then only rarely.
+   * The successor's map may lack it too, and the leadership would go back and forth.
+   */
+  private static final int EAGER_TURNS = 4;
+
+  private static final int RARE_TURN = 15;
+
+  /**
    * A replica to ask.
    *
    * @param successor empty for the voter that is furthest
@@ -125,8 +133,8 @@ public final class HandOver {
   }
 
   /**
-   * Starts it for a running node that is drained, or whose disk takes no writes. Asks each leader
-   * once at most, and only if there is a better node.
+   * Starts it for a running node that is drained, whose disk takes no writes, or whose own map
+   * lacks partitions. Asks each leader once at most, and only if there is a better node.
    *
    * @param turn chooses among the successors: another one each time
    * @return completes when it is done, or the time is over; never fails
@@ -197,14 +205,16 @@ public final class HandOver {
   private static Optional<ReplicaId> better(NodeState state, PartitionId id, long turn) {
     NodeId self = state.presence().self();
     Conditions conditions = state.presence().conditions();
-    MappedNode own = state.map().node(self);
+    MappedNode own = state.routingMap().node(self);
     boolean isDrained = own != null && !own.mayLead();
     if (acceptsWrites(state, id, self)) {
       Predicate<MappedNode> isNoWorse =
           node ->
               state.hasConnectedMajority(id, node.id()) || !state.hasConnectedMajority(id, self);
-      return isDrained
-          ? successor(state, id, turn, isNoWorse.and(MappedNode::mayLead))
+      Predicate<MappedNode> isBetter =
+          node -> isDrained || state.presence().works(ClusterMap.SYSTEM, node.id());
+      return isDrained || (state.isBorrowed(id) && (turn < EAGER_TURNS || turn % RARE_TURN == 0))
+          ? successor(state, id, turn, isNoWorse.and(isBetter).and(MappedNode::mayLead))
           : Optional.empty();
     }
     List<MappedReplica> others = otherVoters(state, id);
@@ -230,7 +240,7 @@ public final class HandOver {
     Conditions conditions = state.presence().conditions();
     Map<Rank, List<ReplicaId>> fit = new EnumMap<>(Rank.class);
     for (MappedReplica replica : otherVoters(state, id)) {
-      MappedNode node = state.map().node(replica.node());
+      MappedNode node = state.routingMap().node(replica.node());
       if (node != null
           && wanted.test(node)
           && state.presence().isPresent(node.id())
@@ -251,7 +261,7 @@ public final class HandOver {
   }
 
   private static List<MappedReplica> otherVoters(NodeState state, PartitionId id) {
-    return Stream.ofNullable(state.map().partition(id))
+    return Stream.ofNullable(state.routingMap().partition(id))
         .flatMap(partition -> partition.replicas().stream())
         .filter(
             each ->

@@ -208,9 +208,7 @@ final class Upkeep {
     setup.state().presence().heard(self, List.copyOf(damaged));
     ClusterMap map = setup.state().map();
     MappedNode own = map.node(self);
-    if (map.version() >= 1 && own != null) {
-      handOver(own);
-    }
+    handOver(map, setup.state().routingMap());
     if (map.version() < 1 || own == null || ticks % PAUSE != 0) {
       return;
     }
@@ -224,10 +222,14 @@ final class Upkeep {
   }
 
   /** The first attempt for a bad disk comes soon, so that an idle leader refuses no request. */
-  private void handOver(MappedNode own) {
+  private void handOver(ClusterMap map, ClusterMap newest) {
+    MappedNode own = newest.node(self);
+    if (newest.version() < 1 || own == null) {
+      return;
+    }
     boolean hasBadDisk =
         setup.state().presence().conditions().troubleTime(self).compareTo(DISK_GRACE) >= 0;
-    if (own.mayLead() && !hasBadDisk) {
+    if (own.mayLead() && !hasBadDisk && newest.lastPartition() <= map.lastPartition()) {
       drains = 0;
     } else if (draining.isDone() && (ticks % PAUSE == 0 || (hasBadDisk && drains == 0))) {
       draining =

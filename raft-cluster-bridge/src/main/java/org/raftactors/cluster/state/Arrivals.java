@@ -28,7 +28,7 @@ public final class Arrivals {
   private volatile boolean hadItsShare;
   private volatile boolean hadItsMap;
   private volatile int intervalsAtRest;
-  private long lastVersion;
+  private volatile long lastVersion;
 
   /** Notes that the map is not one of those that a start goes through. Called on any thread. */
   public void markMapReplayed() {
@@ -59,8 +59,8 @@ public final class Arrivals {
    * Tells whether the planner has left the map alone for so long that it evidently wants no change.
    * The planner goes by its own view of the nodes, which may differ from this node's view for good.
    */
-  public boolean isMapAtRest() {
-    return intervalsAtRest >= PLANNING;
+  public boolean isAtRest(ClusterMap map) {
+    return map.version() == lastVersion && intervalsAtRest >= PLANNING;
   }
 
   /** A hello interval is over, at the end of which the node has the given map. */

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -258,6 +259,11 @@ public final class NodeState {
     return lent != null ? lent : known.map();
   }
 
+  /** Tells whether only another node's map has a partition. Its leader work cannot run here. */
+  public boolean isBorrowed(PartitionId id) {
+    return routingMap().partition(id) != null && map().partition(id) == null;
+  }
+
   /** Routes by a map that another node has sent. Returns false if it is no newer one. */
   synchronized boolean borrow(ClusterMap map) {
     boolean isNewer = map.version() > routingMap().version();
@@ -413,16 +419,25 @@ public final class NodeState {
     return steering;
   }
 
-  /** Tells whether a node has good connections to a working majority of a partition's voters. */
+  /**
+   * Tells whether a node has good connections to a working majority of a partition's voters. The
+   * health of a voter that this node does not hear may be outdated, so such a voter counts only
+   * while this node has no majority itself.
+   */
   public boolean hasConnectedMajority(PartitionId id, NodeId node) {
+    boolean isServed = isMajority(id, each -> presence.worksFor(presence.self(), id, each));
+    return isMajority(
+        id, each -> presence.worksFor(node, id, each) && (!isServed || presence.isPresent(each)));
+  }
+
+  private boolean isMajority(PartitionId id, Predicate<NodeId> counts) {
     List<NodeId> voters =
-        Stream.ofNullable(map().partition(id))
+        Stream.ofNullable(routingMap().partition(id))
             .flatMap(partition -> partition.replicas().stream())
             .filter(replica -> replica.role() == ReplicaRole.VOTER)
             .map(MappedReplica::node)
             .toList();
-    long connected = voters.stream().filter(each -> presence.worksFor(node, id, each)).count();
-    return 2 * connected > voters.size();
+    return 2 * voters.stream().filter(counts).count() > voters.size();
   }
 
   /** The nodes that are heard. */

@@ -107,15 +107,15 @@ public final class Health {
       NodeState state, Function<ClusterMap, Optional<SystemCommand>> nextChange) {
     List<String> problems = new ArrayList<>(expected(state, nextChange));
     problems.addAll(state.arrivals().problems());
-    aheadOfTheMap(state).ifPresent(problems::add);
+    aheadOf(state.map(), state).ifPresent(problems::add);
     withoutMajority(state).ifPresent(problems::add);
     return problems;
   }
 
   /** After a start, a partition that came late cannot run before the map has caught up. */
-  private static Optional<String> aheadOfTheMap(NodeState state) {
+  static Optional<String> aheadOf(ClusterMap map, NodeState state) {
     return Optional.ofNullable(
-            state.stored().higher(new StoredReplica(state.map().lastPartition(), Long.MAX_VALUE)))
+            state.stored().higher(new StoredReplica(map.lastPartition(), Long.MAX_VALUE)))
         .map(
             replica ->
                 "p%d has data here, and waits for a newer map from the system partition"
@@ -167,7 +167,7 @@ public final class Health {
     }
     Arrivals arrivals = state.arrivals();
     List<String> missing =
-        arrivals.hadItsShare() || arrivals.isMapAtRest()
+        arrivals.hadItsShare() || arrivals.isAtRest(map)
             ? List.of()
             : missingShare(map, self, nextChange);
     if (missing.isEmpty()) {

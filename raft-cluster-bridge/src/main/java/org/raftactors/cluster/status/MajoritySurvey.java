@@ -70,7 +70,7 @@ final class MajoritySurvey {
     this.state = state;
     this.addresses = addresses;
     this.without = new TreeSet<>(without);
-    this.map = state.map();
+    this.map = state.routingMap();
     this.later = ProcessEnvironment.of(system).delayed(PAUSE, system.executionContext());
   }
 
@@ -93,6 +93,10 @@ final class MajoritySurvey {
       partitions.add(0, map.system());
     }
     List<String> problems = new ArrayList<>();
+    Health.aheadOf(map, state)
+        .ifPresent(
+            ahead ->
+                problems.add("node %s cannot judge: %s".formatted(state.presence().self(), ahead)));
     Map<PartitionId, NodeId> leaders = new HashMap<>();
     Consumer<Majority> note =
         majority -> {

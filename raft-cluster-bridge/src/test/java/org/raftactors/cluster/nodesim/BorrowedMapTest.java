@@ -4,9 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
+import org.raftactors.cluster.ClusterReadiness;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -23,11 +30,43 @@ class BorrowedMapTest {
 
   private static final List<String> PAYERS = Bank.SECOND_ACCOUNTS.subList(1, 4);
 
+  private final SteeredCluster cluster =
+      new SteeredCluster(
+          3,
+          Map.of(SecondLedger.SETTING, true, Bank.SETTING, true, StateDisk.SETTING, true),
+          false);
+
   private int orders;
 
+  /** Lets node 1 lead both partitions of the named application, which its own map lacks. */
+  @BeforeEach
+  void start() {
+    cluster.start();
+    for (String payer : PAYERS) {
+      order(payer, Order.Kind.DEPOSIT, 100, "-");
+      order(payer, Order.Kind.PAY, 1, payer);
+    }
+    cluster.pass(5);
+    Machine first = cluster.node(1);
+    String journal = first.process().clusterId() + "|0|1";
+    first.kill();
+    first.device().forget(first.disk().path(NodeConfiguration.DIRECTORY), journal);
+    first.start();
+    cluster.pass(15);
+    NodeState state = first.process().state();
+    assertThat(state.partitions()).hasSize(5);
+    assertThat(state.map().lastPartition()).isEqualTo(3);
+    cluster.transfer(2, 4, "n1");
+    cluster.transfer(2, 5, "n1");
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
   /** Returns the balance of the account after the order. */
-  private long order(
-      SteeredCluster cluster, String account, Order.Kind kind, int cents, String to) {
+  private long order(String account, Order.Kind kind, int cents, String to) {
     String order = new Order(account, kind, "a" + ++orders, cents, to).toString();
     NodeProcess at = cluster.node(2).process();
     ProposalResult<String> result =
@@ -35,36 +74,35 @@ class BorrowedMapTest {
     return Booking.parse(result.resultOrThrow()).balance();
   }
 
+  private List<String> namedLeadersSeenBy(int node) {
+    ClusterReadiness seen = cluster.ask(cluster.node(node), at -> at.cluster().readiness(Set.of()));
+    return Stream.of(4, 5)
+        .flatMap(id -> Stream.ofNullable(seen.leaders().get(new PartitionId(id))))
+        .map(NodeId::value)
+        .toList();
+  }
+
   @Test
   void messagesOfANamedApplication_stayInThatApplication() {
-    Map<String, Object> settings =
-        Map.of(SecondLedger.SETTING, true, Bank.SETTING, true, StateDisk.SETTING, true);
-    try (SteeredCluster cluster = new SteeredCluster(3, settings, false).start()) {
-      for (String payer : PAYERS) {
-        order(cluster, payer, Order.Kind.DEPOSIT, 100, "-");
-        order(cluster, payer, Order.Kind.PAY, 1, payer);
-      }
-      cluster.pass(5);
-      Machine first = cluster.node(1);
-      String journal = first.process().clusterId() + "|0|1";
-      first.kill();
-      first.device().forget(first.disk().path(NodeConfiguration.DIRECTORY), journal);
-      first.start();
-      cluster.pass(15);
-      NodeState state = first.process().state();
-      assertThat(state.partitions()).hasSize(5);
-      assertThat(state.map().lastPartition()).as("its own map lacks two partitions").isEqualTo(3);
-      cluster.transfer(2, 4, "n1");
-      cluster.transfer(2, 5, "n1");
-
-      for (int i = 0; i < PAYERS.size(); i++) {
-        order(cluster, PAYERS.get(i), Order.Kind.PAY, 1, PAYERS.get((i + 1) % PAYERS.size()));
-      }
-      cluster.pass(5);
-
-      assertThat(PAYERS)
-          .map(each -> order(cluster, each, Order.Kind.DEPOSIT, 0, "-"))
-          .containsOnly(100L);
+    for (int i = 0; i < PAYERS.size(); i++) {
+      order(PAYERS.get(i), Order.Kind.PAY, 1, PAYERS.get((i + 1) % PAYERS.size()));
     }
+    assertThat(namedLeadersSeenBy(2)).containsExactly("n1", "n1");
+    cluster.pass(5);
+
+    assertThat(PAYERS).map(each -> order(each, Order.Kind.DEPOSIT, 0, "-")).containsOnly(100L);
+  }
+
+  @Test
+  void readiness_coversThePartitions_thatOnlyTheBorrowedMapHas() {
+    assertThat(namedLeadersSeenBy(1)).hasSize(2);
+  }
+
+  /** The node runs no leader work for these partitions, such as the delivery of an outbox. */
+  @Test
+  void node_givesTheLeadershipsAway_thatItsOwnMapLacks() {
+    cluster.pass(10);
+
+    assertThat(namedLeadersSeenBy(2)).hasSize(2).doesNotContain("n1");
   }
 }

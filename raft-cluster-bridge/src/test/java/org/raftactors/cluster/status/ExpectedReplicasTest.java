@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeConfigs;
@@ -37,6 +38,14 @@ class ExpectedReplicasTest {
       state.arrivals().tick(state.map());
     }
     return Health.byTheMap(state, this::ownReplica);
+  }
+
+  @Test
+  void node_waits_whenANewMapComesAfterALongRest() {
+    state.follow(SystemPartitionTest.initial().withVersion(2));
+    IntStream.range(0, 100).forEach(i -> state.arrivals().tick(state.map()));
+
+    assertThat(problemsAfter(0, 3)).isNotEmpty();
   }
 
   @Test
