@@ -200,6 +200,7 @@ public final class Heaps implements Heap.Judge {
       case PARTS -> HEAP_BYTES / 8 + ENTRY_BYTES;
       case QUERIES -> FIXED_BYTES;
       case MAILBOXES -> FIXED_BYTES + requests + 2 * (inflight + backlog);
+      case LARGE_ANSWERS -> FIXED_BYTES + HEAP_BYTES / 8;
       case QUEUED_ANSWERS_TO_READS -> HEAP_BYTES / 16 + BEYOND_THE_ROOM;
       case QUEUED_RESULTS -> HEAP_BYTES / 4 + BEYOND_THE_ROOM;
       case OTHER_QUEUED_MESSAGES ->

@@ -17,6 +17,8 @@ public enum Pool {
   PARTS("org.raftactors.remoting.Reassembly"),
   QUERIES("org.raftactors.journal.reading.", "org.raftactors.journal.streams."),
   MAILBOXES("org.apache.pekko.dispatch.Envelope"),
+  /** The answers that exceed a frame, and wait to be sent in parts. */
+  LARGE_ANSWERS("org.raftactors.remoting.LargeMessages$$Lambda"),
   /** This pool and the next two wait in the queues of remoting, whose model counts the bytes. */
   QUEUED_ANSWERS_TO_READS,
   QUEUED_RESULTS,
@@ -27,7 +29,7 @@ public enum Pool {
   @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
   private final List<String> holders;
 
-  /** Takes the names of classes, and of packages with a final point. */
+  /** Takes the names of classes, of packages with a final point, and of the lambdas of a class. */
   Pool(String... holders) {
     this.holders = List.of(holders);
   }
@@ -43,6 +45,10 @@ public enum Pool {
 
   boolean isHeldBy(String className) {
     return holders.stream()
-        .anyMatch(name -> name.endsWith(".") ? className.startsWith(name) : className.equals(name));
+        .anyMatch(
+            name ->
+                name.endsWith(".") || name.endsWith("$$Lambda")
+                    ? className.startsWith(name)
+                    : className.equals(name));
   }
 }
