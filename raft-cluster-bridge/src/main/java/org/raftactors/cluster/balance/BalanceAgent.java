@@ -275,17 +275,14 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
   }
 
   private Behavior<Command> answer(Offer offer, int looksLeft) {
-    boolean fit =
-        monitor
-            .replica(offer.partition())
-            .filter(own -> Fitness.canTake(own, offer.load()))
-            .isPresent();
-    if (!fit && looksLeft > 0) {
+    Optional<ReplicaSample> fit =
+        monitor.replica(offer.partition()).filter(own -> Fitness.canTake(own, offer.load()));
+    if (fit.isEmpty() && looksLeft > 0) {
       getContext()
           .scheduleOnce(START_PAUSE, getContext().getSelf(), new Waiting(offer, looksLeft - 1));
-    } else if (fit
+    } else if (fit.isPresent()
         && !isSlow()
-        && wouldKeep(offer.partition())
+        && wouldKeep(fit.get().status())
         && obeys(offer.report())
         && balancing.admit()) {
       leaderships.expect(offer.partition(), offer.load(), now());
@@ -297,10 +294,10 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
   }
 
   /** A node with a bad network or an outdated map would give such a leadership away again. */
-  private boolean wouldKeep(PartitionId partition) {
-    return !state.isBorrowed(partition)
+  private boolean wouldKeep(PartitionStatus own) {
+    return !state.isBorrowed(own.partition())
         && (state.presence().connections().lastingTroubles().isEmpty()
-            || state.hasConnectedMajority(partition, state.presence().self()));
+            || state.hasConnectedMajority(own, state.presence().self()));
   }
 
   private Behavior<Command> onGive(Give give) {

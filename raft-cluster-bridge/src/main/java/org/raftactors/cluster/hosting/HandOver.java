@@ -143,7 +143,7 @@ public final class HandOver {
       ActorSystem<?> system, NodeState state, long turn, Duration within) {
     HandOver handOver = new HandOver(system, within, false);
     for (PartitionStatus leader : leaders(system, state)) {
-      Optional<ReplicaId> successor = better(state, leader.partition(), turn);
+      Optional<ReplicaId> successor = better(state, leader, turn);
       if (successor.isPresent()) {
         handOver.add(state, leader.partition(), successor);
       }
@@ -166,12 +166,12 @@ public final class HandOver {
     NodeId self = state.presence().self();
     for (PartitionStatus leader : leaders(system, state)) {
       PartitionId id = leader.partition();
-      boolean isServed = state.hasConnectedMajority(id, self);
+      boolean isServed = state.hasConnectedMajority(leader, self);
       int toExceed = isServed ? connections.count(self) : -1;
       Predicate<MappedNode> isBetter =
           node ->
               connections.count(node.id()) > toExceed
-                  && state.hasConnectedMajority(id, node.id())
+                  && state.hasConnectedMajority(leader, node.id())
                   && state.presence().works(id, node.id());
       Optional<ReplicaId> successor =
           successor(state, id, turn, isBetter.and(MappedNode::mayLead))
@@ -202,7 +202,8 @@ public final class HandOver {
    * A drain gives way to the service: a drained node leads if no other node accepts writes, or has
    * a good connection to a majority.
    */
-  private static Optional<ReplicaId> better(NodeState state, PartitionId id, long turn) {
+  private static Optional<ReplicaId> better(NodeState state, PartitionStatus leader, long turn) {
+    PartitionId id = leader.partition();
     NodeId self = state.presence().self();
     Conditions conditions = state.presence().conditions();
     MappedNode own = state.routingMap().node(self);
@@ -210,19 +211,20 @@ public final class HandOver {
     if (acceptsWrites(state, id, self)) {
       Predicate<MappedNode> isNoWorse =
           node ->
-              state.hasConnectedMajority(id, node.id()) || !state.hasConnectedMajority(id, self);
+              state.hasConnectedMajority(leader, node.id())
+                  || !state.hasConnectedMajority(leader, self);
       Predicate<MappedNode> isBetter =
           node -> isDrained || state.presence().works(ClusterMap.SYSTEM, node.id());
       return isDrained || (state.isBorrowed(id) && (turn < EAGER_TURNS || turn % RARE_TURN == 0))
           ? successor(state, id, turn, isNoWorse.and(isBetter).and(MappedNode::mayLead))
           : Optional.empty();
     }
-    List<MappedReplica> others = otherVoters(state, id);
+    List<NodeId> voters = state.votersOf(leader);
     long storing =
-        Stream.concat(Stream.of(self), others.stream().map(MappedReplica::node))
+        voters.stream()
             .filter(node -> state.presence().isPresent(node) && conditions.disk(node).stores())
             .count();
-    if (2 * storing <= others.size() + 1) {
+    if (2 * storing <= voters.size()) {
       return Optional.empty(); // this leader still serves reads, and a successor might not
     }
     // A node of an older release tells nothing, so its disk may be no better.

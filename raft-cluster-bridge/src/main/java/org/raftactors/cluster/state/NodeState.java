@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.JoinRefusal;
 import org.raftactors.cluster.NodeId;
@@ -30,7 +31,6 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.process.ProcessEnvironment;
@@ -424,20 +424,29 @@ public final class NodeState {
    * health of a voter that this node does not hear may be outdated, so such a voter counts only
    * while this node has no majority itself.
    */
-  public boolean hasConnectedMajority(PartitionId id, NodeId node) {
-    boolean isServed = isMajority(id, each -> presence.worksFor(presence.self(), id, each));
+  public boolean hasConnectedMajority(PartitionStatus own, NodeId node) {
+    PartitionId id = own.partition();
+    List<NodeId> voters = votersOf(own);
+    boolean isServed = isMajority(voters, each -> presence.worksFor(presence.self(), id, each));
     return isMajority(
-        id, each -> presence.worksFor(node, id, each) && (!isServed || presence.isPresent(each)));
+        voters,
+        each -> presence.worksFor(node, id, each) && (!isServed || presence.isPresent(each)));
   }
 
-  private boolean isMajority(PartitionId id, Predicate<NodeId> counts) {
-    List<NodeId> voters =
-        Stream.ofNullable(routingMap().partition(id))
-            .flatMap(partition -> partition.replicas().stream())
-            .filter(replica -> replica.role() == ReplicaRole.VOTER)
-            .map(MappedReplica::node)
-            .toList();
+  private static boolean isMajority(List<NodeId> voters, Predicate<NodeId> counts) {
     return 2 * voters.stream().filter(counts).count() > voters.size();
+  }
+
+  /**
+   * Returns the nodes of the voters that a replica's log has. The roles in the map are those after
+   * an open move, which may have to wait for long.
+   */
+  public List<NodeId> votersOf(PartitionStatus own) {
+    return Stream.ofNullable(routingMap().partition(own.partition()))
+        .flatMap(partition -> partition.replicas().stream())
+        .filter(replica -> own.voters().contains(replica.id()))
+        .map(MappedReplica::node)
+        .toList();
   }
 
   /** The nodes that are heard. */
