@@ -33,7 +33,7 @@ class RestoredResultsTest {
   }
 
   @Test
-  void newestResultsStay_andNoRequestIsAppliedTwice() {
+  void restore_keepsTheNewestResults_withinItsAllowance() {
     TestTable log = new TestTable();
     List<LaneId> lanes = List.of(log.open(100), log.open(100));
     Body large = body("x".repeat(RESULT_BYTES));

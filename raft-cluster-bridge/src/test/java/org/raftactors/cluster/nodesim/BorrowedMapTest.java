@@ -94,13 +94,13 @@ class BorrowedMapTest {
   }
 
   @Test
-  void readiness_coversThePartitions_thatOnlyTheBorrowedMapHas() {
+  void readiness_coversTheBorrowedPartitions() {
     assertThat(namedLeadersSeenBy(1)).hasSize(2);
   }
 
   /** The node runs no leader work for these partitions, such as the delivery of an outbox. */
   @Test
-  void node_givesTheLeadershipsAway_thatItsOwnMapLacks() {
+  void node_handsOver_whenItsOwnMapLacksThePartition() {
     cluster.pass(10);
 
     assertThat(namedLeadersSeenBy(2)).hasSize(2).doesNotContain("n1");

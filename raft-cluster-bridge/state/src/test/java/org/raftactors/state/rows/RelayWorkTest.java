@@ -191,7 +191,7 @@ class RelayWorkTest {
 
   /** A node with an outdated map may send the stall to a partition that lacks the sender's key. */
   @Test
-  void stall_isReported_onlyOnceItIsStored() {
+  void stall_isReported_whenItIsStored() {
     Scene scene = new Scene(0);
     scene.stallsMisfit = true;
     scene.sender.send("payer", "payee", REFUSED);
