@@ -47,7 +47,7 @@ public enum Pool {
     return holders.stream()
         .anyMatch(
             name ->
-                name.endsWith(".") || name.endsWith("$$Lambda")
+                (name.endsWith(".") || name.endsWith("$$Lambda"))
                     ? className.startsWith(name)
                     : className.equals(name));
   }
