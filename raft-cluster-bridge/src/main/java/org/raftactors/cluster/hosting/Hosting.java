@@ -36,6 +36,8 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.ReplicaSample;
+import org.slf4j.event.Level;
 
 /**
  * The replicas on this node: children of its actor. Each that has a journal here runs until the
@@ -69,6 +71,8 @@ public final class Hosting {
   private final ReplicaRefs refs;
   private final BackgroundStarts starts;
   private final Sleepers sleepers;
+  private final Predecessors predecessors;
+  private final Duration interval;
   private final NodeState state;
   private final Map<PartitionId, Hosted> running = new HashMap<>();
 
@@ -111,6 +115,8 @@ public final class Hosting {
     this.children = new Children(state::map, () -> node.tell(new NodeCommand.ParentAdvanced()));
     this.merges = merges;
     this.sleepers = sleepers;
+    this.predecessors = new Predecessors(self);
+    this.interval = settings.helloInterval();
     this.refs = refs.forPeers();
     this.state = state;
     this.stored = state.stored();
@@ -173,9 +179,12 @@ public final class Hosting {
     followed = map;
     children.release(map);
     stored.addAll(children.discardLeft(map));
+    predecessors.follow(map);
     running.replaceAll(
         (id, hosted) ->
-            !hosted.stopping() && HostingRules.isOver(map, self, id, hosted.id())
+            !hosted.stopping()
+                    && HostingRules.isOver(map, self, id, hosted.id())
+                    && !predecessors.hasItsTurn(id, hosted.id())
                 ? stop(id, hosted)
                 : hosted);
     List<MappedPartition> all =
@@ -197,6 +206,7 @@ public final class Hosting {
    */
   private Optional<ReplicaId> replicaHere(MappedPartition partition) {
     return HostingRules.replicaHere(partition, self, stored)
+        .map(id -> predecessors.inPlaceOf(partition.id(), id).orElse(id))
         .filter(id -> !state.presence().announcements().lacks(self, partition))
         .filter(id -> !endedEarlier(StoredReplica.of(partition.id(), id)));
   }
@@ -270,6 +280,7 @@ public final class Hosting {
     if (cluster != null) {
       found();
       resume(cluster, state.routingMap());
+      predecessors.all().forEach(this::takeTurns);
       state.arrivals().tick(state.map());
       deletions.tick();
       List<StoredReplica> unwritten = deletions.unwrittenThatHaveLeft(state.map());
@@ -302,6 +313,28 @@ public final class Hosting {
       }
     }
     if (running.size() > before) {
+      show();
+    }
+  }
+
+  /** Stops a replica if its predecessor or successor on this node is to run in its place. */
+  private void takeTurns(PartitionId partition, ReplicaId predecessor) {
+    Hosted hosted = running.get(partition);
+    Monitor monitor = Monitor.get(context.getSystem());
+    if (hosted != null
+        && !hosted.stopping()
+        && stored.contains(StoredReplica.of(partition, predecessor))
+        && monitor
+            .replica(partition)
+            .map(ReplicaSample::status)
+            .filter(status -> status.replica().equals(hosted.id()))
+            .filter(status -> predecessors.changesTurn(status, interval))
+            .isPresent()) {
+      monitor.report(
+          Level.INFO,
+          "%s/%s has failed or knows no leader, so the other replica of %s on this node runs in its place"
+              .formatted(partition, hosted.id(), partition));
+      running.put(partition, stop(partition, hosted));
       show();
     }
   }

@@ -30,7 +30,8 @@ import org.raftactors.monitoring.SnapshotEffort;
  * as progress, unless that work keeps beginning again.
  *
  * <p>A new replica that has failed on the node of its predecessor is given up at once. The
- * predecessor cannot run while the move is open, and the partition may need it after a repair.
+ * predecessor runs only in an outage while the move is open, and the partition may need it after a
+ * repair.
  */
 public final class MoveWatch {
 

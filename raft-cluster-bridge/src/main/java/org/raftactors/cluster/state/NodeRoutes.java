@@ -151,7 +151,9 @@ public final class NodeRoutes implements Routes {
     }
     MappedPartition found = map().partition(partition);
     MappedReplica mine = found == null ? null : found.replicaOn(self);
-    return mine != null && mine.id().equals(replica)
+    NodeState.Replica running = state.replicas().get(partition); // It may be the predecessor.
+    return mine != null
+            && (mine.id().equals(replica) || (running != null && running.id().equals(replica)))
         ? state.replica(partition)
         : others.find(partition, replica);
   }

@@ -224,8 +224,8 @@ public record MappedPartition(
   }
 
   /**
-   * Tells whether a younger replica is on the node of a replica. Only the younger replica runs, so
-   * what that node reports about the partition says nothing about the older replica.
+   * Tells whether a younger replica is on the node of a replica. Normally only the younger replica
+   * runs, so what that node reports about the partition says nothing about the older replica.
    */
   public boolean hasSuccessor(MappedReplica replica) {
     return !replica.equals(replicaOn(replica.node()));

@@ -17,8 +17,8 @@ import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Room;
 
 /**
- * A failed replica is replaced on its own node, because no other node is free. The failed replica
- * cannot run again while that move is open.
+ * A failed replica is replaced on its own node, because no other node is free. Only one of the two
+ * replicas can run while that move is open.
  */
 @Tag("long")
 class RenewalsTest {
@@ -81,6 +81,17 @@ class RenewalsTest {
   }
 
   @Test
+  void correctedReplica_servesAgain_whenAnotherVoterIsLostDuringItsRenewal() {
+    start(3);
+    failTheReplicasOfTheFirstNode();
+    assertThat(cluster.world.runUntil(this::isMovingAtTheFirstNode, Duration.ofMinutes(1)))
+        .isTrue();
+    cluster.node(2).kill();
+
+    correctTheFirstNode();
+  }
+
+  @Test
   void renewal_doesNotBegin_whileTheOtherVotersCannotStoreIt() {
     start(3);
     failTheReplicasOfTheFirstNode();
@@ -110,6 +121,10 @@ class RenewalsTest {
   private boolean isMoving() {
     return cluster.node(3).process().partitions().stream()
         .anyMatch(each -> each.plan().isPresent());
+  }
+
+  private boolean isMovingAtTheFirstNode() {
+    return !cluster.node(1).process().state().map().partitions().moving().isEmpty();
   }
 
   private void fillTheSecondDisk() {

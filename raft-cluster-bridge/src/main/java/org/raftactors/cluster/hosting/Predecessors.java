@@ -1,0 +1,141 @@
+package org.raftactors.cluster.hosting;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.Move;
+import org.raftactors.core.membership.ReplicaId;
+
+/**
+ * Decides which replica runs while a move replaces a replica on its own node. The two replicas
+ * share the state machine's storage, so only one of them can run, and normally the successor does.
+ *
+ * <p>The predecessor remains a voter until the members have changed, and only a leader can change
+ * them or give the move up. So if the successor knows no leader, the node tries the predecessor,
+ * which may work again after a restart with a corrected application. A predecessor that works stays
+ * until the move is given up for lack of progress. A predecessor that fails is not tried again
+ * during that move. A successor that is a member may have become a voter without knowing it, so the
+ * two replicas then take turns until the partition has a leader.
+ *
+ * <p>Each replica has its own journal, so any turn is as safe as a restart. Nothing is durable.
+ */
+final class Predecessors {
+
+  /** The time without a leader after which the successor makes way. */
+  private static final Duration TURN_OF_SUCCESSOR = Duration.ofSeconds(10);
+
+  /** The time without a leader after which the predecessor makes way for a member. */
+  private static final Duration TURN_OF_PREDECESSOR = Duration.ofSeconds(30);
+
+  private static final class Renewal {
+    final Move move;
+    final ReplicaId predecessor;
+    final ReplicaId successor;
+    boolean runsPredecessor;
+    boolean hasFailed;
+    boolean isSuccessorAMember;
+    Duration leaderless = Duration.ZERO;
+
+    Renewal(Move move, ReplicaId predecessor, ReplicaId successor) {
+      this.move = move;
+      this.predecessor = predecessor;
+      this.successor = successor;
+    }
+
+    ReplicaId chosen() {
+      return runsPredecessor ? predecessor : successor;
+    }
+
+    boolean endsTurn(PartitionStatus status, Duration elapsed) {
+      boolean isStarting = runsPredecessor && status.state() == PartitionStatus.State.RESTORING;
+      boolean hasFailedNow = status.state() == PartitionStatus.State.FAILED;
+      boolean isLed = status.leader().isPresent() && !hasFailedNow;
+      leaderless = isLed || isStarting ? Duration.ZERO : leaderless.plus(elapsed);
+      if (runsPredecessor) {
+        hasFailed = hasFailedNow;
+        return hasFailed || (isSuccessorAMember && leaderless.compareTo(TURN_OF_PREDECESSOR) >= 0);
+      }
+      isSuccessorAMember = votes(status, successor) || status.learners().contains(successor);
+      boolean isReplaced = votes(status, successor) && !votes(status, predecessor);
+      return !hasFailed && !isReplaced && leaderless.compareTo(TURN_OF_SUCCESSOR) >= 0;
+    }
+
+    private static boolean votes(PartitionStatus status, ReplicaId replica) {
+      return status.voters().contains(replica)
+          || status.outgoing().filter(voters -> voters.contains(replica)).isPresent();
+    }
+  }
+
+  private final NodeId self;
+  private Map<PartitionId, Renewal> renewals = Map.of();
+
+  Predecessors(NodeId self) {
+    this.self = self;
+  }
+
+  /** Takes the open moves of a map. */
+  void follow(ClusterMap map) {
+    Map<PartitionId, Renewal> open = new HashMap<>();
+    for (MappedPartition partition : map.partitions().moving()) {
+      MappedReplica successor = partition.replicaOn(self);
+      Move move = partition.move().orElse(null);
+      for (MappedReplica replica : partition.replicas()) {
+        if (move != null
+            && successor != null
+            && replica.node().equals(self)
+            && !replica.equals(successor)) {
+          Renewal known = renewals.get(partition.id());
+          boolean isKnown = known != null && known.move.equals(move);
+          open.put(
+              partition.id(), isKnown ? known : new Renewal(move, replica.id(), successor.id()));
+        }
+      }
+    }
+    renewals = open;
+  }
+
+  /** Returns the predecessor that is to run in place of a successor, if it is its turn. */
+  Optional<ReplicaId> inPlaceOf(PartitionId partition, ReplicaId successor) {
+    return Optional.ofNullable(renewals.get(partition))
+        .filter(renewal -> renewal.runsPredecessor && renewal.successor.equals(successor))
+        .map(Renewal::chosen);
+  }
+
+  /** Tells whether a replica is a predecessor that is to run. */
+  boolean hasItsTurn(PartitionId partition, ReplicaId replica) {
+    Renewal renewal = renewals.get(partition);
+    return renewal != null && renewal.runsPredecessor && renewal.predecessor.equals(replica);
+  }
+
+  /** Returns the predecessors on this node, by partition. */
+  Map<PartitionId, ReplicaId> all() {
+    Map<PartitionId, ReplicaId> all = new TreeMap<>();
+    renewals.forEach((partition, renewal) -> all.put(partition, renewal.predecessor));
+    return all;
+  }
+
+  /**
+   * Takes the status of the running replica, and tells whether the other replica is to run now.
+   *
+   * @param elapsed the time since the last call for this partition
+   */
+  boolean changesTurn(PartitionStatus status, Duration elapsed) {
+    Renewal renewal = renewals.get(status.partition());
+    if (renewal == null
+        || !renewal.chosen().equals(status.replica())
+        || !renewal.endsTurn(status, elapsed)) {
+      return false;
+    }
+    renewal.runsPredecessor = !renewal.runsPredecessor;
+    renewal.leaderless = Duration.ZERO;
+    return true;
+  }
+}
