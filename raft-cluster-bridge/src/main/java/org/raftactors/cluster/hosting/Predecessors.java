@@ -25,7 +25,8 @@ import org.raftactors.core.membership.ReplicaId;
  * during that move. A successor that is a member may have become a voter without knowing it, so the
  * two replicas then take turns until the partition has a leader.
  *
- * <p>Each replica has its own journal, so any turn is as safe as a restart. Nothing is durable.
+ * <p>Each replica has its own journal, so no turn loses a vote or an entry. A replica rebuilds a
+ * state that does not fit its log, or fails if the state is not rebuildable. Nothing is durable.
  */
 final class Predecessors {
 
@@ -41,7 +42,7 @@ final class Predecessors {
     final ReplicaId successor;
     boolean runsPredecessor;
     boolean hasFailed;
-    boolean isSuccessorAMember;
+    boolean maySuccessorVote;
     Duration leaderless = Duration.ZERO;
 
     Renewal(Move move, ReplicaId predecessor, ReplicaId successor) {
@@ -55,15 +56,20 @@ final class Predecessors {
     }
 
     boolean endsTurn(PartitionStatus status, Duration elapsed) {
-      boolean isStarting = runsPredecessor && status.state() == PartitionStatus.State.RESTORING;
+      boolean isReadingItsLog =
+          status.state() == PartitionStatus.State.RESTORING && status.term() == 0;
       boolean hasFailedNow = status.state() == PartitionStatus.State.FAILED;
       boolean isLed = status.leader().isPresent() && !hasFailedNow;
-      leaderless = isLed || isStarting ? Duration.ZERO : leaderless.plus(elapsed);
+      leaderless = isLed || isReadingItsLog ? Duration.ZERO : leaderless.plus(elapsed);
       if (runsPredecessor) {
         hasFailed = hasFailedNow;
-        return hasFailed || (isSuccessorAMember && leaderless.compareTo(TURN_OF_PREDECESSOR) >= 0);
+        return hasFailed || (maySuccessorVote && leaderless.compareTo(TURN_OF_PREDECESSOR) >= 0);
       }
-      isSuccessorAMember = votes(status, successor) || status.learners().contains(successor);
+      // A replica that does not run may report the first members of its partition.
+      maySuccessorVote =
+          status.state() != PartitionStatus.State.RUNNING
+              || votes(status, successor)
+              || status.learners().contains(successor);
       boolean isReplaced = votes(status, successor) && !votes(status, predecessor);
       return !hasFailed && !isReplaced && leaderless.compareTo(TURN_OF_SUCCESSOR) >= 0;
     }

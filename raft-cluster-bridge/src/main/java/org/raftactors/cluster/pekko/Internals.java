@@ -76,16 +76,6 @@ public final class Internals {
             }));
   }
 
-  /** Makes {@code /temp/NAME} stand for {@code /system}, unless it does already. */
-  public static synchronized void aliasSystemPath(ActorSystem<?> system, String name) {
-    ActorRefProvider provider = ((ExtendedActorSystem) system.classicSystem()).provider();
-    ActorPath path = provider.tempContainer().path().child(name);
-    // Pekko stops the actor that a registration replaces, which would end the actor system.
-    if (!provider.resolveActorRef(path).equals(provider.systemGuardian())) {
-      provider.registerTempActor(provider.systemGuardian(), path);
-    }
-  }
-
   /**
    * Gives an ask a reply address that no other ask has. Pekko numbers these addresses from zero in
    * each actor system, so a late answer to a node that has restarted could otherwise be taken for

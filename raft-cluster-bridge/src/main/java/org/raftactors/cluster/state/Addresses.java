@@ -47,6 +47,8 @@ public final class Addresses {
   /** The name of a node's actor below {@code /system}. */
   public static final String NODE = "raft-node";
 
+  private static final String REPLICA_PREFIX = "p-";
+
   private final ActorSystem<?> system;
   private final Roster configured;
   private final Sightings sightings = new Sightings();
@@ -246,11 +248,15 @@ public final class Addresses {
 
   /**
    * The name of a replica's actor below that of the node. Those of the first members are as in the
-   * first release. No name is used twice on a node: remoting would go on to send to the actor that
-   * had it before.
+   * first release. No two replicas have the same name on a node. The same replica may be spawned
+   * again after a turn of its successor or predecessor, which its {@link ClusterPath} allows for.
    */
   public static String name(MappedPartition partition, ReplicaId replica) {
-    String name = "p-" + partition.id().value();
+    String name = REPLICA_PREFIX + partition.id().value();
     return partition.genesis().isFounder(replica) ? name : name + "-" + replica;
+  }
+
+  static boolean isReplicaName(String name) {
+    return name.startsWith(REPLICA_PREFIX);
   }
 }

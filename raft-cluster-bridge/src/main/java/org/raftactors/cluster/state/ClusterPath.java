@@ -4,7 +4,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.pekko.Internals;
+import org.raftactors.cluster.pekko.SystemAlias;
 import org.raftactors.remoting.RequestRelay;
 
 /**
@@ -12,7 +12,7 @@ import org.raftactors.remoting.RequestRelay;
  * /temp/raft-CLUSTER.NODE} stands for {@code /system}. Every message that is sent to this path
  * therefore names its cluster and its receiver, whatever its type and format.
  *
- * <p>Remoting resolves the path to the actor itself, so no actor forwards anything. In any other
+ * <p>Remoting delivers to the actor directly, so no other actor forwards anything. In any other
  * process, including one of an earlier release, the path leads to no actor. The message becomes a
  * dead letter there, and a request to a replica is rejected as not carried out.
  *
@@ -26,7 +26,7 @@ public final class ClusterPath {
 
   /** Makes the path lead to the actors of this process, unless it does already. */
   static void open(ActorSystem<?> system, String cluster, NodeId self) {
-    Internals.aliasSystemPath(system, name(cluster, self));
+    SystemAlias.register(system, name(cluster, self), Addresses::isReplicaName);
   }
 
   /** Returns the path that stands for {@code /system} on one node of one cluster. */

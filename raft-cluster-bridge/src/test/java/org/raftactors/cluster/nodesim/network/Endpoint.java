@@ -12,6 +12,7 @@ import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSelectionMessage;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.EmptyLocalActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.remote.UniqueAddress;
@@ -55,6 +56,7 @@ public final class Endpoint implements Remoting {
   private final UniqueAddress self;
   private final SimulatedLinks links;
   private final Map<Address, Connection> connections = new HashMap<>();
+  private final Map<String, ActorRef> recipients = new HashMap<>();
   private final Map<Port, Queue<Consumer<Endpoint>>> inboxes = new EnumMap<>(Port.class);
 
   private final Map<Port, Long> unreadBytes = new EnumMap<>(Port.class);
@@ -253,7 +255,19 @@ public final class Endpoint implements Remoting {
     }
     ActorRef sender =
         envelope.sender == null ? null : system().provider().resolveActorRef(envelope.sender);
-    system().provider().resolveActorRef(envelope.recipient).tell(message, sender);
+    recipient(envelope.recipient).tell(message, sender);
+  }
+
+  /** Like Artery, keeps sending to the actor that a path has led to, even after it has stopped. */
+  private ActorRef recipient(String path) {
+    ActorRef recipient = recipients.get(path);
+    if (recipient == null) {
+      recipient = system().provider().resolveActorRef(path);
+      if (!(recipient instanceof EmptyLocalActorRef) && path.indexOf('$') < 0) {
+        recipients.put(path, recipient);
+      }
+    }
+    return recipient;
   }
 
   private void toldOfQuarantine(Endpoint meant, UniqueAddress by) {
