@@ -24,7 +24,9 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.StateStoreSample;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -158,14 +160,14 @@ public final class Health {
     } else if (own.standing() == NodeStanding.JOINING) {
       return List.of("the node has joined, and is about to take over replicas");
     }
+    Arrivals arrivals = state.arrivals();
     Optional<MappedNode> replaced =
-        own.replaces().map(map::node).filter(node -> node.standing() != NodeStanding.GONE);
-    if (replaced.isPresent()) {
+        own.replaces().map(map::node).filter(node -> isOnItsWayOut(map, node));
+    if (replaced.isPresent() && !arrivals.hadItsShare()) {
       return List.of(
           "the node takes the place of %s, which still counts in some partitions"
               .formatted(replaced.get().id()));
     }
-    Arrivals arrivals = state.arrivals();
     List<String> missing =
         arrivals.hadItsShare() || arrivals.isAtRest(map)
             ? List.of()
@@ -174,6 +176,15 @@ public final class Health {
       arrivals.markShareComplete();
     }
     return missing;
+  }
+
+  /** A replaced node that the replication factor needs stays until an operator changes that. */
+  private static boolean isOnItsWayOut(ClusterMap map, MappedNode replaced) {
+    SystemCommand leave =
+        new SystemCommand.PutNode(map.version(), replaced.as(NodeStanding.LEAVING));
+    return replaced.standing() != NodeStanding.GONE
+        && !(SystemMachine.answer(map, leave) instanceof SystemAnswer.Refused refused
+            && refused.reason() == SystemAnswer.Reason.IN_USE);
   }
 
   private static List<String> missingShare(

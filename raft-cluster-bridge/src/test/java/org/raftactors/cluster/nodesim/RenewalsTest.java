@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Application;
 import org.raftactors.cluster.nodesim.machine.Application.Defect;
@@ -17,8 +18,8 @@ import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Room;
 
 /**
- * A failed replica is replaced on its own node, because no other node is free. Only one of the two
- * replicas can run while that move is open.
+ * Replacements for which no other node is free. A failed replica is then replaced on its own node,
+ * and only one of the two replicas can run while that move is open.
  */
 @Tag("long")
 class RenewalsTest {
@@ -100,6 +101,27 @@ class RenewalsTest {
 
     assertThat(isMoving()).isFalse();
     correctTheFirstNode();
+  }
+
+  @Test
+  void successorOfALostNode_becomesReady_whileTheFactorKeepsThatNode() {
+    start(3);
+    cluster.ask(cluster.node(1), node -> node.cluster().replicate(4));
+    cluster.node(3).kill();
+    cluster.pass(10);
+    Machine successor = cluster.site.addMachine();
+    successor.settings().put("raft-actors.node.join", true);
+    successor.settings().put("raft-actors.node.replaces", "n3");
+    successor
+        .settings()
+        .put("raft-actors.node.initial-nodes", List.of(cluster.node(1).rosterEntry()));
+
+    successor.start();
+    cluster.pass(2 * REPAIR_AFTER);
+
+    assertThat(cluster.findings("node-leaving"))
+        .anyMatch(each -> each.text().contains("cannot begin to leave"));
+    assertThat(cluster.<Boolean>ask(successor, RaftNode::ready)).isTrue();
   }
 
   private void start(int nodes) {
