@@ -19,11 +19,14 @@ import org.raftactors.process.ProcessEnvironment;
 
 /**
  * Asks the {@link Planner}, which looks at every partition, only if the map or the sight of the
- * nodes has changed. For any thread.
+ * nodes has changed, or if its last answer is old. For any thread.
  */
 final class NextChange {
 
-  private record Known(ClusterMap map, List<?> sight, Optional<SystemCommand> next) {}
+  /** A change of the sight that is not noticed delays a step only for this time. */
+  private static final long LIFETIME_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private record Known(ClusterMap map, List<?> sight, long at, Optional<SystemCommand> next) {}
 
   private record Seen(boolean present, boolean suspected, boolean lost) {}
 
@@ -52,7 +55,11 @@ final class NextChange {
   Optional<SystemCommand> of(ClusterMap map, Reports reports) {
     List<?> before = fingerprint(map, reports);
     Known last = known;
-    if (last != null && last.map() == map && last.sight().equals(before)) {
+    long now = process.nanoTime();
+    if (last != null
+        && last.map() == map
+        && last.sight().equals(before)
+        && now - last.at() < LIFETIME_NANOS) {
       return last.next();
     }
     Optional<SystemCommand> next =
@@ -67,7 +74,7 @@ final class NextChange {
                 node -> true,
                 node -> letsNodesGo,
                 process.now()));
-    known = before.equals(fingerprint(map, reports)) ? new Known(map, before, next) : null;
+    known = before.equals(fingerprint(map, reports)) ? new Known(map, before, now, next) : null;
     return next;
   }
 
@@ -75,6 +82,7 @@ final class NextChange {
   private List<?> fingerprint(ClusterMap map, Reports reports) {
     Planner.Sight sight = presence.sight(repairAfter);
     List<Object> all = new ArrayList<>(List.of(reports, Holds.of(map, process.now())));
+    all.add(presence.connections().all());
     for (MappedNode node : map.nodes()) {
       NodeId id = node.id();
       all.add(new Seen(sight.isPresent(id), sight.isSuspected(id), isLong(presence.silence(id))));
@@ -82,6 +90,7 @@ final class NextChange {
       all.add(isLong(presence.announcements().unchangedFor(id)));
       all.add(presence.conditions().of(id));
       all.add(isLong(presence.conditions().troubleTime(id)));
+      all.add(sight.hangsBriefly(id));
       all.add(presence.hasJustReturned(id, repairAfter));
       all.add(presence.damaged(id));
       presence.damaged(id).stream()

@@ -3,6 +3,7 @@ package org.raftactors.cluster.state;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -201,6 +202,11 @@ public final class Connections {
   /** Returns the nodes to which this node has a good connection. */
   public List<String> own() {
     return Objects.requireNonNullElse(view.lists().get(self), List.of());
+  }
+
+  /** Returns the good connections of each node whose connections are known. */
+  public Map<String, List<String>> all() {
+    return Collections.unmodifiableMap(view.lists());
   }
 
   /** Returns the number of a node's good connections, or -1 if it is not known. */
