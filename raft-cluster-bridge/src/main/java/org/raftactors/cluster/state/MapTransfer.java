@@ -75,6 +75,7 @@ public final class MapTransfer {
    */
   public Optional<ClusterMap> add(Part part, String cluster, long known) {
     Open present = open;
+    boolean wasStalled = !isOpen();
     if (present == null || !present.has(part)) {
       if (isOpen() || part.offset() != 0 || part.version() <= known) {
         return Optional.empty();
@@ -87,6 +88,9 @@ public final class MapTransfer {
     waitTicks = Math.min(LONGEST_WAIT_TICKS, Math.max(silentTicks * 3 / 2 + 1, waitTicks / 2));
     silentTicks = 0;
     if (part.offset() != present.received().size()) {
+      if (wasStalled) {
+        askForMore(cluster, present); // After a cut, the requests for the next part are lost.
+      }
       return Optional.empty();
     }
     present.received().writeBytes(part.bytes());

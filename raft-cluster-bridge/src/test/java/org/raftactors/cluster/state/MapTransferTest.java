@@ -78,6 +78,16 @@ class MapTransferTest {
   }
 
   @Test
+  void transfer_goesOnAtOnce_whenALongCutHasEnded() {
+    assertThat(fetch(1, 3)).isEmpty();
+    for (int tick = 0; tick < 50; tick++) {
+      transfer.tick("c", 0);
+    }
+    link.clear();
+    assertThat(fetch(1, 2 * PARTS)).contains(MAP);
+  }
+
+  @Test
   void silentLender_isReplaced() {
     assertThat(fetch(1, 3)).isEmpty();
     link.clear();
