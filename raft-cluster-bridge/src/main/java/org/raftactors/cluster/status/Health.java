@@ -24,9 +24,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
-import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
-import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.StateStoreSample;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -180,11 +178,12 @@ public final class Health {
 
   /** A replaced node that the replication factor needs stays until an operator changes that. */
   private static boolean isOnItsWayOut(ClusterMap map, MappedNode replaced) {
-    SystemCommand leave =
-        new SystemCommand.PutNode(map.version(), replaced.as(NodeStanding.LEAVING));
+    long others =
+        map.nodes().stream()
+            .filter(node -> node.standing() == NodeStanding.UP && !node.equals(replaced))
+            .count();
     return replaced.standing() != NodeStanding.GONE
-        && !(SystemMachine.answer(map, leave) instanceof SystemAnswer.Refused refused
-            && refused.reason() == SystemAnswer.Reason.IN_USE);
+        && map.partitions().all().stream().allMatch(each -> map.factorOf(each) <= others);
   }
 
   private static List<String> missingShare(

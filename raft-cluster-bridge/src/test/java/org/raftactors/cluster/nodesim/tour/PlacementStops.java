@@ -127,7 +127,11 @@ final class PlacementStops {
    */
   void newcomer() {
     NodeProcess at = visit.node();
-    if (joiner == null && roles.isSettled(at)) {
+    // A replacement that waits for another node goes on, even if balancing is off.
+    List<NodeId> up = Roles.up(at);
+    boolean isReplacing =
+        Roles.members(at).stream().flatMap(each -> each.replaces().stream()).anyMatch(up::contains);
+    if (joiner == null && !isReplacing && roles.isSettled(at)) {
       joinWithoutBalancing(at);
     }
     if (joiner != null) {
