@@ -332,7 +332,7 @@ public final class Hosting {
             .isPresent()) {
       monitor.report(
           Level.INFO,
-          "%s/%s has failed or knows no leader, so the other replica of %s on this node runs in its place"
+          "%s/%s has failed or knows no leader that commits, so the other replica of %s on this node runs in its place"
               .formatted(partition, hosted.id(), partition));
       running.put(partition, stop(partition, hosted));
       show();

@@ -19,11 +19,11 @@ import org.raftactors.core.membership.ReplicaId;
  * share the state machine's storage, so only one of them can run, and normally the successor does.
  *
  * <p>The predecessor remains a voter until the members have changed, and only a leader can change
- * them or give the move up. So if the successor knows no leader, the node tries the predecessor,
- * which may work again after a restart with a corrected application. A predecessor that works stays
- * until the move is given up for lack of progress. A predecessor that fails is not tried again
- * during that move. A successor that is a member may have become a voter without knowing it, so the
- * two replicas then take turns until the partition has a leader.
+ * them or give the move up. So if the successor knows no leader that commits, the node tries the
+ * predecessor, which may work again after a restart with a corrected application. A predecessor
+ * that works stays until the move is given up, which takes some seconds. A predecessor that fails
+ * is not tried again during that move. A successor that is a member may have become a voter without
+ * knowing it, so the two replicas then take turns until the partition has a leader.
  *
  * <p>Each replica has its own journal, so no turn loses a vote or an entry. A replica rebuilds a
  * state that does not fit its log, or fails if the state is not rebuildable. Nothing is durable.
@@ -34,7 +34,7 @@ final class Predecessors {
   private static final Duration TURN_OF_SUCCESSOR = Duration.ofSeconds(10);
 
   /** The time without a leader after which the predecessor makes way for a member. */
-  private static final Duration TURN_OF_PREDECESSOR = Duration.ofSeconds(30);
+  private static final Duration TURN_OF_PREDECESSOR = Duration.ofSeconds(15);
 
   private static final class Renewal {
     final Move move;
@@ -43,6 +43,7 @@ final class Predecessors {
     boolean runsPredecessor;
     boolean hasFailed;
     boolean maySuccessorVote;
+    long committed;
     Duration leaderless = Duration.ZERO;
 
     Renewal(Move move, ReplicaId predecessor, ReplicaId successor) {
@@ -59,7 +60,11 @@ final class Predecessors {
       boolean isReadingItsLog =
           status.state() == PartitionStatus.State.RESTORING && status.term() == 0;
       boolean hasFailedNow = status.state() == PartitionStatus.State.FAILED;
-      boolean isLed = status.leader().isPresent() && !hasFailedNow;
+      // A leader is of no use if too few voters can store its entries.
+      boolean commits =
+          status.commitIndex() > committed || status.lastIndex() <= status.commitIndex();
+      boolean isLed = status.leader().isPresent() && commits && !hasFailedNow;
+      committed = status.commitIndex();
       leaderless = isLed || isReadingItsLog ? Duration.ZERO : leaderless.plus(elapsed);
       if (runsPredecessor) {
         hasFailed = hasFailedNow;

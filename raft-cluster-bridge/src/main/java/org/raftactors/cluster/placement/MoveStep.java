@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.system.ClusterMap;
@@ -195,11 +196,37 @@ public sealed interface MoveStep {
           return without(status, lost.get());
         }
         return new Wait(objection.get());
+      } else if (needsAPredecessor(check, status)) {
+        return new Wait("too few of its other voters can store the change");
       }
     }
     return voters.equals(status.voters()) && learners.equals(status.learners())
         ? settle(status)
         : new Change(status.membersIndex(), voters, learners);
+  }
+
+  /**
+   * A joint configuration also needs a majority of the present voters, and a predecessor does not
+   * run beside its successor. A full disk stores a configuration only if it lacks no command.
+   */
+  private static boolean needsAPredecessor(VoterCheck check, PartitionStatus leader) {
+    MappedPartition partition = check.partition();
+    Set<ReplicaId> incomplete = MoveProgress.lacking(leader, leader.lastIndex());
+    List<ReplicaId> others =
+        partition.replicas().stream()
+            .filter(each -> !partition.hasSuccessor(each))
+            .map(MappedReplica::id)
+            .filter(leader.voters()::contains)
+            .toList();
+    long storing =
+        others.stream()
+            .filter(
+                each ->
+                    check.ability(each).stores()
+                        || (check.ability(each) == Ability.FULL && !incomplete.contains(each)))
+            .count();
+    return partition.replicas().stream().anyMatch(partition::hasSuccessor)
+        && 2 * storing <= leader.voters().size();
   }
 
   private static boolean emptiesALeavingNode(ClusterMap map, MappedPartition partition) {

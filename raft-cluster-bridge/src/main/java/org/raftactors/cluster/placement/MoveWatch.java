@@ -31,7 +31,7 @@ import org.raftactors.monitoring.SnapshotEffort;
  *
  * <p>A new replica that has failed on the node of its predecessor is given up at once. The
  * predecessor runs only in an outage while the move is open, and the partition may need it after a
- * repair.
+ * repair. A new replica that is silent while its predecessor keeps up is given up, too.
  */
 public final class MoveWatch {
 
@@ -63,6 +63,7 @@ public final class MoveWatch {
     final Map<NodeId, Long> passes = new HashMap<>();
     long seenAt;
     long idleNanos;
+    long unansweredNanos;
     long dueIndex;
     long nextDueIndex;
     long nextDueAt;
@@ -130,6 +131,7 @@ public final class MoveWatch {
     stage.needsSnapshot = leader.peers().stream().anyMatch(peer -> peer.state().equals("SNAPSHOT"));
     // Without a leader, or while another node directed the move, nobody was to blame.
     stage.idleNanos += Math.min(now - stage.seenAt, LAG);
+    stage.unansweredNanos += Math.min(now - stage.seenAt, LAG);
     stage.seenAt = now;
     if (now - stage.nextDueAt >= 0) {
       stage.dueIndex = now - stage.nextDueAt < LAG ? stage.nextDueIndex : leader.commitIndex();
@@ -181,7 +183,9 @@ public final class MoveWatch {
     Stage stage = stages.get(follower.partition());
     if (stage == null) {
       return;
-    } else if (follower.state() != PartitionStatus.State.RUNNING || !follower.detail().isEmpty()) {
+    }
+    stage.unansweredNanos = 0;
+    if (follower.state() != PartitionStatus.State.RUNNING || !follower.detail().isEmpty()) {
       stage.applied.remove(follower.replica());
       stage.hasFailedTrial |= follower.state() == PartitionStatus.State.FAILED;
       return;
@@ -198,6 +202,7 @@ public final class MoveWatch {
   public synchronized void receiverSeen(PartitionStatus receiver) {
     Stage stage = stages.get(receiver.partition());
     if (stage != null) {
+      stage.unansweredNanos = 0;
       stage.restoring = receiver.snapshots().installing();
       long bytes = receiver.snapshots().receivedBytes();
       if (bytes > stage.receivedBytes) {
@@ -282,8 +287,11 @@ public final class MoveWatch {
         .map(MappedReplica::id)
         .filter(voter -> stage.applied.getOrDefault(voter, -1L) < due)
         .forEach(lagging::add);
+    boolean isSilent = Math.min(stage.idleNanos, stage.unansweredNanos) >= STALL.toNanos();
     boolean blocksARepair =
-        stage.hasFailedTrial && partition.replicas().stream().anyMatch(partition::hasSuccessor);
+        partition.replicas().stream()
+            .filter(partition::hasSuccessor)
+            .anyMatch(old -> stage.hasFailedTrial || (isSilent && !lagging.contains(old.id())));
     return new MoveProgress(
         lagging,
         stage.idleNanos >= STALL.toNanos(),

@@ -90,6 +90,21 @@ class RenewalsTest {
     cluster.node(2).kill();
 
     correctTheFirstNode();
+
+    assertThat(isMoving()).as("the renewal is open").isFalse();
+  }
+
+  @Test
+  void correctedReplica_servesAgain_whenAnotherDiskFillsDuringItsRenewal() {
+    start(3);
+    failTheReplicasOfTheFirstNode();
+    assertThat(cluster.world.runUntil(this::isMovingAtTheFirstNode, Duration.ofMinutes(1)))
+        .isTrue();
+    cluster.node(1).kill();
+    cluster.pass(2); // The leader adds the successor as a learner.
+    fillTheSecondDisk();
+
+    correctTheFirstNode();
   }
 
   @Test
