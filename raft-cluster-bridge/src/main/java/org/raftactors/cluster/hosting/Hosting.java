@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -33,6 +34,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Genesis;
 import org.raftactors.cluster.system.InitialKeys;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
@@ -321,6 +323,9 @@ public final class Hosting {
   private void takeTurns(PartitionId partition, ReplicaId predecessor) {
     Hosted hosted = running.get(partition);
     Monitor monitor = Monitor.get(context.getSystem());
+    if (!hearsAnotherVoter(partition)) {
+      predecessors.noteAlone(partition);
+    }
     if (hosted != null
         && !hosted.stopping()
         && stored.contains(StoredReplica.of(partition, predecessor))
@@ -337,6 +342,13 @@ public final class Hosting {
       running.put(partition, stop(partition, hosted));
       show();
     }
+  }
+
+  private boolean hearsAnotherVoter(PartitionId id) {
+    return Stream.ofNullable(state.map().partition(id))
+        .flatMap(partition -> partition.replicas().stream())
+        .filter(replica -> replica.role() == ReplicaRole.VOTER && !replica.node().equals(self))
+        .anyMatch(replica -> state.presence().isPresent(replica.node()));
   }
 
   /** Asks the system partition to found the map, until there is one. */

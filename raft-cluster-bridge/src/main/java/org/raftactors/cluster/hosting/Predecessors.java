@@ -12,6 +12,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Move;
+import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
 
 /**
@@ -101,6 +102,7 @@ final class Predecessors {
       for (MappedReplica replica : partition.replicas()) {
         if (move != null
             && successor != null
+            && successor.role() == ReplicaRole.VOTER
             && replica.node().equals(self)
             && !replica.equals(successor)) {
           Renewal known = renewals.get(partition.id());
@@ -131,6 +133,14 @@ final class Predecessors {
     Map<PartitionId, ReplicaId> all = new TreeMap<>();
     renewals.forEach((partition, renewal) -> all.put(partition, renewal.predecessor));
     return all;
+  }
+
+  /** Notes that the node hears no other voter of a partition, so that no turn would help. */
+  void noteAlone(PartitionId partition) {
+    Renewal renewal = renewals.get(partition);
+    if (renewal != null) {
+      renewal.leaderless = Duration.ZERO;
+    }
   }
 
   /**

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Application;
@@ -16,6 +17,7 @@ import org.raftactors.cluster.nodesim.machine.Application.Symptom;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Room;
+import org.raftactors.cluster.state.NodeState;
 
 /**
  * Replacements for which no other node is free. A failed replica is then replaced on its own node,
@@ -105,6 +107,23 @@ class RenewalsTest {
     fillTheSecondDisk();
 
     correctTheFirstNode();
+  }
+
+  @Test
+  void successor_keepsRunning_whileItsNodeHearsNoOtherVoter() {
+    start(3);
+    failTheReplicasOfTheFirstNode();
+    assertThat(cluster.world.runUntil(this::isMovingAtTheFirstNode, Duration.ofMinutes(1)))
+        .isTrue();
+    cluster.node(2).kill();
+    cluster.node(3).kill();
+    NodeState state = cluster.node(1).process().state();
+    cluster.pass(1);
+    Map<PartitionId, NodeState.Replica> running = state.replicas();
+
+    cluster.pass(30);
+
+    assertThat(state.replicas()).isEqualTo(running);
   }
 
   @Test
