@@ -216,6 +216,7 @@ public final class Progress {
     if (!view.nodes().contains(machine.nodeId())) {
       excuse = "the node has left"; // nodes.md, "Removing a node"
     } else if (!majorities.mayRun(machine)
+        || waitsByANewerMap(machine)
         || (isUnable && demand.voters().stream().anyMatch(each -> isHeldBack(each, majorities)))) {
       excuse = "no majority of the nodes"; // operating.md, "Later starts"
     } else if (majorities.awaitsTheMap(machine)) {
@@ -252,6 +253,17 @@ public final class Progress {
       world.count("excused: " + excuse);
     }
     return excuse != null;
+  }
+
+  /** The nodes that serve may not know of the voters and nodes for which a start has to wait. */
+  private boolean waitsByANewerMap(Machine machine) {
+    return !site.serving().contains(machine)
+        && LastView.of(site)
+            .get()
+            .filter(last -> last.cluster().equals(view.cluster()))
+            .filter(last -> last.version() > view.version())
+            .filter(last -> !new Majorities(site, last).mayRun(machine))
+            .isPresent();
   }
 
   /** Tells whether a voter with a working disk waits for a majority of the nodes. */
