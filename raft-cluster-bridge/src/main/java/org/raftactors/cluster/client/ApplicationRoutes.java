@@ -149,7 +149,9 @@ public final class ApplicationRoutes implements Routes, ClientHost {
 
   @Override
   public RejectCause whyNotStarted() {
-    return cluster.isStarted() ? RejectCause.APPLICATION_MISSING : cluster.whyNotStarted();
+    return cluster.isStarted() && !cluster.awaitsItsReplicas()
+        ? RejectCause.APPLICATION_MISSING
+        : cluster.whyNotStarted();
   }
 
   @Override

@@ -36,6 +36,11 @@ public interface Routes {
     return true;
   }
 
+  /** Tells whether the node's replicas have yet to start, so that its map may be the first map. */
+  default boolean awaitsItsReplicas() {
+    return false;
+  }
+
   /** The cause of the rejections while {@link #isStarted} is false. */
   default RejectCause whyNotStarted() {
     return RejectCause.NODE_NOT_STARTED;

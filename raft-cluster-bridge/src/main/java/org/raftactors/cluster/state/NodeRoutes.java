@@ -74,6 +74,11 @@ public final class NodeRoutes implements Routes {
   }
 
   @Override
+  public boolean awaitsItsReplicas() {
+    return !state.started().isDone();
+  }
+
+  @Override
   public ReplicaId nearest(MappedPartition partition) {
     MappedReplica mine = partition.replicaOn(self);
     if (mine != null && isHere(partition)) {

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
+import org.raftactors.RejectCause;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.NodeId;
@@ -86,6 +87,24 @@ class ApplicationScenariosTest {
   private static void assertDone(ApplicationCluster cluster, PartitionChange change) {
     PartitionChange end = cluster.ask(node -> node.cluster().partitions().whenDone(change));
     assertThat(end).isInstanceOf(PartitionChange.Done.class);
+  }
+
+  @Test
+  void application_isNotCalledMissing_whileItsNodeWaitsToStart() {
+    try (var cluster = new ApplicationCluster(3, Map.of()).start()) {
+      cluster.write(cluster.any(), KEYS, "a");
+      cluster.site.machines().forEach(Machine::kill);
+      cluster.node(1).start();
+      cluster.pass(10);
+      Caller at = cluster.node(1).process();
+
+      var result = cluster.answer(send(at, () -> at.client("m0").propose("m0", "m0 x")));
+
+      assertThat(result)
+          .isInstanceOfSatisfying(
+              ProposalResult.Rejected.class,
+              rejected -> assertThat(rejected.cause()).isEqualTo(RejectCause.NODE_NOT_STARTED));
+    }
   }
 
   @Test
