@@ -216,9 +216,10 @@ public final class Progress {
     if (!view.nodes().contains(machine.nodeId())) {
       excuse = "the node has left"; // nodes.md, "Removing a node"
     } else if (!majorities.mayRun(machine)
-        || waitsByANewerMap(machine)
         || (isUnable && demand.voters().stream().anyMatch(each -> isHeldBack(each, majorities)))) {
       excuse = "no majority of the nodes"; // operating.md, "Later starts"
+    } else if (waitsByANewerMap(machine)) {
+      excuse = "no majority of the nodes of a newer map"; // the same section
     } else if (majorities.awaitsTheMap(machine)) {
       excuse = "the node awaits the map"; // known-limits.md, "Starts"
     } else if (majorities.awaitsAFounder(machine)) {
@@ -258,6 +259,9 @@ public final class Progress {
   /** The nodes that serve may not know of the voters and nodes for which a start has to wait. */
   private boolean waitsByANewerMap(Machine machine) {
     return !site.serving().contains(machine)
+        && machine.isUp()
+        && machine.process().hasNode()
+        && machine.process().state().newestVersion() > view.version()
         && LastView.of(site)
             .get()
             .filter(last -> last.cluster().equals(view.cluster()))
