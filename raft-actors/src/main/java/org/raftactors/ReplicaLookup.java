@@ -1,6 +1,9 @@
 package org.raftactors;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.sleep.SleepWatch;
@@ -136,6 +139,16 @@ public interface ReplicaLookup {
    */
   default Optional<String> node() {
     return Optional.empty();
+  }
+
+  /**
+   * Tells when the replica may make its state machine. Until then, the replica votes and stores
+   * entries and snapshots, but calls no code of the application. Asked at each of its starts.
+   *
+   * @return completed when the state machine's storage belongs to this replica
+   */
+  default CompletionStage<Done> machineMayStart() {
+    return CompletableFuture.completedStage(Done.done());
   }
 
   /**

@@ -78,6 +78,7 @@ public final class StateMachineRecovery<C, Q, R> {
   private final ReplicaMonitor monitor;
   private final long baseAtStart;
   private final ReplayCheck replayCheck;
+  private final CompletableFuture<?> mayStart;
 
   /** Of the last entry of the log, if that is in memory. It spares most starts a read. */
   private final OptionalLong lastMark;
@@ -103,6 +104,7 @@ public final class StateMachineRecovery<C, Q, R> {
     this.blueprint = incarnation.blueprint();
     this.tenancy = incarnation.tenancy();
     this.start = incarnation.start();
+    this.mayStart = blueprint.environment().lookup().machineMayStart().toCompletableFuture();
     this.self = context.getSelf();
     this.reminder =
         tenancy.waitsFor() == null
@@ -124,7 +126,10 @@ public final class StateMachineRecovery<C, Q, R> {
             .thenCompose(
                 snapshots -> {
                   self.tell(Opened.INSTANCE);
-                  firstAttempt(() -> restore(durable, snapshots), incarnation.pause());
+                  var unused =
+                      mayStart.thenRun(
+                          () ->
+                              firstAttempt(() -> restore(durable, snapshots), incarnation.pause()));
                   return made.thenCompose(
                       outcome -> checkAndReplay(incarnation, durable, snapshots, outcome));
                 });
@@ -193,6 +198,8 @@ public final class StateMachineRecovery<C, Q, R> {
     String before = tenancy.waitsFor();
     if (before != null) {
       return StuckReplicas.WAITS_FOR_A_CALL + before + " for the incarnation before";
+    } else if (!mayStart.isDone()) {
+      return "it only votes, because its state machine's storage belongs to another replica";
     }
     StorageFailure failure = failed;
     if (failure != null) {

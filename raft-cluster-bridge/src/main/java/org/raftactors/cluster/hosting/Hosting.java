@@ -35,6 +35,7 @@ import org.raftactors.cluster.system.Genesis;
 import org.raftactors.cluster.system.InitialKeys;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.core.MachineCondition;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
@@ -189,6 +190,7 @@ public final class Hosting {
                     && !predecessors.hasItsTurn(id, hosted.id())
                 ? stop(id, hosted)
                 : hosted);
+    predecessors.releaseMachines(this::keepsRunning);
     List<MappedPartition> all =
         new ArrayList<>(awaitsMap && map.version() == 0 ? List.of() : map.partitions().all());
     all.add(map.system());
@@ -331,6 +333,8 @@ public final class Hosting {
         && stored.contains(StoredReplica.of(partition, predecessor))
         && monitor
             .replica(partition)
+            // A replica whose state machine hangs would stop voting, but never make way.
+            .filter(sample -> sample.vitals().machine() != MachineCondition.STALLED)
             .map(ReplicaSample::status)
             .filter(status -> status.replica().equals(hosted.id()))
             .filter(status -> predecessors.changesTurn(status, interval))
@@ -397,7 +401,8 @@ public final class Hosting {
             isNewChild ? Optional.empty() : starts.defer(partition, spec, hasJournal),
             () -> sleepers.watch(partition.id()),
             new ReplicaReshapes(partition.id(), spec.self(), children, merges),
-            isNewChild ? children.start(replica) : Optional.empty());
+            isNewChild ? children.start(replica) : Optional.empty(),
+            predecessors.machineMayStart(partition.id(), spec.self()));
     return spec.partition().equals(ClusterMap.SYSTEM)
         ? systemSpawner.create(spec, lookup, state::follow)
         : spawner.create(partition.application(), spec, lookup);
@@ -421,6 +426,11 @@ public final class Hosting {
     if (cluster != null) {
       deletions.next(cluster, state.map(), left.stream());
     }
+  }
+
+  private boolean keepsRunning(PartitionId partition, ReplicaId replica) {
+    Hosted hosted = running.get(partition);
+    return hosted != null && hosted.id().equals(replica) && !hosted.stopping();
   }
 
   private boolean runs(StoredReplica replica) {

@@ -2,9 +2,14 @@ package org.raftactors.cluster.hosting;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
+import org.apache.pekko.Done;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
@@ -20,14 +25,14 @@ import org.raftactors.core.membership.ReplicaId;
  * share the state machine's storage, so only one of them can run, and normally the successor does.
  *
  * <p>The predecessor remains a voter until the members have changed, and only a leader can change
- * them or give the move up. So if the successor knows no leader that commits, the node tries the
- * predecessor, which may work again after a restart with a corrected application. A predecessor
- * that works stays until the move is given up, which takes some seconds. A predecessor that fails
- * is not tried again during that move. A successor that is a member may have become a voter without
- * knowing it, so the two replicas then take turns until the partition has a leader.
+ * them or give the move up. So if the successor knows no leader that commits, the predecessor gets
+ * a turn. It stays until the move is given up, which takes some seconds. A predecessor whose log
+ * fails is not tried again during that move. A successor that is a member may have become a voter
+ * without knowing it, so the two replicas then take turns until the partition has a leader.
  *
- * <p>Each replica has its own journal, so no turn loses a vote or an entry. A replica rebuilds a
- * state that does not fit its log, or fails if the state is not rebuildable. Nothing is durable.
+ * <p>Each replica has its own journal, so no turn loses a vote or an entry. The predecessor only
+ * votes and stores entries, and makes its state machine after the move is given up. Otherwise it
+ * could hang, or leave a wrong state that the successor would adopt. Nothing is durable.
  */
 final class Predecessors {
 
@@ -71,11 +76,8 @@ final class Predecessors {
         hasFailed = hasFailedNow;
         return hasFailed || (maySuccessorVote && leaderless.compareTo(TURN_OF_PREDECESSOR) >= 0);
       }
-      // A replica that does not run may report the first members of its partition.
-      maySuccessorVote =
-          status.state() != PartitionStatus.State.RUNNING
-              || votes(status, successor)
-              || status.learners().contains(successor);
+      // Only a member gets entries, and a replica that does not run does not know its log.
+      maySuccessorVote = status.state() != PartitionStatus.State.RUNNING || status.lastIndex() > 0;
       boolean isReplaced = votes(status, successor) && !votes(status, predecessor);
       return !hasFailed && !isReplaced && leaderless.compareTo(TURN_OF_SUCCESSOR) >= 0;
     }
@@ -86,7 +88,11 @@ final class Predecessors {
     }
   }
 
+  /** A predecessor that was started without its state machine. */
+  private record Held(PartitionId partition, ReplicaId replica, CompletableFuture<Done> mayStart) {}
+
   private final NodeId self;
+  private final Map<PartitionId, Held> held = new TreeMap<>();
   private Map<PartitionId, Renewal> renewals = Map.of();
 
   Predecessors(NodeId self) {
@@ -126,6 +132,28 @@ final class Predecessors {
   boolean hasItsTurn(PartitionId partition, ReplicaId replica) {
     Renewal renewal = renewals.get(partition);
     return renewal != null && renewal.runsPredecessor && renewal.predecessor.equals(replica);
+  }
+
+  /** Tells when a replica that is being spawned may make its state machine. */
+  CompletionStage<Done> machineMayStart(PartitionId partition, ReplicaId replica) {
+    if (!hasItsTurn(partition, replica)) {
+      return CompletableFuture.completedStage(Done.done());
+    }
+    Held predecessor = new Held(partition, replica, new CompletableFuture<>());
+    held.put(partition, predecessor);
+    return predecessor.mayStart();
+  }
+
+  /** Lets the predecessors that have outlasted their moves make their state machines. */
+  void releaseMachines(BiPredicate<PartitionId, ReplicaId> keepsRunning) {
+    for (Held each : List.copyOf(held.values())) {
+      if (!hasItsTurn(each.partition(), each.replica())) {
+        held.remove(each.partition());
+        if (keepsRunning.test(each.partition(), each.replica())) {
+          each.mayStart().complete(Done.done());
+        }
+      }
+    }
   }
 
   /** Returns the predecessors on this node, by partition. */

@@ -3,8 +3,10 @@ package org.raftactors.cluster.state;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.DeferredStart;
@@ -115,9 +117,20 @@ public final class ReplicaRefs {
       Optional<DeferredStart> start,
       Supplier<Optional<SleepWatch>> sleep,
       ReshapeWatch watch,
-      Optional<Birth> birth) {
+      Optional<Birth> birth,
+      CompletionStage<Done> machineMayStart) {
     return new Lookup(
-        this, self, state, partition, initialRange, initialPartitions, start, sleep, watch, birth);
+        this,
+        self,
+        state,
+        partition,
+        initialRange,
+        initialPartitions,
+        start,
+        sleep,
+        watch,
+        birth,
+        machineMayStart);
   }
 
   private record Lookup(
@@ -130,7 +143,8 @@ public final class ReplicaRefs {
       Optional<DeferredStart> start,
       Supplier<Optional<SleepWatch>> sleep,
       ReshapeWatch watch,
-      Optional<Birth> birth)
+      Optional<Birth> birth,
+      CompletionStage<Done> machineMayStart)
       implements ReplicaLookup {
     @Override
     public Optional<ActorRef<RaftPartition.Command>> find(ReplicaId replica) {

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Application;
@@ -18,6 +21,9 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.ReplicaSample;
 
 /**
  * Replacements for which no other node is free. A failed replica is then replaced on its own node,
@@ -94,6 +100,7 @@ class RenewalsTest {
     correctTheFirstNode();
 
     assertThat(isMoving()).as("the renewal is open").isFalse();
+    awaitAtTheFirstNode(status -> status.appliedIndex() > 0);
   }
 
   @Test
@@ -107,6 +114,31 @@ class RenewalsTest {
     fillTheSecondDisk();
 
     correctTheFirstNode();
+  }
+
+  /** A call could hang, or put a wrong state into the storage that the successor uses. */
+  @Test
+  void predecessor_callsNoCodeOfTheApplication_whileItsSuccessorMayReturn() {
+    start(3);
+    failTheReplicasOfTheFirstNode();
+    Application application = cluster.node(1).application();
+    application.correct();
+    ReplicaId predecessor = replicaOn(1).orElseThrow().replica();
+    awaitAtTheFirstNode(status -> status.learners().contains(status.replica()));
+    PartitionStatus second = replicaOn(2).orElseThrow();
+    Machine follower = cluster.node(second.leader().equals(Optional.of(second.replica())) ? 3 : 2);
+    follower.kill();
+    cluster.pass(3);
+    long turnsBegan = cluster.world.now();
+
+    awaitAtTheFirstNode(status -> status.replica().equals(predecessor));
+    cluster.pass(5);
+
+    assertThat(replicaOn(1).orElseThrow().appliedIndex()).isZero();
+    assertThat(application.hasRestoredSince(turnsBegan)).isFalse();
+    follower.start();
+    awaitAtTheFirstNode(
+        status -> status.appliedIndex() > 0 && !status.voters().contains(predecessor));
   }
 
   @Test
@@ -172,6 +204,19 @@ class RenewalsTest {
     writeAllKeys();
     cluster.pass(5);
     assertThat(cluster.findings("replica-failed")).isNotEmpty();
+  }
+
+  private Optional<PartitionStatus> replicaOn(int node) {
+    return Monitor.get(cluster.node(node).process().system())
+        .replica(new PartitionId(1))
+        .map(ReplicaSample::status);
+  }
+
+  private void awaitAtTheFirstNode(Predicate<PartitionStatus> condition) {
+    assertThat(
+            cluster.world.runUntil(
+                () -> replicaOn(1).filter(condition).isPresent(), Duration.ofMinutes(2)))
+        .isTrue();
   }
 
   private boolean isMoving() {
