@@ -156,6 +156,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                     Optional.of(next.get(0))
                         .filter(each -> each.hash() != 0 && carrier.outbox() == null)
                         .filter(each -> !each.matches(marks.get(0)))
+                        .filter(each -> !refused || each.number() > marks.get(0).number())
                         .map(each -> commands.apply(each.body()))));
   }
 
@@ -164,10 +165,16 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
    *
    * @param mark the target's mark
    * @param next the first letter that the target lacks
+   * @param stalledAt the number of the first letter that the sender holds back, or 0
    */
-  private record Standing(Letter mark, Letter next, boolean heldBack) {
+  private record Standing(Letter mark, Letter next, long stalledAt) {
     boolean needsOperator() {
-      return heldBack || !next.follows(mark);
+      return stalledAt > 0 || !next.follows(mark);
+    }
+
+    /** Tells whether the target is past the stall, as it is after an interrupted drop. */
+    boolean hasPassedTheStall() {
+      return stalledAt > 0 && stalledAt <= mark.number() && next.follows(mark);
     }
 
     boolean isUntouchedIn(Standing later) {
@@ -198,7 +205,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                             new Standing(
                                 marks.isEmpty() ? none : marks.get(0),
                                 next.isEmpty() ? none.unsent() : next.get(0),
-                                stalls.stream().anyMatch(stall -> stall.number() > 0))));
+                                stalls.isEmpty() ? 0 : stalls.get(0).number())));
   }
 
   /** Lets a pair go on with its next letter. Gives false if the pair needs no operator. */
@@ -225,11 +232,12 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
         .thenCompose(
             now -> {
               if (!now.needsOperator()
+                  || now.hasPassedTheStall()
                   || now.next.hash() == 0
                   || now.next.number() != pair.next()) {
                 boolean earlier = now.mark.isDropped() && now.mark.number() == pair.next();
-                return earlier && now.heldBack && now.next.follows(now.mark)
-                    ? resume(now.mark)
+                return now.hasPassedTheStall() && (earlier || pair.next() == now.stalledAt)
+                    ? resume(now.mark).thenApply(done -> earlier)
                     : completedStage(earlier);
               }
               // The target keeps its number, so the operator also decides on the later letters.
