@@ -39,7 +39,6 @@ import org.raftactors.core.MachineCondition;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaSample;
 import org.slf4j.event.Level;
 
 /**
@@ -335,9 +334,8 @@ public final class Hosting {
             .replica(partition)
             // A replica whose state machine hangs would stop voting, but never make way.
             .filter(sample -> sample.vitals().machine() != MachineCondition.STALLED)
-            .map(ReplicaSample::status)
-            .filter(status -> status.replica().equals(hosted.id()))
-            .filter(status -> predecessors.changesTurn(status, interval))
+            .filter(sample -> sample.status().replica().equals(hosted.id()))
+            .filter(sample -> predecessors.changesTurn(sample, interval))
             .isPresent()) {
       monitor.report(
           Level.INFO,

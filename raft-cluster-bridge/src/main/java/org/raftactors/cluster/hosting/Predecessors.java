@@ -19,6 +19,7 @@ import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Move;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.ReplicaSample;
 
 /**
  * Decides which replica runs while a move replaces a replica on its own node. The two replicas
@@ -62,9 +63,10 @@ final class Predecessors {
       return runsPredecessor ? predecessor : successor;
     }
 
-    boolean endsTurn(PartitionStatus status, Duration elapsed) {
+    boolean endsTurn(ReplicaSample sample, Duration elapsed) {
+      PartitionStatus status = sample.status();
       boolean isReadingItsLog =
-          status.state() == PartitionStatus.State.RESTORING && status.term() == 0;
+          status.state() == PartitionStatus.State.RESTORING && !sample.hasLog();
       boolean hasFailedNow = status.state() == PartitionStatus.State.FAILED;
       // A leader is of no use if too few voters can store its entries.
       boolean commits =
@@ -77,7 +79,7 @@ final class Predecessors {
         return hasFailed || (maySuccessorVote && leaderless.compareTo(TURN_OF_PREDECESSOR) >= 0);
       }
       // Only a member gets entries, and a replica that does not run does not know its log.
-      maySuccessorVote = status.state() != PartitionStatus.State.RUNNING || status.lastIndex() > 0;
+      maySuccessorVote = !sample.hasLog() || status.lastIndex() > 0;
       boolean isReplaced = votes(status, successor) && !votes(status, predecessor);
       return !hasFailed && !isReplaced && leaderless.compareTo(TURN_OF_SUCCESSOR) >= 0;
     }
@@ -176,11 +178,12 @@ final class Predecessors {
    *
    * @param elapsed the time since the last call for this partition
    */
-  boolean changesTurn(PartitionStatus status, Duration elapsed) {
+  boolean changesTurn(ReplicaSample sample, Duration elapsed) {
+    PartitionStatus status = sample.status();
     Renewal renewal = renewals.get(status.partition());
     if (renewal == null
         || !renewal.chosen().equals(status.replica())
-        || !renewal.endsTurn(status, elapsed)) {
+        || !renewal.endsTurn(sample, elapsed)) {
       return false;
     }
     renewal.runsPredecessor = !renewal.runsPredecessor;

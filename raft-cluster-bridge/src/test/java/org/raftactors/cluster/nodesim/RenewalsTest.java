@@ -142,6 +142,19 @@ class RenewalsTest {
   }
 
   @Test
+  void predecessor_votes_whileItsSuccessorHangsInTheFactory() {
+    start(3);
+    failTheReplicasOfTheFirstNode();
+    cluster.node(1).application().spoil(new Defect(Symptom.HANGS, "create"::equals, false));
+    assertThat(cluster.world.runUntil(this::isMovingAtTheFirstNode, Duration.ofMinutes(1)))
+        .isTrue();
+    cluster.node(2).kill();
+
+    awaitAtTheFirstNode(
+        status -> status.replica().equals(new ReplicaId(1)) && status.leader().isPresent());
+  }
+
+  @Test
   void successor_keepsRunning_whileItsNodeHearsNoOtherVoter() {
     start(3);
     failTheReplicasOfTheFirstNode();
