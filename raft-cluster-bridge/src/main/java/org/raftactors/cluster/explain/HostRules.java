@@ -234,7 +234,8 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
                   .formatted(Words.all(formation.apart().stream().map(NodeId::value).toList())))
           .remedy(
               "If the application forms the Pekko cluster, check its seed nodes or its discovery."
-                  + " Restart the members of the smaller Pekko cluster, one node at a time.");
+                  + " Restart the members of the smaller Pekko cluster, one node at a time."
+                  + " In a cluster of two nodes, restart either node; writes pause meanwhile.");
     }
     if (!formation.signs().isEmpty()) {
       warning(

@@ -17,6 +17,7 @@ import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.mail.WithOutbox;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Pair;
+import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.operator.Advice;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
@@ -49,7 +50,9 @@ final class Claims {
     refute("states-differ", (claims, finding) -> !claims.site.anyHas(Mark.DIVERGED));
     refute("other-cluster", (claims, finding) -> claims.isTheOnlyCluster());
     refute("node-ignored", (claims, finding) -> claims.isTheOnlyCluster() && claims.isAllWell());
-    refute("two-pekko-clusters", (claims, finding) -> !claims.areGuests() && claims.isAllWell());
+    refute(
+        "two-pekko-clusters",
+        (claims, finding) -> !claims.areGuests() && claims.isAllWell() && !claims.mustStayApart());
     refute("network-cut one-way-cut", (claims, of) -> claims.areConnected(claims.namedIn(of)));
     refuteAt("node-unreachable", Claims::isReached);
     refuteAt("node-starting node-stopped", (claims, at) -> claims.site.serving().contains(at));
@@ -191,6 +194,19 @@ final class Claims {
 
   private boolean areGuests() {
     return sets(asked, "pekko.cluster.roles");
+  }
+
+  /** known-limits.md: neither of two nodes restarts to join the other, because both are needed. */
+  private boolean mustStayApart() {
+    List<SimulatedMembership> all =
+        site.serving().stream()
+            .map(each -> SimulatedMembership.of(each.process().endpoint()))
+            .toList();
+    return view.nodes().size() == 2
+        && all.stream().allMatch(each -> each.members().contains(each.selfMember()))
+        && !all.stream()
+            .allMatch(
+                one -> all.stream().allMatch(other -> one.members().contains(other.selfMember())));
   }
 
   /** The target of an outbox refuses nothing, so only a restore or a recovery stalls its pairs. */
