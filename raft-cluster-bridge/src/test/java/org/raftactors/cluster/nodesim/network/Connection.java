@@ -13,7 +13,8 @@ import org.raftactors.cluster.nodesim.process.World;
 /**
  * The messages from one process to one address, which arrive in order or not at all. During an
  * outage, a connection either drops its messages or keeps them for a while, as the buffers of TCP
- * and of Artery do. Messages that were kept reach whichever process has the address by then.
+ * and of Artery do. Messages that were kept reach whichever process has the address by then, unless
+ * the sender has ended before that process began.
  *
  * <p>Messages wait in the sender's process while the bandwidth is used up, or while the receiver
  * does not read its sockets. The caller bounds that queue.
@@ -143,7 +144,9 @@ final class Connection {
 
   private void pump() {
     Endpoint to = receiver.get();
-    if (to == null || network.isCut(from.machine(), to.machine(), port)) {
+    if (to == null
+        || from.hasEndedBefore(to)
+        || network.isCut(from.machine(), to.machine(), port)) {
       waitOrDrop();
       return;
     }

@@ -55,6 +55,7 @@ public final class Endpoint implements Remoting {
   private final String machine;
   private final UniqueAddress self;
   private final SimulatedLinks links;
+  private final long begunAt;
   private final Map<Address, Connection> connections = new HashMap<>();
   private final Map<String, ActorRef> recipients = new HashMap<>();
   private final Map<Port, Queue<Consumer<Endpoint>>> inboxes = new EnumMap<>(Port.class);
@@ -69,6 +70,7 @@ public final class Endpoint implements Remoting {
 
   private @Nullable ExtendedActorSystem system;
   private @Nullable Serialization serialization;
+  private long endedAt = Long.MAX_VALUE;
   private long frameBytes;
   private int longestQueue;
 
@@ -79,6 +81,8 @@ public final class Endpoint implements Remoting {
     this.machine = machine;
     this.self = new UniqueAddress(address, process.random().nextLong());
     this.links = new SimulatedLinks(this);
+    this.begunAt = world.now();
+    process.onEnd(() -> endedAt = world.now());
   }
 
   /** Names the actor system that has been started with this endpoint. */
@@ -274,6 +278,11 @@ public final class Endpoint implements Remoting {
     if (meant == this) {
       system().eventStream().publish(new ThisActorSystemQuarantinedEvent(self, by));
     }
+  }
+
+  /** Two processes that never existed at the same time have had no connection. */
+  boolean hasEndedBefore(Endpoint other) {
+    return endedAt < other.begunAt;
   }
 
   /** Tells whether this process stands still, and the sockets of a port take no more. */
