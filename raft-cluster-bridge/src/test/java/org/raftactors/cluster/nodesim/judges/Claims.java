@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim.judges;
 
 import com.typesafe.config.Config;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,9 +108,7 @@ final class Claims {
         (claims, finding) -> claims.agreeOn(finding.text().split(" ", -1)[0]));
     refute("preferred-zone-unknown", Claims::hasTheZone);
 
-    PlanClaims.CODES.forEach(
-        code ->
-            refute(code, (claims, of) -> new PlanClaims(claims.site, claims.asked).refutes(of)));
+    PlanClaims.CODES.forEach(code -> refute(code, Claims::fitsNoMap));
   }
 
   private static void refute(String codes, BiPredicate<Claims, Finding> isFalse) {
@@ -167,6 +166,17 @@ final class Claims {
             .filter(way -> way.kind() == Advice.Kind.REPLACE)
             .flatMap(way -> troubles.machine(way.arguments().get(0)).stream())
             .anyMatch(each -> isWell(each) && isAllWell());
+  }
+
+  /** A node whose map lags also passes on what the planner has found in the newest map. */
+  private boolean fitsNoMap(Finding finding) {
+    return new PlanClaims(site, asked).refutes(finding)
+        && site.serving().stream()
+            .filter(each -> each.process().clusterId().equals(view.cluster()))
+            .filter(each -> Troubles.mapOf(each).version() > view.version())
+            .max(Comparator.comparingLong(each -> Troubles.mapOf(each).version()))
+            .map(newest -> new PlanClaims(site, newest).refutes(finding))
+            .orElse(true);
   }
 
   private boolean isRemovable(String name, Advice advice) {
