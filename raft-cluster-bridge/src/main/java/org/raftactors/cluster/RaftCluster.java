@@ -140,6 +140,13 @@ public final class RaftCluster {
    * your own. If the message's number is not above {@link StalledPair#received}, the numbers of the
    * pair stay as they are, so you can decide on each later message, too.
    *
+   * <p>If the target has already passed a refused message, the call only ends the stall. The answer
+   * false is then no ground for a refund, because the message may have been delivered.
+   *
+   * <p>An {@code Outbox} does not remember a drop. If a call for its pair fails, list the pair
+   * again. If {@link StalledPair#next} has grown, the message is dropped, and {@link #redeliver}
+   * lets the pair go on.
+   *
    * @param pair only its partition, its keys and {@link StalledPair#next} count
    * @return true if the message is dropped, and is never applied. False if it is not the next
    *     message of a stalled pair, which can also mean that an earlier call has dropped it. The

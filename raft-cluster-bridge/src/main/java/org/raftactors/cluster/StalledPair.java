@@ -21,8 +21,9 @@ import org.raftactors.PartitionId;
  *     so it may have lost commands even if the numbers look right
  * @param next the message that is delivered next; above {@code sent} if no such message waits
  * @param command that message's command as text, cut at 2,000 characters; empty if there is none,
- *     or the pair belongs to an {@code Outbox}. It is also empty if a drop of that message was
- *     interrupted
+ *     or the pair belongs to an {@code Outbox}. It is also empty if {@code refused} is true and
+ *     {@code next} is not above {@code received}. That message is already dropped or delivered, and
+ *     only the stall is left to end
  */
 public record StalledPair(
     PartitionId partition,
