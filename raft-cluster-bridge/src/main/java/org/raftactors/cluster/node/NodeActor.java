@@ -427,7 +427,11 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
         own != null
             && own.standing() == NodeStanding.GONE
             && own.store().equals(entering.identity().store());
-    return hasLeft && !stopping ? execute(entry().left()) : this;
+    if (stopping) {
+      return this;
+    }
+    // The next start waits for the nodes in the notes, so the notes must not lag.
+    return hasLeft ? execute(entry().left()) : recall(rollbackGuard.flush());
   }
 
   /** A replica that crashes is started again below its actor, which itself should never stop. */

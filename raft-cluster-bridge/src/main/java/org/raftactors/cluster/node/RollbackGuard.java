@@ -257,6 +257,11 @@ final class RollbackGuard {
     memory.follow(newest);
   }
 
+  /** Writes urgent news without waiting for a tick. */
+  List<MemoryOutput> flush() {
+    return memory.flush();
+  }
+
   /** Asks the store, beside the actor, which replicas have a journal in it. */
   void lookForJournals(NodeRecord cluster) {
     Set<StoredReplica> expected = setup.state().isUnused() ? Set.of() : mapped();

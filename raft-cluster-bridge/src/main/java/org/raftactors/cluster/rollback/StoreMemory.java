@@ -248,6 +248,14 @@ public final class StoreMemory {
     return taken();
   }
 
+  /** Has a running node write its urgent news now, or after the write that is under way. */
+  public List<MemoryOutput> flush() {
+    if (writing == null && state == State.RUNNING && urgent) {
+      write(history);
+    }
+    return taken();
+  }
+
   /**
    * The node stops.
    *

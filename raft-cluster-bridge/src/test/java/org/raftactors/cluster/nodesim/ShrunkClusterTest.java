@@ -28,7 +28,7 @@ class ShrunkClusterTest {
     world.close();
   }
 
-  /** With such rare hellos, the removal needs less time than the next write of the notes. */
+  /** With such rare hellos, no tick writes the notes during the removal. */
   @Test
   void lastNode_startsAgain_whenItIsKilledAsTheOtherNodeEnds() {
     Site site = found(2, "5s");
@@ -40,6 +40,24 @@ class ShrunkClusterTest {
     staying.start();
 
     await(() -> site.serving().contains(staying));
+  }
+
+  @Test
+  void onlyHolder_startsAlone_whenItIsKilledJustAfterTheOtherVoterHasGone() {
+    Site site = found(2, "5s");
+    Machine first = site.machines().get(0);
+    world.runFor(Duration.ofSeconds(61));
+    var unused = Calls.send(first, "replicate", cluster -> cluster.replicate(1));
+    await(() -> first.process().state().holders().size() == 1);
+    String id = first.process().state().holders().get(0).value();
+    Machine holder = site.machines().get(first.nodeId().equals(id) ? 0 : 1);
+    await(() -> holder.process().state().holders().size() == 1);
+    world.runFor(Duration.ofMillis(50));
+
+    site.machines().forEach(Machine::kill);
+    holder.start();
+
+    await(() -> site.serving().contains(holder));
   }
 
   @Test
