@@ -99,12 +99,22 @@ public final class Releases {
    * Returns the command that writes the level of a silent node into the map. A node writes its own
    * level, but it may have stopped before it could; no other node could join then. A node also
    * counts as silent if it is heard but fails to write its level, as with a broken disk.
+   *
+   * <p>A leaving node that was never heard gets the level that its leave needs, as a replaced node
+   * does.
    */
   public Optional<SystemCommand> introductionOfSilent(ClusterMap map, Predicate<NodeId> isPresent) {
     return withoutLevel(map)
-        .filter(node -> level(node) > 0 && !willWriteItsLevel(node.id(), isPresent))
+        .filter(
+            node -> {
+              boolean leavesUnheard =
+                  node.standing() == NodeStanding.LEAVING && !wasHeard(node.id());
+              return (level(node) > 0 || leavesUnheard) && !willWriteItsLevel(node.id(), isPresent);
+            })
         .findFirst()
-        .map(node -> node.at(node.host(), node.port(), level(node)))
+        .map(
+            node ->
+                node.at(node.host(), node.port(), Math.max(level(node), ClusterMap.MEMBERS_LEVEL)))
         .map(node -> new SystemCommand.PutNode(map.version(), node));
   }
 

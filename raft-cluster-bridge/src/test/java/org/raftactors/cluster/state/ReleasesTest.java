@@ -16,6 +16,7 @@ import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
 
 /** In a new cluster, n2 has not written its level into the map. */
@@ -75,6 +76,19 @@ class ReleasesTest {
   void nodeThatWasNeverHeard_isNamedWithTheRemedy() {
     assertThat(releases.introductionOfSilent(map, N1::equals)).isEmpty();
     assertThat(releases.missingLevels(map).orElseThrow()).contains("[n2]", "start them");
+  }
+
+  @Test
+  void leavingNode_getsTheLevelForItsLeave_unlessItIsKnownToLackIt() {
+    MappedNode n2 = Objects.requireNonNull(map.node(N2)).as(NodeStanding.LEAVING);
+    ClusterMap leaving =
+        Planner.after(map, new SystemCommand.PutNode(map.version(), n2, Optional.of(1)));
+
+    assertThat(releases.introductionOfSilent(leaving, N1::equals))
+        .contains(
+            new SystemCommand.PutNode(leaving.version(), n2.at("b", 1, ClusterMap.MEMBERS_LEVEL)));
+    hearN2(true);
+    assertThat(releases.introductionOfSilent(leaving, N1::equals)).isEmpty();
   }
 
   @Test
