@@ -216,7 +216,7 @@ final class Consultation {
 
   /**
    * A new node rightly takes the place of a lost voter before it relieves a leaving voter that
-   * works. The leave then needs a further node.
+   * works, or only lacks room. The leave then needs a further node.
    */
   private boolean hasHelped(Way way, Heard before, Heard now) {
     Predicate<NodeId> works =
@@ -224,6 +224,20 @@ final class Consultation {
             site.serving().stream()
                 .filter(each -> Majorities.hasWorkingDisk(site, each))
                 .anyMatch(each -> each.nodeId().equals(node.value()));
+    Predicate<NodeId> isNotLost =
+        node ->
+            site.serving().stream()
+                .filter(each -> !site.marks(each).contains(Site.Mark.BAD_DISK))
+                .filter(each -> !site.marks(each).contains(Site.Mark.LOST_DISK))
+                .anyMatch(each -> each.nodeId().equals(node.value()));
+    return hasReplaced(way, before, now, works) || hasReplaced(way, before, now, isNotLost);
+  }
+
+  /**
+   * Tells whether a new node has replaced a voter that does not work, while the leaving voters
+   * work.
+   */
+  private static boolean hasReplaced(Way way, Heard before, Heard now, Predicate<NodeId> works) {
     Predicate<NodeId> leaves =
         node ->
             Stream.ofNullable(before.map().node(node))
