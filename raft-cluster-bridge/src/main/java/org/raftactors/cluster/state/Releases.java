@@ -105,17 +105,20 @@ public final class Releases {
    */
   public Optional<SystemCommand> introductionOfSilent(ClusterMap map, Predicate<NodeId> isPresent) {
     return withoutLevel(map)
-        .filter(
-            node -> {
-              boolean leavesUnheard =
-                  node.standing() == NodeStanding.LEAVING && !wasHeard(node.id());
-              return (level(node) > 0 || leavesUnheard) && !willWriteItsLevel(node.id(), isPresent);
-            })
+        .filter(node -> level(node) > 0 || holdsUpItsOwnLeave(map, node))
+        .filter(node -> !willWriteItsLevel(node.id(), isPresent))
         .findFirst()
         .map(
             node ->
                 node.at(node.host(), node.port(), Math.max(level(node), ClusterMap.MEMBERS_LEVEL)))
         .map(node -> new SystemCommand.PutNode(map.version(), node));
+  }
+
+  /** While the leave waits for other nodes, too, {@code stay} must find the level as it was. */
+  private boolean holdsUpItsOwnLeave(ClusterMap map, MappedNode node) {
+    return node.standing() == NodeStanding.LEAVING
+        && !wasHeard(node.id())
+        && withoutLevel(map).count() == 1;
   }
 
   private boolean willWriteItsLevel(NodeId node, Predicate<NodeId> isPresent) {

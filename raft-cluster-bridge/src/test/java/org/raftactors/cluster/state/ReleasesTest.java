@@ -81,8 +81,12 @@ class ReleasesTest {
   @Test
   void leavingNode_getsTheLevelForItsLeave_unlessItIsKnownToLackIt() {
     MappedNode n2 = Objects.requireNonNull(map.node(N2)).as(NodeStanding.LEAVING);
-    ClusterMap leaving =
+    ClusterMap withoutLevels =
         Planner.after(map, new SystemCommand.PutNode(map.version(), n2, Optional.of(1)));
+    assertThat(releases.introductionOfSilent(withoutLevels, N1::equals)).isEmpty();
+    MappedNode n1 = Objects.requireNonNull(map.node(N1)).at("a", 1, 1);
+    ClusterMap leaving =
+        Planner.after(withoutLevels, new SystemCommand.PutNode(withoutLevels.version(), n1));
 
     assertThat(releases.introductionOfSilent(leaving, N1::equals))
         .contains(
