@@ -355,7 +355,8 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     rollbackGuard.follow(answer.whereabouts().get());
     setup.state().follow(answer.whereabouts().get());
     hosting.follow();
-    return refuseIf(launch.goOn());
+    Behavior<NodeCommand> next = refuseIf(launch.goOn());
+    return next == this ? recall(rollbackGuard.flush()) : next;
   }
 
   private Behavior<NodeCommand> onTick() {
