@@ -94,7 +94,12 @@ public final class ForeignSnapshot {
    * @throws IOException if it is damaged or cannot be read
    */
   public HostedState hostedState(long keptResultsBytes) throws IOException {
-    return HostedSections.read(frames, keptResultsBytes, ResultMemory.UNSHARED);
+    return hostedState(keptResultsBytes, ResultMemory.UNSHARED);
+  }
+
+  /** Reads the hosted state, and keeps only the results that also fit into a memory. */
+  public HostedState hostedState(long keptResultsBytes, ResultMemory memory) throws IOException {
+    return HostedSections.read(frames, keptResultsBytes, memory);
   }
 
   /**

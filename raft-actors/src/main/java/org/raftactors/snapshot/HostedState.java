@@ -330,6 +330,11 @@ public final class HostedState {
     return kept;
   }
 
+  /** Drops all results of a state that is about to be replaced. */
+  public void dropResults() {
+    table.trimResults(0);
+  }
+
   /** {@return true if this state or its log holds something that release 0.2.0 cannot read} */
   public boolean needsThirdRelease() {
     return table.needsThirdRelease();

@@ -54,6 +54,7 @@ import org.raftactors.core.hosted.ResultList;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.TableBudget;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 import org.slf4j.LoggerFactory;
 
@@ -271,6 +272,46 @@ class HostedEntriesTest {
     } finally {
       restoring.open();
       other.stopAll();
+    }
+  }
+
+  @Test
+  void oldResults_areDropped_beforeAReceivedSnapshotIsRestored() {
+    Gate restoring = new Gate();
+    create(
+        3,
+        "",
+        () ->
+            new Ledger() {
+              @Override
+              public synchronized void restore(SnapshotReader in) throws IOException {
+                Gate.pass(restoring);
+                super.restore(in);
+              }
+            });
+    partition.start(ONE);
+    partition.start(TWO);
+    client.send(new Once(1, ID, 7, HOUR, body("a"))); // Its result has one byte.
+    client.idle();
+    partition.start(THREE);
+    TableBudget tables = TableBudget.get(kit.system());
+    TestPartition.await(() -> tables.keptResultBytes() == 3);
+    partition.stop(THREE);
+    client.idle();
+    long missed = partition.describe(partition.awaitLeader()).lastIndex();
+    for (ReplicaId id : List.of(ONE, TWO)) {
+      while (partition.describe(id).snapshots().baseIndex() < missed) {
+        client.compact(id);
+      }
+    }
+
+    partition.start(THREE);
+    try {
+      restoring.awaitEntered();
+
+      assertThat(tables.keptResultBytes()).isEqualTo(2);
+    } finally {
+      restoring.open();
     }
   }
 

@@ -35,6 +35,7 @@ import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.LaneId;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.Outcome.Kind;
+import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
@@ -120,6 +121,30 @@ class HostedSnapshotsTest {
     apply(state, new Close(NUMBERED.lane()));
 
     assertThat(apply(snapshots.hostedState(write(view)), NUMBERED).kind()).isEqualTo(Kind.LOST);
+  }
+
+  @Test
+  void sourceOfAMerge_keepsOnlyTheResultsThatItsSurvivorMayKeep() throws IOException {
+    ResultMemory exhausted =
+        new ResultMemory() {
+          @Override
+          public long allowance() {
+            return 0;
+          }
+
+          @Override
+          public void hold(long bytes) {
+            throw new AssertionError("the source must not replace the survivor's count");
+          }
+        };
+
+    try (SnapshotStore.Content content = snapshots.content(write(state))) {
+      HostedState source =
+          ForeignSnapshot.open("", content).hostedState(1 << 20, exhausted.forSource());
+
+      assertThat(state.trimResults(ResultMemory.UNSHARED)).isPositive();
+      assertThat(source.trimResults(ResultMemory.UNSHARED)).isZero();
+    }
   }
 
   @Test

@@ -86,6 +86,12 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     return state;
   }
 
+  /** Drops the kept results, because a received snapshot is read into the same allowance. */
+  void installing() {
+    state.dropResults();
+    trimResults();
+  }
+
   /** Takes over the state of a received snapshot, on which the log stands now. */
   void installed(HostedState other, long index) {
     state = other;

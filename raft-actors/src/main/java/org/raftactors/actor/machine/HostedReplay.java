@@ -202,7 +202,8 @@ final class HostedReplay<C, Q, R> {
       seeds.add(Seeding.header(incarnation.blueprint().spec(), entry, split));
     } else if (attachment instanceof Attachment.Absorb absorb) {
       MergeSource source = MergeSource.of(absorb);
-      StagedSource<C, Q, R> staged = StagedSource.hostedOf(incarnation.blueprint(), source);
+      StagedSource<C, Q, R> staged =
+          StagedSource.hostedOf(incarnation.blueprint(), incarnation.tenancy(), source);
       if (staged.hosted() == null) {
         long before = entry.index() - 1;
         finish(

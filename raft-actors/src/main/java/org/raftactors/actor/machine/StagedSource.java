@@ -35,8 +35,9 @@ record StagedSource<C, Q, R>(
 
   /** Reads the hosted state only. Blocks. */
   static <C, Q, R> StagedSource<C, Q, R> hostedOf(
-      ReplicaBlueprint<C, Q, R> survivor, MergeSource source) {
-    return read(survivor, source, (snapshot, hosted) -> new StagedSource<>(null, hosted, ""));
+      ReplicaBlueprint<C, Q, R> survivor, Tenancy tenancy, MergeSource source) {
+    return read(
+        survivor, tenancy, source, (snapshot, hosted) -> new StagedSource<>(null, hosted, ""));
   }
 
   /** Restores all of it into a temporary state machine. Blocks, within a use of the tenancy. */
@@ -44,6 +45,7 @@ record StagedSource<C, Q, R>(
       ReplicaBlueprint<C, Q, R> survivor, Tenancy tenancy, MergeSource source, boolean ownStorage) {
     return read(
         survivor,
+        tenancy,
         source,
         (snapshot, hosted) -> {
           StateMachine<C, Q, R> machine;
@@ -94,7 +96,10 @@ record StagedSource<C, Q, R>(
    * A disk that fails says nothing about the file: the replica starts again, and the node keeps it.
    */
   private static <C, Q, R> StagedSource<C, Q, R> read(
-      ReplicaBlueprint<C, Q, R> survivor, MergeSource source, Reader<C, Q, R> reader) {
+      ReplicaBlueprint<C, Q, R> survivor,
+      Tenancy tenancy,
+      MergeSource source,
+      Reader<C, Q, R> reader) {
     try (SnapshotStore.Content content = survivor.reshapeWatch().openStaged(source).orElse(null)) {
       if (content == null) {
         return lacking(survivor, source, "it is not staged on this node");
@@ -104,7 +109,8 @@ record StagedSource<C, Q, R>(
       if (!source.isIn(header) || !header.clusterId().equals(survivor.spec().clusterId())) {
         return lacking(survivor, source, "the staged snapshot is another one: " + header);
       }
-      return reader.read(snapshot, snapshot.hostedState(survivor.settings().keptResultsBytes()));
+      long kept = survivor.settings().keptResultsBytes();
+      return reader.read(snapshot, snapshot.hostedState(kept, tenancy.resultMemory().forSource()));
     } catch (UnusableSnapshotException e) {
       return lacking(survivor, source, String.valueOf(e.getMessage()));
     } catch (IOException e) {

@@ -542,6 +542,7 @@ public final class StateMachineHost<C, Q, R> {
     behind.writeNow();
     stateMachine = null; // its memory is needed for the other
     lacked = null;
+    hosted.installing();
     reshaper.installing();
     LogPosition to = install.position();
     tasks.when(

@@ -23,4 +23,21 @@ public interface ResultMemory {
 
   /** Tells the other tables of the node how many bytes this table holds now. */
   void hold(long bytes);
+
+  /**
+   * Returns the memory for a table that this table is going to absorb. The merged table keeps no
+   * more than this table's allowance, so further results need not be read.
+   */
+  default ResultMemory forSource() {
+    ResultMemory survivor = this;
+    return new ResultMemory() {
+      @Override
+      public long allowance() {
+        return survivor.allowance();
+      }
+
+      @Override
+      public void hold(long bytes) {} // The survivor reports these results after the merge.
+    };
+  }
 }
