@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +19,9 @@ import org.raftactors.cluster.NodeId;
  * Nothing about partitions depends on it, so it may take its time.
  *
  * <ul>
- *   <li>A node in no cluster joins one that another node says it is in: the leader of partition 1
- *       first, then by node id, the next one if joining takes too long.
+ *   <li>A node in no cluster joins one that another node says it is in. It asks the nodes of the
+ *       largest cluster first, beginning with the leader of partition 1 and then by node id. It
+ *       asks the next node if joining takes too long.
  *   <li>Only where nobody is known to be in one, a node forms it: if it leads partition 1, and has
  *       for a while in one term, so that it has heard what an earlier leader did, and a majority of
  *       the nodes, itself included, says now that they are in none. A node that is cut off does not
@@ -165,13 +165,13 @@ public final class FormationPolicy {
     if (joining != null && now - joiningSince < joinPatience) {
       return STAY;
     }
+    // A node that joins a cluster which has to give way would have to restart again.
+    Comparator<ClusterView> strength = strength(clusters(own));
     List<NodeId> members =
         heard.entrySet().stream()
             .filter(each -> each.getValue().view().standing() == ClusterView.Standing.MEMBER)
-            .sorted(
-                Comparator.comparingLong(
-                    (Map.Entry<NodeId, Heard> each) -> -each.getValue().view().leads()))
             .map(Map.Entry::getKey)
+            .sorted(Comparator.comparing(this::viewOf, strength.reversed()))
             .toList();
     if (!members.isEmpty()) {
       NodeId via = members.get((members.indexOf(joining) + 1) % members.size());
@@ -206,23 +206,28 @@ public final class FormationPolicy {
   /** A node of the cluster that stays, if this node is not in that cluster and is next to go. */
   private Optional<NodeId> givesWayTo(ClusterView own) {
     Map<String, List<ClusterView>> clusters = clusters(own);
-    Function<ClusterView, List<ClusterView>> clusterOf =
-        view -> Objects.requireNonNull(clusters.get(view.incarnation()));
     List<ClusterView> all = members(own);
     ClusterView stays =
-        Collections.max(
-            all,
-            Comparator.comparingLong((ClusterView view) -> clusterOf.apply(view).size())
-                .thenComparingLong(ClusterView::leads)
-                .thenComparing(ClusterView::incarnation));
+        Collections.max(all, strength(clusters).thenComparing(ClusterView::incarnation));
     List<ClusterView> going =
-        all.stream().filter(view -> !clusterOf.apply(stays).contains(view)).toList();
+        all.stream().filter(view -> !clusterOf(stays, clusters).contains(view)).toList();
     boolean isNext =
         going.stream()
             .min(Comparator.comparing(ClusterView::incarnation))
             .filter(own::equals)
             .isPresent();
     return heard.keySet().stream().filter(node -> isNext && viewOf(node).equals(stays)).findAny();
+  }
+
+  /** Orders members by the sizes of their clusters, and then by the terms in which they lead. */
+  private static Comparator<ClusterView> strength(Map<String, List<ClusterView>> clusters) {
+    return Comparator.comparingLong((ClusterView view) -> clusterOf(view, clusters).size())
+        .thenComparingLong(ClusterView::leads);
+  }
+
+  private static List<ClusterView> clusterOf(
+      ClusterView member, Map<String, List<ClusterView>> clusters) {
+    return Objects.requireNonNull(clusters.get(member.incarnation()));
   }
 
   private ClusterView viewOf(NodeId node) {

@@ -97,6 +97,15 @@ class FormationPolicyTest {
   }
 
   @Test
+  void largerCluster_isJoined_althoughTheLeaderIsInTheOtherCluster() {
+    policy.heard(TWO, member("2", 7, "2"), 1);
+    policy.heard(THREE, member("3", 0, "3", "4"), 1);
+    policy.heard(new NodeId("n4"), member("4", 0, "3", "4"), 1);
+
+    assertThat(policy.decide(none("1", 0), 2)).isEqualTo(new Decision.Join(THREE));
+  }
+
+  @Test
   void clusterWithoutTheLeader_givesWay_afterTheGrace() {
     policy.heard(TWO, member("2", 7, "2", "3"), 1);
     assertThat(policy.decide(member("1", 0, "1"), 1)).isEqualTo(STAY);
