@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
@@ -106,6 +107,9 @@ public final class MapChanges {
                     : CompletableFuture.completedStage(step));
   }
 
+  /** A command, and the version of the map for which it was made. */
+  private record Proposal(long version, SystemCommand command) {}
+
   /** One change, with one attempt at a time. */
   private final class Request {
     private final Function<ClusterMap, Optional<SystemCommand>> change;
@@ -113,6 +117,9 @@ public final class MapChanges {
     private final long end;
     private final boolean repeatable;
     private boolean mayBeDone;
+
+    /** The last proposal with an unknown outcome. It can take effect until the map has changed. */
+    private @Nullable Proposal doubtful;
 
     /** True if the last attempt met a full disk. Retries make its leader hand over. */
     private boolean lacksRoom;
@@ -137,10 +144,13 @@ public final class MapChanges {
             mayBeDone ? inDoubt() : new NotChangedException(obstacle()));
       } else if (map.version() < 1) {
         return again();
+      } else if (doubtful != null && doubtful.version() == map.version()) {
+        // The function might now want no change, and its caller would report a false refusal.
+        return propose(doubtful, left);
       }
       return change
           .apply(map)
-          .map(command -> propose(command, left))
+          .map(command -> propose(new Proposal(map.version(), command), left))
           .orElseGet(() -> confirm(map, left));
     }
 
@@ -151,7 +161,8 @@ public final class MapChanges {
       return lacksRoom ? Obstacle.NO_ROOM : Obstacle.NO_LEADER;
     }
 
-    private CompletionStage<SystemAnswer> propose(SystemCommand command, Duration left) {
+    private CompletionStage<SystemAnswer> propose(Proposal proposal, Duration left) {
+      SystemCommand command = proposal.command();
       return client
           .propose(ClusterMap.SYSTEM, SystemMachine.CODECS.command().encode(command), left)
           .thenCompose(
@@ -166,6 +177,7 @@ public final class MapChanges {
                           "the system partition cannot take the change. " + rejected.detail()));
                 }
                 mayBeDone |= outcome instanceof ProposalResult.Unknown;
+                doubtful = outcome instanceof ProposalResult.Unknown ? proposal : doubtful;
                 lacksRoom =
                     outcome instanceof ProposalResult.Rejected<byte[]> refusal
                         && refusal.reason() == RejectReason.NO_SPACE;
