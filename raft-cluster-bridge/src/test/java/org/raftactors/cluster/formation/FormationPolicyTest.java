@@ -97,7 +97,7 @@ class FormationPolicyTest {
   }
 
   @Test
-  void largerCluster_isJoined_althoughTheLeaderIsInTheOtherCluster() {
+  void largerCluster_isJoined_whenTheLeaderIsInTheOtherCluster() {
     policy.heard(TWO, member("2", 7, "2"), 1);
     policy.heard(THREE, member("3", 0, "3", "4"), 1);
     policy.heard(new NodeId("n4"), member("4", 0, "3", "4"), 1);
