@@ -179,9 +179,6 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   /** A view that came after the permit was given back, and waits for another. */
   private @Nullable Taken late;
 
-  /** A late view has come in the end, so the next late view is worth waiting for. */
-  private boolean areViewsSlow;
-
   private BackOff pause;
 
   private SnapshotTaker(
@@ -287,7 +284,6 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
       return this;
     }
     requests.add(request.number());
-    refuseIfHanging();
     if (state == State.PAUSING) { // a request by hand does not wait for the retry
       timers.cancel(Retry.INSTANCE);
       state = State.IDLE;
@@ -331,25 +327,12 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
               + " write their snapshots meanwhile",
           label,
           settings.snapshots().timeout());
-      refuseIfHanging();
     }
     return this;
   }
 
-  /** Lets a backup or the log archive turn to another replica. */
-  private void refuseIfHanging() {
-    if (state == State.VIEWING && permit == null && !areViewsSlow) {
-      requests.answerAll(
-          notTaken(
-              SnapshotResult.Reason.UNAVAILABLE,
-              "its state machine has made no view within raft-actors.partition.snapshot-timeout = "
-                  + settings.snapshots().timeout()));
-    }
-  }
-
   private Behavior<Command> onTaken(Taken taken) {
     if (permit == null) {
-      areViewsSlow = true;
       late = taken;
       begin();
       return this;

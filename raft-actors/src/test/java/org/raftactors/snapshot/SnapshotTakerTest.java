@@ -429,21 +429,6 @@ class SnapshotTakerTest {
   }
 
   @Test
-  void requests_areRefused_whileTheStateMachineHangs() {
-    ActorRef<SnapshotTaker.Command> hanging =
-        taker("raft-actors.partition { snapshot-resend-after = 10ms, snapshot-timeout = 50ms }");
-
-    for (long number = 1; number <= 2; number++) {
-      hanging.tell(new SnapshotTaker.Request(number));
-      isRefused(number, SnapshotResult.Reason.UNAVAILABLE);
-    }
-
-    answer(taken(20));
-    assertThat(savedEvent().snapshot().position().index()).isEqualTo(20);
-    kit.stop(hanging);
-  }
-
-  @Test
   void hungView_isToldApartFromASlowOne() {
     SnapshotWork work = new SnapshotWork(snapshots, Runnable::run, "p7/r1", 2);
     assertThat(work.standsStill()).as("there was nothing to compare with").isFalse();

@@ -17,6 +17,10 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.core.MachineCondition;
+import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.ReplicaSample;
+import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.Snapshots;
@@ -36,6 +40,8 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
    * @param actor takes them
    */
   public record Replica(ReplicaSpec spec, ActorRef<RaftPartition.Command> actor) {}
+
+  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
   private final Supplier<PartitionSettings> settings;
@@ -63,11 +69,45 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
       return CompletableFuture.failedStage(new IOException("its replica does not run"));
     }
     Replica replica = found.get();
-    return DirectAsk.<RaftPartition.Command, SnapshotResult>stage(
-            replica.actor(), TakeSnapshot::upToDate, TimerLimit.cut(within), system)
-        .thenApplyAsync(
-            result -> open(system, settings.get(), replica.spec(), result),
-            SnapshotLimits.get(system).blocking());
+    CompletableFuture<SnapshotResult> answer = new CompletableFuture<>();
+    var unused =
+        DirectAsk.<RaftPartition.Command, SnapshotResult>stage(
+                replica.actor(), TakeSnapshot::upToDate, TimerLimit.cut(within), system)
+            .handleAsync(
+                (result, failure) ->
+                    failure == null
+                        ? answer.complete(result)
+                        : answer.completeExceptionally(failure),
+                Runnable::run);
+    sampleOf(partition)
+        .ifPresent(now -> failIfItHangs(partition, now.status().commitIndex(), answer));
+    return answer.thenApplyAsync(
+        result -> open(system, settings.get(), replica.spec(), result),
+        SnapshotLimits.get(system).blocking());
+  }
+
+  /**
+   * Lets the caller turn to another replica if the state machine stalls before an index. A later
+   * stall may be the making of the view, for which the caller has allowed its time.
+   */
+  private void failIfItHangs(PartitionId partition, long index, CompletableFuture<?> answer) {
+    ReplicaSample sample = sampleOf(partition).orElse(null);
+    if (answer.isDone() || sample == null || sample.status().appliedIndex() >= index) {
+      return;
+    } else if (sample.vitals().machine() == MachineCondition.STALLED) {
+      answer.completeExceptionally(
+          new IOException(
+              "its state machine has not returned from a call for"
+                  + " raft-actors.partition.apply-stall-timeout"));
+    } else {
+      ProcessEnvironment.of(system)
+          .delayed(LOOK_EVERY)
+          .execute(() -> failIfItHangs(partition, index, answer));
+    }
+  }
+
+  private Optional<ReplicaSample> sampleOf(PartitionId partition) {
+    return Monitor.get(system).replica(partition);
   }
 
   /**

@@ -2,6 +2,9 @@ package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +114,29 @@ class BadApplicationsTest {
     assertAllKeysAreWritten();
     cluster.pass(60);
     assertThat(votersOf(P1)).containsExactly(from);
+  }
+
+  @Test
+  @Tag("long")
+  void backup_usesOtherReplicas_whenTheApplicationOfItsNodeHangs() {
+    start(Map.of());
+    spoil(cluster.node(1), Symptom.HANGS, "apply");
+    touchAllKeys();
+    cluster.pass(3);
+    var at = cluster.node(1).process();
+
+    var backup =
+        at.process()
+            .callBlocking(
+                () -> {
+                  try (InputStream in = at.node().backup(Duration.ofHours(1))) {
+                    return in.readAllBytes();
+                  } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                  }
+                });
+
+    assertThat(cluster.answer(backup)).isNotEmpty();
   }
 
   @Test
