@@ -422,6 +422,9 @@ final class ProposalPipeline {
       trialWasTooOld = false;
       waiting.takeIf(proposal -> proposal.halfTime <= now).forEach(old -> rejectUnsent(old, now));
     }
+    if (waitsOnlyForItsLink() && effects.hasChangedWay(leader.target())) {
+      leader.doubt(); // A relay has room even if the leader is dead, so one proposal goes first.
+    }
     while (!waiting.isEmpty() && maySend(now) && mayFollow() && mayUseLink(now)) {
       int most = leader.isSure() ? Math.max(1, load.room(inFlight.size())) : 1;
       send(new ProposalBatch(waiting.takeFirst(most, maxBatchBytes), leader.target()), now);
