@@ -3,7 +3,8 @@ package org.raftactors.cluster;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -13,9 +14,9 @@ final class Endings {
   private Endings() {}
 
   /**
-   * Terminates an actor system, and fails if that takes too long. A system with TLS is left alone
-   * instead, because the shutdown of Pekko's remoting over TLS sometimes never completes. Its
-   * connections no longer work by then.
+   * Terminates an actor system, and fails if that takes too long. A system with TLS loses its
+   * sockets instead, because the shutdown of Pekko's remoting over TLS sometimes never completes.
+   * Its connections no longer work by then.
    */
   static void end(ActorSystem<?> system, Duration within) {
     Config config = system.settings().config();
@@ -24,11 +25,22 @@ final class Endings {
       return;
     }
     system.terminate();
-    system
+    if (!endsSoon(system)) {
+      // The next system may need the port.
+      system
+          .classicSystem()
+          .actorSelection("/system/IO-TCP")
+          .tell(PoisonPill.getInstance(), ActorRef.noSender());
+      var unused = endsSoon(system);
+    }
+  }
+
+  private static boolean endsSoon(ActorSystem<?> system) {
+    return system
         .getWhenTerminated()
-        .thenApply(done -> Done.done())
+        .thenApply(done -> true)
         .toCompletableFuture()
-        .completeOnTimeout(Done.done(), 30, TimeUnit.SECONDS)
+        .completeOnTimeout(false, 15, TimeUnit.SECONDS)
         .join();
   }
 }
