@@ -3,6 +3,7 @@ package org.raftactors.cluster.backup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -80,6 +81,7 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
                         : answer.completeExceptionally(failure),
                 Runnable::run);
     sampleOf(partition)
+        .filter(now -> !now.status().voters().equals(List.of(now.status().replica())))
         .ifPresent(now -> failIfItHangs(partition, now.status().commitIndex(), answer));
     return answer.thenApplyAsync(
         result -> open(system, settings.get(), replica.spec(), result),
@@ -88,7 +90,8 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
 
   /**
    * Lets the caller turn to another replica if the state machine stalls before an index. A later
-   * stall may be the making of the view, for which the caller has allowed its time.
+   * stall may be the making of the view, for which the caller has allowed its time. A partition's
+   * only voter is not watched, since no other replica could help.
    */
   private void failIfItHangs(PartitionId partition, long index, CompletableFuture<?> answer) {
     ReplicaSample sample = sampleOf(partition).orElse(null);

@@ -46,6 +46,7 @@ final class SnapshotSearch {
 
   private final ProcessEnvironment process;
   private final PartitionId partition;
+  private final Duration within;
   private final Duration patience;
   private final Supplier<List<NodeId>> holders;
   private final Function<NodeId, CompletionStage<SnapshotStore.Content>> attempt;
@@ -82,6 +83,7 @@ final class SnapshotSearch {
     this.since = process.nanoTime();
     this.partition = partition;
     this.patience = within.compareTo(PATIENCE) < 0 ? within : PATIENCE;
+    this.within = within;
     this.holders = holders;
     this.attempt = attempt;
     this.cancelled = cancelled;
@@ -122,6 +124,11 @@ final class SnapshotSearch {
     }
     String reason = Restoration.reason(cause);
     problems.put(node, reason);
+    long spent = process.nanoTime() - since;
+    if (!asksAll && spent >= patience.toNanos() && Duration.ofNanos(spent).compareTo(within) < 0) {
+      since = process.nanoTime(); // The best node has used up the time of the other nodes.
+      asksAll = true;
+    }
     if (FullDisk.isNamedIn(reason)) {
       withoutRoom.merge(node, 1, Integer::sum);
       asksAll = true;

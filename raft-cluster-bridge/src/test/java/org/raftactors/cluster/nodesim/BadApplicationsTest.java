@@ -1,23 +1,30 @@
 package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
+import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
@@ -38,6 +45,8 @@ class BadApplicationsTest {
 
   private static final PartitionId P1 = new PartitionId(1);
   private static final PartitionId P2 = new PartitionId(2);
+
+  @TempDir Path scratch;
 
   private SteeredCluster cluster;
   private Applications judge;
@@ -116,27 +125,37 @@ class BadApplicationsTest {
     assertThat(votersOf(P1)).containsExactly(from);
   }
 
-  @Test
+  @ParameterizedTest
   @Tag("long")
-  void backup_usesOtherReplicas_whenTheApplicationOfItsNodeHangs() {
-    start(Map.of());
+  @ValueSource(ints = {10, 70})
+  void backup_usesOtherReplicas_whenTheApplicationOfItsNodeHangs(int stallSeconds) {
+    start(Map.of("raft-actors.partition.apply-stall-timeout", stallSeconds + "s"));
     spoil(cluster.node(1), Symptom.HANGS, "apply");
     touchAllKeys();
     cluster.pass(3);
-    var at = cluster.node(1).process();
 
-    var backup =
-        at.process()
-            .callBlocking(
-                () -> {
-                  try (InputStream in = at.node().backup(Duration.ofHours(1))) {
-                    return in.readAllBytes();
-                  } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                  }
-                });
+    var backup = backUp(cluster.node(1));
+    cluster.pass(stallSeconds);
 
-    assertThat(cluster.answer(backup)).isNotEmpty();
+    assertIsWhole(cluster.answer(backup));
+  }
+
+  @Test
+  @Tag("long")
+  void backup_waitsForALongCall_whenThereIsNoOtherVoter() {
+    start(Map.of());
+    cluster.ask(cluster.node(1), node -> node.cluster().partitions().replicate(P1, 1));
+    cluster.pass(5);
+    Machine slow = cluster.node(Integer.parseInt(votersOf(P1).get(0).value().substring(1)));
+    spoil(slow, Symptom.HANGS, "apply");
+    touchAllKeys();
+    cluster.pass(3);
+
+    var backup = backUp(slow);
+    cluster.pass(90);
+    slow.application().correct();
+
+    assertIsWhole(cluster.answer(backup));
   }
 
   @Test
@@ -200,6 +219,25 @@ class BadApplicationsTest {
         .extracting(Finding::remedy)
         .isNotEmpty()
         .noneMatch(remedy -> remedy.contains("The leader has applied that entry"));
+  }
+
+  private static CompletableFuture<byte[]> backUp(Machine machine) {
+    var at = machine.process();
+    return at.process()
+        .callBlocking(
+            () -> {
+              try (InputStream in = at.node().backup(Duration.ofHours(1))) {
+                return in.readAllBytes();
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            });
+  }
+
+  /** A backup that fails ends with its reason, so reading it throws nothing. */
+  private void assertIsWhole(byte[] backup) {
+    assertThatCode(() -> BackupFile.verify(Files.write(scratch.resolve("backup"), backup)))
+        .doesNotThrowAnyException();
   }
 
   private static void spoil(Machine machine, Symptom symptom, String call) {
