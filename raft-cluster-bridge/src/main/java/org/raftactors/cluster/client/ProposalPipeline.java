@@ -280,7 +280,9 @@ final class ProposalPipeline {
    * @param isHere true if that one is on this node
    */
   void follow(ReplicaId nearest, boolean isHere) {
-    leader.replace(local, nearest);
+    if (inFlight.isEmpty()) { // Otherwise the target must remain the replica that owes the answers.
+      leader.replace(local, nearest);
+    }
     local = nearest;
     here = isHere;
   }

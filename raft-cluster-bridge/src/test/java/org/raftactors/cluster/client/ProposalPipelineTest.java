@@ -60,6 +60,22 @@ class ProposalPipelineTest extends PipelineFixture {
   }
 
   @Test
+  void proposalAtASilentReplica_isGivenUp_whenTheLeaderHasBecomeTheNearest() {
+    pipeline.follow(SECOND, false);
+    AwaitedProposal lost = submit();
+    assertThat(log()).containsExactly("a>r2");
+    pipeline.follow(THIRD, false);
+    pass(1_000);
+
+    pipeline.sawLeader(THIRD, 1, true, now);
+    pass(500);
+
+    assertThat(answer(lost)).isEqualTo(new Unknown<byte[]>(UnknownReason.LEADERSHIP_LOST));
+    submit();
+    assertThat(log()).endsWith("b>r3");
+  }
+
+  @Test
   void firstProposal_goesToTheLocalReplicaAlone() {
     AwaitedProposal first = submit();
     submit();
