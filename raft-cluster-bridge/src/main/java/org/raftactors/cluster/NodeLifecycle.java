@@ -531,6 +531,9 @@ final class NodeLifecycle {
   private synchronized CompletionStage<Done> handOver() {
     if (handOver == null) {
       state.markStopping();
+      if (actor != null && !state.stopped().isDone()) {
+        actor.tell(new NodeCommand.StopBegun());
+      }
       handOver =
           balancing
               .stop()

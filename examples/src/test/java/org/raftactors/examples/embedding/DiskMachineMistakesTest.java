@@ -182,7 +182,8 @@ class DiskMachineMistakesTest {
     NodeId odd = cluster.nodes().get(2);
     cluster.restart(odd);
     cluster.awaitReady();
-    cluster.await(client.propose(key, key)).resultOrThrow();
+    // The announcement of the stop may be lost, and only a write with an id is retried then.
+    cluster.await(client.propose(key, key, RequestId.of("restarted"))).resultOrThrow();
     oddSystem = cluster.system(odd);
 
     var committed = (ProposalResult.Committed<String>) cluster.await(client.propose(ODD, ODD));

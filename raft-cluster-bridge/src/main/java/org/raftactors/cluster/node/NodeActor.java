@@ -175,6 +175,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
         .onMessage(NodeCommand.JoinRequest.class, this::onJoinRequest)
         .onMessage(NodeCommand.Decided.class, step(message -> admissions.decided(message)))
         .onMessage(NodeCommand.JoinAnswer.class, this::onJoinAnswer)
+        .onMessage(NodeCommand.StopBegun.class, step(begun -> announceStop()))
         .onMessage(NodeCommand.Stop.class, stop -> onStop())
         .onMessage(NodeCommand.StopNow.class, stop -> onStopNow())
         .onSignal(Terminated.class, this::onTerminated)
@@ -234,6 +235,16 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       launch.lookAgain();
     }
     return this;
+  }
+
+  /** A stop can end before the next hello or probe, and a write to a stopped node is in doubt. */
+  private void announceStop() {
+    if (hosting.isRunning() && !stopping) {
+      if (condition.tick()) {
+        hellos.sendAll(entry().greeting(), joiner.view());
+      }
+      upkeep.announceStop();
+    }
   }
 
   /** The notes are written first, if they say more than before; but not for long. */

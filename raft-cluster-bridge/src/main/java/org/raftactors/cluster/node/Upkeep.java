@@ -107,6 +107,10 @@ final class Upkeep {
     context.spawn(NameWatch.create(() -> setup.addresses().nodes(setup.state().map())), "names");
   }
 
+  void announceStop() {
+    courier.tell(new MapCourier.AnnounceStop());
+  }
+
   Waker waker() {
     return waker;
   }

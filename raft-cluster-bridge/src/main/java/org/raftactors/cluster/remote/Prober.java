@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The actor of a client without a replica. It probes each node at an interval, which tells who
- * answers and who has a newer map, and then fetches that map. The nodes keep nothing about it.
+ * answers and who has a newer map, and then fetches that map. A node that begins to stop says so
+ * unasked.
  *
  * <p>A replica that refuses a request because of a split or merge makes the actor probe at once.
  * The actor also asks a node to raise the format level when a request needs that, and reports a

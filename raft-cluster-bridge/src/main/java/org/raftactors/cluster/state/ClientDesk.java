@@ -1,6 +1,9 @@
 package org.raftactors.cluster.state;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,12 +18,24 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.monitoring.KeyTraffic;
+import org.raftactors.process.ProcessEnvironment;
 
 /**
- * A node's answers to clients without a replica. It keeps nothing about a client, so clients can
- * come and go. It belongs to the {@link MapCourier}.
+ * A node's answers to clients without a replica. It keeps only the addresses of the latest probes,
+ * so clients can come and go. It belongs to the {@link MapCourier}.
  */
 final class ClientDesk {
+
+  /** Longer than the longest {@code raft-actors.remote.probe-interval}. */
+  private static final long REMEMBERED = Duration.ofSeconds(12).toNanos();
+
+  /** A node accepts no more connections than this. */
+  private static final int MOST_CLIENTS = 2_048;
+
+  /** The time of each client's last probe, the oldest first. */
+  private final Map<ActorRef<MapMessage>, Long> probedAt = new LinkedHashMap<>();
+
+  private final ProcessEnvironment process;
   private final NodeState state;
   private final Addresses addresses;
   private final ActorRef<MapMessage> courier;
@@ -29,6 +44,7 @@ final class ClientDesk {
 
   ClientDesk(
       ActorSystem<?> system, NodeState state, Addresses addresses, ActorRef<MapMessage> courier) {
+    this.process = ProcessEnvironment.of(system);
     this.state = state;
     this.addresses = addresses;
     this.courier = courier;
@@ -37,8 +53,34 @@ final class ClientDesk {
         system.settings().config().getBytes("raft-actors.partition.max-entry-bytes");
   }
 
+  /** Answers a probe. */
+  void introduceTo(ActorRef<MapMessage> client) {
+    client.tell(introduction());
+    probedAt.remove(client);
+    probedAt.put(client, process.nanoTime());
+    forgetOldClients();
+  }
+
+  /** If this node stops, lets its clients turn to other nodes before their next probes. */
+  void announceStop() {
+    forgetOldClients();
+    if (state.isStopping() && !probedAt.isEmpty()) {
+      Introduction unwell = introduction();
+      probedAt.keySet().forEach(client -> client.tell(unwell));
+      probedAt.clear();
+    }
+  }
+
+  private void forgetOldClients() {
+    long now = process.nanoTime();
+    Iterator<Long> times = probedAt.values().iterator();
+    while (times.hasNext() && (now - times.next() > REMEMBERED || probedAt.size() > MOST_CLIENTS)) {
+      times.remove();
+    }
+  }
+
   /** Names the cluster only after the start, since the node's first map may be a guess before. */
-  Introduction introduction() {
+  private Introduction introduction() {
     boolean serves =
         state.started().isDone()
             && !state.started().isCompletedExceptionally()

@@ -6,6 +6,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -21,8 +22,7 @@ import org.raftactors.core.step.StepBound;
 /**
  * Fetches the map for this node's clients while its replica of the system partition lags, and hands
  * the node's own map to other nodes and to clients without a replica. Only committed maps travel.
- * They route requests, and let replicas go on that have run here before. Nothing is durable, and
- * nothing is kept about those who ask.
+ * They route requests, and let replicas go on that have run here before. Nothing is durable.
  */
 public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
 
@@ -43,6 +43,9 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
 
   /** Asks a node for its map, or repeats the last request of a transfer that is under way. */
   public record Fetch(MappedNode from) implements Command {}
+
+  /** Tells the clients without a replica that this node has begun to stop. */
+  public record AnnounceStop() implements Command {}
 
   private final NodeState state;
   private final Addresses addresses;
@@ -76,6 +79,9 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
         .onMessage(Part.class, this::onPart)
         .onMessage(MapMessage.Raise.class, raise -> after(() -> desk.raise(raise)))
         .onMessage(MapMessage.Load.class, load -> after(() -> desk.count(load)))
+        .onMessage(AnnounceStop.class, stop -> after(desk::announceStop))
+        // The end of a quick stop can overtake that message.
+        .onSignal(PostStop.class, stop -> after(desk::announceStop))
         .build();
   }
 
@@ -96,7 +102,7 @@ public final class MapCourier extends AbstractBehavior<MapCourier.Command> {
 
   private Behavior<Command> onRequest(Request request) {
     if (request.cluster().isEmpty()) {
-      request.replyTo().tell(desk.introduction());
+      desk.introduceTo(request.replyTo());
     } else if (request.cluster().equals(state.clusterId())) {
       int from = request.offset();
       long version = from == 0 ? offerAfter(request.version()) : request.version();

@@ -359,6 +359,9 @@ public sealed interface NodeCommand {
   /** The node goes by another map of the cluster. */
   record MapChanged() implements NodeCommand {}
 
+  /** The node begins to hand over its leaderships, and will then stop. */
+  record StopBegun() implements NodeCommand {}
+
   /** Stop the partitions, then this actor. */
   record Stop() implements NodeCommand {}
 }
