@@ -128,7 +128,7 @@ public final class NodeBackup implements BackupSelection {
       Duration within) {
     this.process = ProcessEnvironment.of(system);
     this.cluster = cluster;
-    this.snapshots = new SnapshotFetcher(system, settings, cluster, own, within);
+    this.snapshots = new SnapshotFetcher(system, settings, cluster, own, within, true);
     this.within = within;
     this.confirmed = confirmed;
     this.level = cluster.map().get().level();

@@ -83,7 +83,7 @@ public final class NodeBackups {
   /** Returns the source of the log archive's bases. The node must have started. */
   public SnapshotFetcher fetcher() {
     return new SnapshotFetcher(
-        system, partitionSettings.get().snapshots(), cluster(), own, Duration.ofHours(1));
+        system, partitionSettings.get().snapshots(), cluster(), own, Duration.ofHours(1), false);
   }
 
   private NodeBackup.Cluster cluster() {

@@ -3,7 +3,6 @@ package org.raftactors.cluster.backup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,6 +41,11 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
    */
   public record Replica(ReplicaSpec spec, ActorRef<RaftPartition.Command> actor) {}
 
+  /** Other nodes recognize this reason by its text. */
+  static final String STALLED =
+      "its state machine has not returned from a call for"
+          + " raft-actors.partition.apply-stall-timeout";
+
   private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
@@ -71,6 +75,11 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
     }
     Replica replica = found.get();
     CompletableFuture<SnapshotResult> answer = new CompletableFuture<>();
+    sampleOf(partition)
+        .ifPresent(now -> failIfItHangs(partition, now.status().commitIndex(), answer));
+    if (answer.isDone()) {
+      return CompletableFuture.failedStage(new IOException(STALLED)); // Retries must not queue up.
+    }
     var unused =
         DirectAsk.<RaftPartition.Command, SnapshotResult>stage(
                 replica.actor(), TakeSnapshot::upToDate, TimerLimit.cut(within), system)
@@ -80,9 +89,6 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
                         ? answer.complete(result)
                         : answer.completeExceptionally(failure),
                 Runnable::run);
-    sampleOf(partition)
-        .filter(now -> !now.status().voters().equals(List.of(now.status().replica())))
-        .ifPresent(now -> failIfItHangs(partition, now.status().commitIndex(), answer));
     return answer.thenApplyAsync(
         result -> open(system, settings.get(), replica.spec(), result),
         SnapshotLimits.get(system).blocking());
@@ -90,18 +96,14 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
 
   /**
    * Lets the caller turn to another replica if the state machine stalls before an index. A later
-   * stall may be the making of the view, for which the caller has allowed its time. A partition's
-   * only voter is not watched, since no other replica could help.
+   * stall may be the making of the view, for which the caller has allowed its time.
    */
   private void failIfItHangs(PartitionId partition, long index, CompletableFuture<?> answer) {
     ReplicaSample sample = sampleOf(partition).orElse(null);
     if (answer.isDone() || sample == null || sample.status().appliedIndex() >= index) {
       return;
     } else if (sample.vitals().machine() == MachineCondition.STALLED) {
-      answer.completeExceptionally(
-          new IOException(
-              "its state machine has not returned from a call for"
-                  + " raft-actors.partition.apply-stall-timeout"));
+      answer.completeExceptionally(new IOException(STALLED));
     } else {
       ProcessEnvironment.of(system)
           .delayed(LOOK_EVERY)

@@ -17,13 +17,16 @@ import org.raftactors.snapshot.SnapshotStore;
  * @param settings of the snapshots on this node
  * @param own snapshots of the replicas on this node
  * @param within longest time for writing a snapshot
+ * @param awaitsLongCalls true to allow that time also for a stalled call of an only replica. The
+ *     log archive does not wait, because it has other partitions to serve.
  */
 public record SnapshotFetcher(
     ActorSystem<?> system,
     SnapshotSettings settings,
     NodeBackup.Cluster cluster,
     SnapshotLender.Snapshots own,
-    Duration within) {
+    Duration within,
+    boolean awaitsLongCalls) {
 
   /**
    * Asks the replicas until one gives its snapshot, which the caller closes.
@@ -37,6 +40,7 @@ public record SnapshotFetcher(
             ProcessEnvironment.of(system),
             partition,
             within,
+            awaitsLongCalls,
             () -> cluster.holders(partition),
             node -> take(partition, node, closed),
             () -> closed.getAsBoolean() || inVain.getAsBoolean(),

@@ -47,6 +47,7 @@ final class SnapshotSearch {
   private final ProcessEnvironment process;
   private final PartitionId partition;
   private final Duration within;
+  private final boolean awaitsLongCalls;
   private final Duration patience;
   private final Supplier<List<NodeId>> holders;
   private final Function<NodeId, CompletionStage<SnapshotStore.Content>> attempt;
@@ -66,6 +67,7 @@ final class SnapshotSearch {
    * Does not begin yet.
    *
    * @param within longest time for writing the snapshot
+   * @param awaitsLongCalls true to allow that time also for a stalled call of an only replica
    * @param holders nodes that have a replica now, the best first
    * @param attempt asks one of them
    * @param cancelled true once nobody needs it any more
@@ -75,6 +77,7 @@ final class SnapshotSearch {
       ProcessEnvironment process,
       PartitionId partition,
       Duration within,
+      boolean awaitsLongCalls,
       Supplier<List<NodeId>> holders,
       Function<NodeId, CompletionStage<SnapshotStore.Content>> attempt,
       BooleanSupplier cancelled,
@@ -84,6 +87,7 @@ final class SnapshotSearch {
     this.partition = partition;
     this.patience = within.compareTo(PATIENCE) < 0 ? within : PATIENCE;
     this.within = within;
+    this.awaitsLongCalls = awaitsLongCalls;
     this.holders = holders;
     this.attempt = attempt;
     this.cancelled = cancelled;
@@ -145,11 +149,18 @@ final class SnapshotSearch {
     if (!round.isEmpty() && !cancelled.getAsBoolean()) {
       return next();
     }
-    if (cancelled.getAsBoolean() || process.nanoTime() - since >= patience.toNanos()) {
+    Duration allowed = awaitsLongCalls && isOnlyReplicaStalled() ? within : patience;
+    if (cancelled.getAsBoolean()
+        || Duration.ofNanos(process.nanoTime() - since).compareTo(allowed) >= 0) {
       return CompletableFuture.failedStage(new IOException(problem(), cause));
     }
     return CompletableFuture.completedFuture(partition)
         .thenComposeAsync(again -> next(), process.delayed(PAUSE, executor));
+  }
+
+  private boolean isOnlyReplicaStalled() {
+    List<NodeId> all = holders.get();
+    return all.size() == 1 && problems.getOrDefault(all.get(0), "").contains(OwnSnapshots.STALLED);
   }
 
   private String problem() {

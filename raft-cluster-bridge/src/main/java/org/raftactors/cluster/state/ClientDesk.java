@@ -100,6 +100,7 @@ final class ClientDesk {
         courier,
         releases.gate().reachable(state.map()),
         !NodeRoutes.keepsUp(presence.conditions().disk(presence.self()))
+            || state.isStopping()
             || presence.conditions().isStopping(presence.self()),
         Optional.of(presence.connections().own()),
         Optional.of(guesses(map)).filter(guesses -> !guesses.isEmpty()));

@@ -194,6 +194,7 @@ class BorrowedSnapshotTest {
                 ProcessEnvironment.real(),
                 PARTITION,
                 LONG,
+                true,
                 () -> nodes.keySet().stream().sorted().toList(),
                 node -> borrow(Objects.requireNonNull(nodes.get(node)), new AtomicBoolean()),
                 () -> false,

@@ -24,6 +24,7 @@ class SnapshotSearchTest {
             ProcessEnvironment.real(),
             new PartitionId(1),
             Duration.ofHours(1),
+            true,
             () -> List.of(N1, N2),
             node -> {
               asked.add(node);
