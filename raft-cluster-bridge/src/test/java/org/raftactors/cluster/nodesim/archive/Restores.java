@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachineFactory;
@@ -156,13 +157,14 @@ final class Restores {
     LogArchive.Comparison check =
         archive.compare(
             new LogArchive.Means(this::application, Files.createDirectories(scratch())));
+    StoredTable point = points.kept(history).get(0);
     demand(
-        check.differences().stream().allMatch(this::followsAnOutvotedBase) || isBulky(),
+        check.differences().stream().allMatch(each -> mayFollowAWrongBase(point, each))
+            || isBulky(),
         "check reports " + check);
     if (check.replayed() > 0) {
       world.count("archive: check from base to base");
     }
-    StoredTable point = points.kept(history).get(0);
     byte[] bytes = judge(history, point, restore(archive, point, scratch())).bytes();
     Map<PartitionId, Hosted> replicas = hostedIn(ofReplicas.bytes());
     for (var restored : hostedIn(bytes).entrySet()) {
@@ -173,16 +175,33 @@ final class Restores {
                 ? "archive: digests compared"
                 : "archive: digests and request ids compared");
         demand(
-            theirs.equals(restored.getValue()),
+            theirs.equals(restored.getValue())
+                || mayBeOfAnotherReplica(restored.getKey(), restored.getValue(), theirs),
             point + " restores " + restored + ", but a replica has " + theirs);
       }
     }
   }
 
-  /** known-limits.md: the previous base may come from a replica that was outvoted later. */
-  private boolean followsAnOutvotedBase(String difference) {
+  /** While the replicas differ without a majority, no base can have the writes of all replicas. */
+  private boolean mayBeOfAnotherReplica(PartitionId partition, Hosted ours, Hosted theirs) {
+    var writes =
+        new WriteDigest(ours.writes.origin(), theirs.writes.value(), ours.writes.lastRefused());
+    boolean may =
+        site.part(Applications.class).stillDiffer(partition)
+            && theirs.equals(new Hosted(ours.position, ours.digest, writes, ours.ids));
+    if (may) {
+      world.count("excused: the replicas of a restored partition differ");
+    }
+    return may;
+  }
+
+  /** known-limits.md: a base may come from a replica that was outvoted later, or still differs. */
+  private boolean mayFollowAWrongBase(StoredTable point, String difference) {
+    Applications applications = site.part(Applications.class);
     return difference.contains("the commands have written other values")
-        && site.part(Applications.class).outvoted().stream()
+        && Stream.concat(
+                applications.outvoted().stream(),
+                point.lines().keySet().stream().filter(applications::stillDiffer))
             .anyMatch(partition -> difference.startsWith(partition + " "));
   }
 

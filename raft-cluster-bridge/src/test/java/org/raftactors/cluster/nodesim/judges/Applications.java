@@ -148,6 +148,23 @@ public final class Applications {
     return outvoted;
   }
 
+  /**
+   * Tells whether wrong rows have spread, and some voters of a partition still have such rows while
+   * others have none.
+   */
+  public boolean stillDiffer(PartitionId id) {
+    if (changed == null || !haveWrongRowsSpread()) {
+      return false;
+    }
+    Set<String> voters = new Majorities(site, View.newest(site).orElse(View.NONE)).listedVoters(id);
+    return site.serving().stream()
+            .filter(each -> voters.contains(each.nodeId()))
+            .map(each -> struck(each, each, each).get(id) == Symptom.DIFFERS)
+            .distinct()
+            .count()
+        == 2;
+  }
+
   private void crashed(Machine machine, @Nullable Throwable cause) {
     if (!isAVerdict(cause) || !site.machines().contains(machine)) {
       return;
