@@ -235,7 +235,8 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
           .remedy(
               "If the application forms the Pekko cluster, check its seed nodes or its discovery."
                   + " Restart the members of the smaller Pekko cluster, one node at a time."
-                  + " In a cluster of two nodes, restart either node; writes pause meanwhile.");
+                  + " If both are equally large, choose either. A partition with one or two voters"
+                  + " pauses while a voter restarts.");
     }
     if (!formation.signs().isEmpty()) {
       warning(

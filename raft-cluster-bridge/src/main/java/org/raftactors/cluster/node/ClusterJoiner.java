@@ -202,7 +202,9 @@ final class ClusterJoiner {
     }
   }
 
-  /** Partitions do not need the Pekko cluster, so its repair must not take their majority away. */
+  /**
+   * Partitions do not need the Pekko cluster, so its repair leaves most nodes with voters running.
+   */
   private boolean mayGiveWay(NodeId other) {
     boolean spared = policy.hearsMajorityOf(state.holders());
     if (!spared && !isNeededApart) {
@@ -211,7 +213,8 @@ final class ClusterJoiner {
           .warn(
               "Node {} is in another Pekko cluster than {}, but keeps running, because the other"
                   + " nodes that it hears are no majority. Partitions serve as usual. It restarts"
-                  + " once enough nodes are back; in a cluster of two nodes, restart it yourself",
+                  + " once enough nodes are back. If only one or two nodes hold voters of your"
+                  + " partitions, restart it yourself; its partitions pause meanwhile",
               settings.self(),
               other);
     }

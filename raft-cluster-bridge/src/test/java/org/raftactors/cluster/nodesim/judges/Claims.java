@@ -53,7 +53,11 @@ final class Claims {
     refute("node-ignored", (claims, finding) -> claims.isTheOnlyCluster() && claims.isAllWell());
     refute(
         "two-pekko-clusters",
-        (claims, finding) -> !claims.areGuests() && claims.isAllWell() && !claims.mustStayApart());
+        (claims, finding) ->
+            !claims.areGuests()
+                && claims.isAllWell()
+                && !claims.mustStayApart()
+                && !claims.isNeededApart());
     refute("network-cut one-way-cut", (claims, of) -> claims.areConnected(claims.namedIn(of)));
     refuteAt("node-unreachable", Claims::isReached);
     refuteAt("node-starting node-stopped", (claims, at) -> claims.site.serving().contains(at));
@@ -217,6 +221,32 @@ final class Claims {
         && !all.stream()
             .allMatch(
                 one -> all.stream().allMatch(other -> one.members().contains(other.selfMember())));
+  }
+
+  /** known-limits.md: a node does not give way if at most one other node holds voters. */
+  private boolean isNeededApart() {
+    var holders = view.holders().sure();
+    List<Machine> all = site.serving();
+    Predicate<Machine> holds = each -> holders.contains(each.nodeId());
+    // Of two equal clusters, the cluster with the leader of p1 stays.
+    Comparator<Machine> strength =
+        Comparator.comparingLong(
+                (Machine one) -> all.stream().filter(other -> areTogether(one, other)).count())
+            .thenComparing(each -> holds.test(each));
+    Predicate<Machine> shouldGiveWay =
+        one ->
+            all.stream()
+                .anyMatch(other -> !areTogether(one, other) && strength.compare(other, one) >= 0);
+    return holders.size() <= 2
+        && all.stream().allMatch(each -> areTogether(each, each))
+        && all.stream().anyMatch(holds.and(shouldGiveWay));
+  }
+
+  private static boolean areTogether(Machine one, Machine other) {
+    var first = SimulatedMembership.of(one.process().endpoint());
+    var second = SimulatedMembership.of(other.process().endpoint());
+    return first.members().contains(second.selfMember())
+        && second.members().contains(first.selfMember());
   }
 
   /** The target of an outbox refuses nothing, so only a restore or a recovery stalls its pairs. */
