@@ -467,4 +467,35 @@ final class Majorities {
         .filter(group -> group.contains(machine))
         .anyMatch(group -> isMajority(group, view.joined()) || view.holders().haveMajority(group));
   }
+
+  /** Tells whether a start has a majority only with nodes whose join ended beyond a cut. */
+  boolean needsAJoinBeyondACut(Machine machine) {
+    Maps maps = site.part(Maps.class);
+    if (maps == null || !machine.isUp() || machine.process().isStarted()) {
+      return false;
+    }
+    Set<String> known = new TreeSet<>(view.joined());
+    known.removeIf(
+        node ->
+            !node.equals(machine.nodeId())
+                && maps.firstWithJoined(view.cluster(), node)
+                    .filter(map -> isOutOfReach(map, machine))
+                    .isPresent());
+    return !known.equals(view.joined())
+        && groups.stream()
+            .filter(group -> group.contains(machine))
+            .noneMatch(group -> isMajority(group, known) || view.holders().haveMajority(group));
+  }
+
+  /** The logs on the disks decide, so that lagging notes are not excused. */
+  private boolean isOutOfReach(ClusterMap map, Machine machine) {
+    return site.machines().stream()
+        .filter(each -> each == machine || (runs(each) && !isCut(machine, each)))
+        .allMatch(
+            each ->
+                site.logs().longestLogOn(each, SYSTEM) < map.system().settledIndex()
+                    && !(each.isUp()
+                        && each.process().hasNode()
+                        && each.process().state().newestVersion() >= map.version()));
+  }
 }

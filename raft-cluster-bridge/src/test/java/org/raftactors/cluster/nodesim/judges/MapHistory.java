@@ -1,9 +1,11 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -255,5 +257,12 @@ final class MapHistory {
             partition.replicas().stream()
                 .map(each -> each.id() + "@" + each.node() + " " + each.role())
                 .toList());
+  }
+
+  /** Returns the first map in which a node has finished its join. */
+  Optional<ClusterMap> firstWithJoined(NodeId id) {
+    return versions.values().stream()
+        .filter(map -> map.node(id) != null && map.node(id).standing() != NodeStanding.JOINING)
+        .min(Comparator.comparingLong(ClusterMap::version));
   }
 }

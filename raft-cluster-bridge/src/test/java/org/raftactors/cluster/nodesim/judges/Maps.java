@@ -2,9 +2,11 @@ package org.raftactors.cluster.nodesim.judges;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
@@ -41,6 +43,7 @@ public final class Maps {
     this.changes = new Changes(site);
     site.onNewMachine(
         machine -> machine.device().onDurable(batch -> guarded(() -> durable(machine, batch))));
+    site.addPart(Maps.class, this);
   }
 
   /** The product would catch an exception of the judge, and go on. */
@@ -94,5 +97,9 @@ public final class Maps {
       }
       history.checkReplicasOf(machine, state, old);
     }
+  }
+
+  Optional<ClusterMap> firstWithJoined(String cluster, String node) {
+    return of(cluster).firstWithJoined(new NodeId(node));
   }
 }

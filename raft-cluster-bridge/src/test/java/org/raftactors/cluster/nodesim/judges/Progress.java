@@ -220,6 +220,8 @@ public final class Progress {
       excuse = "no majority of the nodes"; // operating.md, "Later starts"
     } else if (waitsByANewerMap(machine)) {
       excuse = "no majority of the nodes of a newer map"; // the same section
+    } else if (majorities.needsAJoinBeyondACut(machine)) {
+      excuse = "a join has ended beyond a cut"; // known-limits.md, "Starts"
     } else if (majorities.awaitsTheMap(machine)) {
       excuse = "the node awaits the map"; // known-limits.md, "Starts"
     } else if (majorities.awaitsAFounder(machine)) {
