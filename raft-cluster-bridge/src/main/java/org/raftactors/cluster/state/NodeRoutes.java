@@ -91,20 +91,26 @@ public final class NodeRoutes implements Routes {
         .filter(each -> !lacks(each.node(), partition.id()))
         .min(
             Comparator.comparingInt(
-                each -> presence.isSuspected(each.node()) ? 2 : isWell(each) ? 0 : 1))
+                each ->
+                    (presence.isSuspected(each.node()) ? 2 : 0)
+                        + (showsNoTrouble(each.node()) ? 0 : 1)))
         .orElse(partition.replicas().get(0))
         .id();
   }
 
   @Override
   public boolean isWell(MappedReplica replica) {
-    Presence presence = state.presence();
     NodeId node = replica.node();
+    return showsNoTrouble(node) && (node.equals(self) || !state.presence().isSuspected(node));
+  }
+
+  /** Leaves Pekko's suspicion out, which the gossip of one deaf node casts on all nodes. */
+  private boolean showsNoTrouble(NodeId node) {
+    Presence presence = state.presence();
     return presence.isPresent(node)
         && !presence.connections().isMissed(node)
         && keepsUp(presence.conditions().disk(node))
-        && (node.equals(self)
-            || !(presence.isSuspected(node) || presence.conditions().isStopping(node)));
+        && (node.equals(self) || !presence.conditions().isStopping(node));
   }
 
   /** Tells whether a follower on a disk applies new entries soon, which its readers wait for. */
