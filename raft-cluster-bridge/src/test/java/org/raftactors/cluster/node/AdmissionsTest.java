@@ -15,6 +15,7 @@ import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.RecoveredMap;
 import org.raftactors.cluster.system.SystemCommand;
 
 /** The way of a node into the cluster's map. */
@@ -46,6 +47,14 @@ class AdmissionsTest {
                   map.version(), node.at(node.host(), node.port(), ClusterMap.NEWEST_LEVEL)));
     }
     return map;
+  }
+
+  @Test
+  void replacement_waits_whileTheMapLacksTheOldNodesAddress() {
+    ClusterMap map =
+        RecoveredMap.assumed(new NodeRecord("c", 2, Map.of("n1", "s1", "n2", "s2"), ""));
+
+    assertThat(Admissions.next(map, REQUEST)).isEmpty();
   }
 
   @Test
