@@ -59,6 +59,7 @@ final class SnapshotSearch {
   /** Nodes still to be asked before the next pause. */
   private final Deque<NodeId> round = new ArrayDeque<>();
 
+  private final long began;
   private long since;
   private int brokenOff;
   private boolean asksAll;
@@ -67,7 +68,7 @@ final class SnapshotSearch {
    * Does not begin yet.
    *
    * @param within longest time for writing the snapshot
-   * @param awaitsLongCalls true to allow that time also for a stalled call of an only replica
+   * @param awaitsLongCalls true to allow that time also while all replicas have a stalled call
    * @param holders nodes that have a replica now, the best first
    * @param attempt asks one of them
    * @param cancelled true once nobody needs it any more
@@ -83,7 +84,8 @@ final class SnapshotSearch {
       BooleanSupplier cancelled,
       Executor executor) {
     this.process = process;
-    this.since = process.nanoTime();
+    this.began = process.nanoTime();
+    this.since = began;
     this.partition = partition;
     this.patience = within.compareTo(PATIENCE) < 0 ? within : PATIENCE;
     this.within = within;
@@ -128,8 +130,7 @@ final class SnapshotSearch {
     }
     String reason = Restoration.reason(cause);
     problems.put(node, reason);
-    long spent = process.nanoTime() - since;
-    if (!asksAll && spent >= patience.toNanos() && Duration.ofNanos(spent).compareTo(within) < 0) {
+    if (!asksAll && isOver(since, patience) && !isOver(since, within)) {
       since = process.nanoTime(); // The best node has used up the time of the other nodes.
       asksAll = true;
     }
@@ -149,18 +150,26 @@ final class SnapshotSearch {
     if (!round.isEmpty() && !cancelled.getAsBoolean()) {
       return next();
     }
-    Duration allowed = awaitsLongCalls && isOnlyReplicaStalled() ? within : patience;
-    if (cancelled.getAsBoolean()
-        || Duration.ofNanos(process.nanoTime() - since).compareTo(allowed) >= 0) {
+    boolean waits = awaitsLongCalls && areAllStalled();
+    if (waits) {
+      since = process.nanoTime(); // A refusal after the stall gets the whole patience.
+    }
+    if (cancelled.getAsBoolean() || (waits ? isOver(began, within) : isOver(since, patience))) {
       return CompletableFuture.failedStage(new IOException(problem(), cause));
     }
     return CompletableFuture.completedFuture(partition)
         .thenComposeAsync(again -> next(), process.delayed(PAUSE, executor));
   }
 
-  private boolean isOnlyReplicaStalled() {
+  private boolean isOver(long start, Duration allowed) {
+    return Duration.ofNanos(process.nanoTime() - start).compareTo(allowed) >= 0;
+  }
+
+  private boolean areAllStalled() {
     List<NodeId> all = holders.get();
-    return all.size() == 1 && problems.getOrDefault(all.get(0), "").contains(OwnSnapshots.STALLED);
+    return !all.isEmpty()
+        && all.stream()
+            .allMatch(node -> problems.getOrDefault(node, "").contains(OwnSnapshots.STALLED));
   }
 
   private String problem() {
