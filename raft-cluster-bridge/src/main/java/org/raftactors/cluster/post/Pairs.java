@@ -177,14 +177,6 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
       return stalledAt > 0 && stalledAt <= mark.number() && next.follows(mark);
     }
 
-    boolean isUntouchedIn(Standing later) {
-      if (!later.mark.matches(mark)) {
-        throw new IllegalArgumentException(
-            "another call has repaired the pair meanwhile, so the message may have been delivered");
-      }
-      return true;
-    }
-
     /** Tells whether a waiting letter has a number that the target has received before. */
     boolean reusesNumber() {
       return next.hash() != 0 && next.number() <= mark.number();
@@ -242,10 +234,37 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
               }
               // The target keeps its number, so the operator also decides on the later letters.
               return now.reusesNumber()
-                  ? resume(now.next)
-                      .thenCompose(done -> standing(pair))
-                      .thenApply(now::isUntouchedIn)
+                  ? resume(now.next).thenCompose(done -> fence(now.mark, now.next))
                   : move(now.mark, now.next.dropped(), () -> drop(pair));
+            });
+  }
+
+  /**
+   * Alters the target's mark, but not its number, after the sender has deleted a letter. A
+   * redelivery that has seen that letter can then no longer move the mark. The time changes too,
+   * because an outbox derives its hash from the time.
+   */
+  private CompletionStage<Boolean> fence(Letter mark, Letter deleted) {
+    long time = mark.sentAt() == Long.MIN_VALUE ? deleted.sentAt() : mark.sentAt();
+    Letter altered =
+        new Letter(mark.from(), mark.to(), mark.number(), time - 1, 0, mark.hash() + 2);
+    return reset(mark, altered).thenCompose(done -> done ? completedStage(true) : keepOut(deleted));
+  }
+
+  /** Keeps a deleted letter from its target, after another call has changed the target's mark. */
+  private CompletionStage<Boolean> keepOut(Letter deleted) {
+    return ask(Kind.MARKS, List.of(deleted.none()))
+        .thenCompose(
+            marks -> {
+              Letter mark = marks.get(0);
+              if (mark.number() < deleted.number()) { // A redelivery lets the target wait for it.
+                return move(mark, deleted.dropped(), () -> keepOut(deleted));
+              } else if (mark.sentAt() < deleted.sentAt()) { // Another drop has altered the mark.
+                return fence(mark, deleted);
+              }
+              throw new IllegalArgumentException(
+                  "another call has repaired the pair meanwhile, so the message may have been"
+                      + " delivered");
             });
   }
 
@@ -257,9 +276,13 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
       Letter mark, Letter wanted, Supplier<CompletionStage<Boolean>> again) {
     return wanted.matches(mark)
         ? resume(wanted)
-        : carrier
-            .propose(mark.to(), Body.carrying(Kind.RESET, List.of(mark, wanted)))
-            .thenCompose(verdict -> verdict == Post.DONE ? resume(wanted) : again.get());
+        : reset(mark, wanted).thenCompose(done -> done ? resume(wanted) : again.get());
+  }
+
+  private CompletionStage<Boolean> reset(Letter mark, Letter wanted) {
+    return carrier
+        .propose(mark.to(), Body.carrying(Kind.RESET, List.of(mark, wanted)))
+        .thenApply(verdict -> verdict == Post.DONE);
   }
 
   private CompletionStage<Boolean> resume(Letter mark) {

@@ -1,21 +1,38 @@
 package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.PartitionId;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.state.StateDisk;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+import org.raftactors.post.Post;
+import org.raftactors.post.Posts;
 
-/** A drop first moves the target's mark, and then ends the sender's stall. */
+/** A drop has a step at each key of its pair, and a crash or another call can come between. */
 @Tag("long")
 class InterruptedDropTest {
 
@@ -46,6 +63,73 @@ class InterruptedDropTest {
 
     assertThat(drop(interrupted)).isTrue();
     assertThat(stalledPair().next()).isEqualTo(later);
+  }
+
+  /** The drop of a reused number begins at the sender, and a redelivery begins at the target. */
+  @ParameterizedTest
+  @ValueSource(ints = {-4_000, -1_000, -200, -50, 0, 50, 200, 1_000, 4_000})
+  void pair_isRepaired_whenADropAndARedeliveryOverlap(int microsUntilTheDrop) {
+    StalledPair pair = pairWithAReusedNumber();
+    String before = targetAccount();
+
+    var drop = after(microsUntilTheDrop, at -> at.cluster().dropMessage(pair));
+    var redelivery = after(-microsUntilTheDrop, at -> at.cluster().redeliver(pair));
+    cluster.pass(10);
+
+    assertThat(redelivery).isCompleted();
+    List<StalledPair> left = cluster.ask(node, at -> at.cluster().auditPairs());
+    assertThat(left).isEmpty();
+    if (!drop.isCompletedExceptionally() && cluster.answer(drop)) {
+      assertThat(targetAccount()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void reusedNumber_isDroppedByTwoCalls_whileThePairKeepsItsNumbers() {
+    StalledPair pair = pairWithAReusedNumber();
+
+    var other = cluster.send(node, at -> at.cluster().dropMessage(pair));
+
+    assertThat(drop(pair)).isTrue();
+    assertThat(cluster.answer(other)).isTrue();
+    List<StalledPair> left = cluster.ask(node, at -> at.cluster().auditPairs());
+    assertThat(left)
+        .extracting(StalledPair::received, StalledPair::next)
+        .containsExactly(tuple(1L, 2L));
+  }
+
+  /** Gives the target the mark of a message that the sender has lost, as a restore can. */
+  private StalledPair pairWithAReusedNumber() {
+    cluster.start();
+    order(Order.Kind.DEPOSIT, "deposit", 1_000);
+    Letter none = Letter.none(FROM, TO);
+    Body reset =
+        Body.carrying(Packet.Kind.RESET, List.of(none, none.followedBy(0, new byte[1]).mark()));
+    ReplicaId any = new ReplicaId(1);
+    int verdict =
+        cluster.ask(
+            node,
+            at -> {
+              var spec =
+                  new ReplicaSpec(
+                      at.cluster().id().orElseThrow(), new PartitionId(1), any, List.of(any));
+              return Objects.requireNonNull(Posts.get(node.process().system()).carrierOf(spec))
+                  .propose(TO, reset);
+            });
+    assertThat(verdict).isEqualTo(Post.DONE);
+    order(Order.Kind.PAY, "again", 1);
+    return stalledPair();
+  }
+
+  private <T> CompletableFuture<T> after(int micros, Function<RaftNode, CompletionStage<T>> call) {
+    var timer = node.process().process().timer(Math.max(0, micros) * 1_000L);
+    return timer.thenCompose(due -> cluster.send(node, call));
+  }
+
+  private String targetAccount() {
+    return cluster
+        .ask(node, at -> node.process().client().read(TO, TO, ReadLevel.LINEARIZABLE))
+        .resultOrThrow();
   }
 
   /** Kills the node later and later during a drop, until a kill comes between the two steps. */
