@@ -117,7 +117,7 @@ public final class HandOver {
     HandOver handOver = new HandOver(system, within, true);
     for (PartitionStatus leader : leaders(system, state)) {
       PartitionId id = leader.partition();
-      // The leader knows best which voter is furthest, but knows nothing of their disks.
+      // The leader knows best which voter is furthest, but knows nothing of disks and stops.
       boolean chooses =
           leader.asleep()
               || otherVoters(state, id).stream().anyMatch(voter -> !isFit(state, voter.node()));
@@ -272,8 +272,10 @@ public final class HandOver {
   }
 
   private static boolean isFit(NodeState state, NodeId node) {
-    DiskVerdict disk = state.presence().conditions().disk(node);
-    return disk.takesWrites() && !disk.isSlow();
+    Conditions conditions = state.presence().conditions();
+    DiskVerdict disk = conditions.disk(node);
+    boolean stops = conditions.isStopping(node) && state.presence().isPresent(node);
+    return disk.takesWrites() && !disk.isSlow() && !stops;
   }
 
   /** The system partition may use a part of the disk's reserve. */
