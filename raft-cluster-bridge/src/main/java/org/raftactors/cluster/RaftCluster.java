@@ -23,6 +23,7 @@ import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.partitions.ChangeOutcomes;
 import org.raftactors.cluster.partitions.PartitionViews;
 import org.raftactors.cluster.post.NodePost;
+import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.MapChanges;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.status.ClusterReports;
@@ -47,6 +48,7 @@ import org.raftactors.process.ProcessEnvironment;
 public final class RaftCluster {
 
   private final NodeState state;
+  private final Addresses addresses;
   private final NodePlacement placement;
   private final ClusterReports reports;
   private final Supplier<Optional<MapChanges>> changes;
@@ -58,6 +60,7 @@ public final class RaftCluster {
   RaftCluster(
       ProcessEnvironment process,
       NodeState state,
+      Addresses addresses,
       NodePlacement placement,
       ClusterReports reports,
       Supplier<Optional<MapChanges>> changes,
@@ -67,6 +70,7 @@ public final class RaftCluster {
     this.post = post;
     this.process = process;
     this.state = state;
+    this.addresses = addresses;
     this.placement = placement;
     this.reports = reports;
     this.changes = changes;
@@ -537,7 +541,9 @@ public final class RaftCluster {
     return change(
             map -> {
               MappedNode known = map.node(node);
-              return known == null ? Optional.empty() : command.apply(map, known);
+              return known == null
+                  ? Optional.empty()
+                  : command.apply(map, addresses.withAddress(known));
             })
         .thenCompose(
             outcome ->

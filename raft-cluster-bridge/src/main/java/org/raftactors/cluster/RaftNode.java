@@ -195,6 +195,7 @@ public final class RaftNode implements Extension {
         new RaftCluster(
             ProcessEnvironment.of(system),
             state,
+            addresses,
             placement,
             new ClusterReports(system, state, addresses),
             lifecycle::changes,

@@ -314,9 +314,8 @@ final class Upkeep {
       if (node.host().isEmpty()
           && node.standing() != NodeStanding.GONE
           && !node.id().equals(self)) {
-        RosterNode known = setup.addresses().locate(node);
-        if (!known.host().isEmpty()) {
-          MappedNode located = node.at(known.host(), known.port(), node.level());
+        MappedNode located = setup.addresses().withAddress(node);
+        if (!located.host().isEmpty()) {
           return Optional.of(new SystemCommand.PutNode(map.version(), located));
         }
       }

@@ -85,6 +85,19 @@ public final class Addresses {
         .orElseGet(() -> mapped(node));
   }
 
+  /**
+   * Adds the address to a node that has none in the map, if this node knows it. The first map of a
+   * restored or recovered cluster may have no addresses, and refuses a change of a node without
+   * one.
+   */
+  public MappedNode withAddress(MappedNode node) {
+    if (!node.host().isEmpty()) {
+      return node;
+    }
+    RosterNode known = locate(node);
+    return node.at(known.host(), known.port(), node.level());
+  }
+
   /** Returns the address that the settings have for a node. */
   public Optional<RosterNode> configured(MappedNode node) {
     return configured.node(node.id());

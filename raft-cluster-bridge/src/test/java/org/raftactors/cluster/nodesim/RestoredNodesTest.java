@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.ClusterChange;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.judges.Quorums;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
@@ -22,14 +24,8 @@ class RestoredNodesTest {
 
   @Test
   void nodeThatIsLostBeforeItHasToldItsAddress_canBeReplaced() throws IOException {
-    byte[] backup = SampleBackups.AFTER_A_SPLIT;
     try (World world = new World(1)) {
-      Site site = SampleBackups.siteOf(world, 3, Map.of());
-      for (Machine machine : site.machines()) {
-        Restoring.atOnce(machine, backup);
-        machine.start();
-      }
-      world.runUntil(() -> site.serving().size() == 3, PATIENCE);
+      Site site = restored(world);
       Machine lost = site.machines().get(2);
       lost.retire();
       world.runFor(Duration.ofSeconds(5));
@@ -39,5 +35,30 @@ class RestoredNodesTest {
       assertThat(site.serving()).hasSize(3);
       assertThat(Quorums.isMember(site, lost)).isFalse();
     }
+  }
+
+  @Test
+  void lostNode_canLeave_whileTheMapLacksItsAddress() throws IOException {
+    try (World world = new World(1)) {
+      Site site = restored(world);
+      site.machines().get(2).retire();
+      var first = site.machines().get(0).process();
+
+      var leave =
+          CountingCluster.in(first, () -> first.node().cluster().leaveAnyway(new NodeId("n3")));
+
+      assertThat(world.runUntil(leave::isDone, PATIENCE)).isTrue();
+      assertThat(leave.join()).isInstanceOf(ClusterChange.Accepted.class);
+    }
+  }
+
+  private static Site restored(World world) throws IOException {
+    Site site = SampleBackups.siteOf(world, 3, Map.of());
+    for (Machine machine : site.machines()) {
+      Restoring.atOnce(machine, SampleBackups.AFTER_A_SPLIT);
+      machine.start();
+    }
+    world.runUntil(() -> site.serving().size() == 3, PATIENCE);
+    return site;
   }
 }
