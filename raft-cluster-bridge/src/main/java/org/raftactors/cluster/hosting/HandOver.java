@@ -125,7 +125,9 @@ public final class HandOver {
           state,
           id,
           chooses
-              ? successor(state, id, 0, MappedNode::mayLead)
+              ? successor(
+                      state, id, 0, node -> node.mayLead() && isPrompt(state, leader, node.id()))
+                  .or(() -> successor(state, id, 0, MappedNode::mayLead))
                   .or(() -> successor(state, id, 0, any -> !leader.asleep()))
               : Optional.empty());
     }
@@ -269,6 +271,18 @@ public final class HandOver {
             each ->
                 each.role() == ReplicaRole.VOTER && !each.node().equals(state.presence().self()))
         .toList();
+  }
+
+  /** Tells whether a fit node has all committed entries, so that it can take over at once. */
+  private static boolean isPrompt(NodeState state, PartitionStatus leader, NodeId node) {
+    List<ReplicaId> current =
+        leader.peers().stream()
+            .filter(peer -> peer.matchIndex() >= leader.commitIndex())
+            .map(PartitionStatus.Peer::replica)
+            .toList();
+    return isFit(state, node)
+        && otherVoters(state, leader.partition()).stream()
+            .anyMatch(voter -> voter.node().equals(node) && current.contains(voter.id()));
   }
 
   private static boolean isFit(NodeState state, NodeId node) {
