@@ -147,16 +147,17 @@ public final class RaftCluster {
    * <p>If the target has already passed a refused message, the call only ends the stall. The answer
    * false is then no ground for a refund, because the message may have been delivered.
    *
-   * <p>An {@code Outbox} does not remember a drop. If a call for its pair fails, list the pair
-   * again. If {@link StalledPair#next} has grown, the message is dropped, and {@link #redeliver}
-   * lets the pair go on.
+   * <p>The drop of a number that is not above {@code received} is not remembered, and neither is
+   * any drop in an {@code Outbox}. If such a call fails, list the pair again. If {@link
+   * StalledPair#next} has grown and nobody has redelivered, the message is dropped, and {@link
+   * #redeliver} lets the pair go on.
    *
    * @param pair only its partition, its keys and {@link StalledPair#next} count
    * @return true if the message is dropped, and is never applied. False if it is not the next
    *     message of a stalled pair, which can also mean that an earlier call has dropped it. The
-   *     stage fails if a partition does not answer; a retry then finishes the drop. It fails with
-   *     an {@link IllegalArgumentException} if another call has repaired the pair meanwhile, so
-   *     that the message may have been delivered
+   *     stage fails if a partition does not answer; a retry then finishes a remembered drop. It
+   *     fails with an {@link IllegalArgumentException} if another call has repaired the pair
+   *     meanwhile, so that the message may have been delivered
    */
   public CompletionStage<Boolean> dropMessage(StalledPair pair) {
     return post.drop(pair);

@@ -93,6 +93,48 @@ class OutboxAuditTest {
   @Test
   @Tag("long")
   void pairs_areReportedAndRepaired_afterAnUnevenBackup(@TempDir Path scratch) throws IOException {
+    restoreAnUnevenBackup(scratch);
+    run(new Send(A, B, 5)); // It has the number 1 again.
+    PartitionId first = new PartitionId(1);
+    List<StalledPair> pairs = cluster.await(operator().stalledPairs());
+    assertThat(pairs)
+        .containsExactlyInAnyOrder(
+            new StalledPair(first, A, B, false, 1, 0, 2, 1, Optional.empty()),
+            new StalledPair(first, A2, B2, false, 1, 0, 2, 2, Optional.empty()),
+            new StalledPair(new PartitionId(2), B, A, false, 1, 1, 0, 2, Optional.empty()));
+
+    pairs.forEach(pair -> cluster.await(operator().redeliver(pair)));
+    run(new Send(B, A, 7));
+    run(new Send(A2, B2, 3));
+
+    awaitBalance(A, 102, 0);
+    awaitBalance(B, 88, 0);
+    awaitBalance(B2, 106, 0);
+    awaitBalance(A2, 96, 1);
+    eventually(() -> assertThat(findings()).doesNotContain("messages-differ"));
+    assertThat(cluster.await(operator().auditPairs())).isEmpty();
+  }
+
+  @Test
+  @Tag("long")
+  void reusedNumbers_areDroppedInTurn_afterAnUnevenBackup(@TempDir Path scratch)
+      throws IOException {
+    restoreAnUnevenBackup(scratch);
+    List.of(1, 2, 4).forEach(amount -> run(new Send(A, B, amount)));
+
+    for (int number = 1; number <= 2; number++) {
+      var pair =
+          new StalledPair(
+              new PartitionId(1), A, B, false, 3, number - 1L, 2, number, Optional.empty());
+      assertThat(cluster.await(operator().stalledPairs())).contains(pair);
+      assertThat(cluster.await(operator().dropMessage(pair))).isTrue();
+    }
+
+    awaitBalance(B, 94, 0);
+    awaitBalance(A, 93, 3);
+  }
+
+  private void restoreAnUnevenBackup(Path scratch) throws IOException {
     cluster =
         TestCluster.builder(Transfers.APPLICATION)
             .nodes(1)
@@ -110,7 +152,8 @@ class OutboxAuditTest {
             scratch,
             () -> {
               startRelay();
-              run(new Send(A, B, 10));
+              run(new Send(A, B, 4));
+              run(new Send(A, B, 6));
               run(new Send(B, A, 20));
               run(new Send(A2, B2, 2));
               awaitBalance(A, 110, 0);
@@ -124,25 +167,6 @@ class OutboxAuditTest {
     startRelay();
 
     eventually(() -> assertThat(findings()).contains("messages-differ"));
-    run(new Send(A, B, 5)); // It has the number 1 again.
-    PartitionId first = new PartitionId(1);
-    List<StalledPair> pairs = cluster.await(operator().stalledPairs());
-    assertThat(pairs)
-        .containsExactlyInAnyOrder(
-            new StalledPair(first, A, B, false, 1, 0, 1, 1, Optional.empty()),
-            new StalledPair(first, A2, B2, false, 1, 0, 2, 2, Optional.empty()),
-            new StalledPair(new PartitionId(2), B, A, false, 1, 1, 0, 2, Optional.empty()));
-
-    pairs.forEach(pair -> cluster.await(operator().redeliver(pair)));
-    run(new Send(B, A, 7));
-    run(new Send(A2, B2, 3));
-
-    awaitBalance(A, 102, 0);
-    awaitBalance(B, 88, 0);
-    awaitBalance(B2, 106, 0);
-    awaitBalance(A2, 96, 1);
-    eventually(() -> assertThat(findings()).doesNotContain("messages-differ"));
-    assertThat(cluster.await(operator().auditPairs())).isEmpty();
   }
 
   private static final class OutboxOnDisk implements DiskMachine<String, String, String> {

@@ -233,21 +233,27 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                     : completedStage(earlier);
               }
               // The target keeps its number, so the operator also decides on the later letters.
-              return now.reusesNumber()
+              return now.reusesNumber() && !isLastMisfitOfAnOutbox(now)
                   ? resume(now.next).thenCompose(done -> fence(now.mark, now.next))
                   : move(now.mark, now.next.dropped(), () -> drop(pair));
             });
   }
 
+  /** The numbers of an outbox fit again after the drop of the last number that it has reused. */
+  private boolean isLastMisfitOfAnOutbox(Standing now) {
+    return carrier.outbox() != null && now.next.number() == now.mark.number();
+  }
+
   /**
-   * Alters the target's mark, but not its number, after the sender has deleted a letter. A
-   * redelivery that has seen that letter can then no longer move the mark. The time changes too,
-   * because an outbox derives its hash from the time.
+   * Alters the hash of the target's mark after the sender has deleted a letter. A redelivery that
+   * has seen that letter can then no longer move the mark.
    */
   private CompletionStage<Boolean> fence(Letter mark, Letter deleted) {
-    long time = mark.sentAt() == Long.MIN_VALUE ? deleted.sentAt() : mark.sentAt();
-    Letter altered =
-        new Letter(mark.from(), mark.to(), mark.number(), time - 1, 0, mark.hash() + 2);
+    long time = mark.sentAt();
+    if (carrier.outbox() != null) { // An outbox derives the hash from the time.
+      time = (time == Long.MIN_VALUE ? deleted.sentAt() : time) - 1;
+    }
+    Letter altered = new Letter(mark.from(), mark.to(), mark.number(), time, 0, mark.hash() + 2);
     return reset(mark, altered).thenCompose(done -> done ? completedStage(true) : keepOut(deleted));
   }
 
@@ -261,6 +267,8 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                 return move(mark, deleted.dropped(), () -> keepOut(deleted));
               } else if (mark.sentAt() < deleted.sentAt()) { // Another drop has altered the mark.
                 return fence(mark, deleted);
+              } else if (mark.isDropped() && mark.matches(deleted)) {
+                return completedStage(true);
               }
               throw new IllegalArgumentException(
                   "another call has repaired the pair meanwhile, so the message may have been"

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import java.time.Duration;
@@ -79,8 +80,12 @@ class InterruptedDropTest {
     assertThat(redelivery).isCompleted();
     List<StalledPair> left = cluster.ask(node, at -> at.cluster().auditPairs());
     assertThat(left).isEmpty();
-    if (!drop.isCompletedExceptionally() && cluster.answer(drop)) {
-      assertThat(targetAccount()).isEqualTo(before);
+    if (targetAccount().equals(before)) {
+      assertThat(drop).isCompletedWithValue(true);
+    } else if (drop.isCompletedExceptionally()) {
+      assertThatThrownBy(drop::join).hasMessageContaining("may have been delivered");
+    } else {
+      assertThat(drop).isCompletedWithValue(false);
     }
   }
 

@@ -145,7 +145,9 @@ public final class Pair {
     if (!done) {
       drops.merge(number, -1, Integer::sum);
       return;
-    } else if (number > 0 && number == first.received.number()) {
+    } else if (number > 0
+        && number == first.received.number()
+        && first.received.previous() == first.received.hash()) {
       return; // The answer may speak of a drop in the cluster that the first state comes from.
     } else if (!mayStall) {
       fail("has accepted a repair, although it has never had a cause to stall");
