@@ -364,8 +364,12 @@ record RequestStops(Visit visit, Writes writes) {
     return false;
   }
 
-  private static boolean isOf(String key, Committed<String> entry) {
-    return entry.commands().get(0).startsWith(key + " ");
+  /** A client of the storm may still commit a ticket, or retry a write, with the same key. */
+  private boolean isOf(String key, Committed<String> entry) {
+    return entry
+        .commands()
+        .get(0)
+        .matches(key + " " + writes.chronicle().cluster() + Writes.OWN_NUMBER);
   }
 
   private Committed<String> typed(Token token, List<String> commands) {

@@ -24,6 +24,9 @@ record Writes(Visit visit, Chronicle chronicle) {
   /** The other clients of a run stay below this number of entries. */
   private static final int FIRST_ENTRY = 1_000_000;
 
+  /** Matches the number of an entry of the tour. */
+  static final String OWN_NUMBER = "\\d{7}";
+
   /** A command that is used only once. */
   record Write(String key, String entry) {
     String command() {
