@@ -334,13 +334,13 @@ public final class Outbox<M, A> {
    * @param number counts as received; it must be greater than all numbers of both sides
    */
   public void resetReceived(String to, String from, long number) {
-    resetReceived(to, from, number, Long.MIN_VALUE);
+    resetReceived(new Letter(new Pair(from, to), number, Long.MIN_VALUE, Bytes.NONE));
   }
 
-  void resetReceived(String to, String from, long number, long sentAt) {
-    Pair pair = new Pair(from, to);
+  /** The letter must equal no real letter, which would be settled with an empty result. */
+  void resetReceived(Letter unmatched) {
+    Pair pair = unmatched.pair();
     if (isStorable(pair)) {
-      Letter unmatched = new Letter(pair, number, sentAt, Bytes.NONE);
       lastReceived.put(pair.reversed(), new Receipt(unmatched, Bytes.NONE));
     }
   }

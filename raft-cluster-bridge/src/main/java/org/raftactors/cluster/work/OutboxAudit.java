@@ -1,8 +1,10 @@
 package org.raftactors.cluster.work;
 
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.raftactors.ApplyContext;
+import org.raftactors.cluster.work.OutboxFormat.Bytes;
 import org.raftactors.cluster.work.OutboxFormat.Pair;
 import org.raftactors.cluster.work.OutboxFormat.Receipt;
 import org.raftactors.core.post.Letter;
@@ -21,6 +23,10 @@ record OutboxAudit(Outbox<?, ?> outbox) {
 
   /** The hash of a waiting letter in an answer. The hashes of received letters are even. */
   private static final long WAITS = 1;
+
+  /** The body of a repaired mark. It has arbitrary bytes, because a real message can be empty. */
+  private static final Bytes NO_MESSAGE =
+      new Bytes(HexFormat.of().parseHex("ff6c1be0935ad247c8710fa4e93d5b86"));
 
   List<Letter> query(Packet query) {
     List<Letter> asked = query.letters();
@@ -90,7 +96,8 @@ record OutboxAudit(Outbox<?, ?> outbox) {
     if (command.kind() == Packet.Kind.RESET) {
       Letter wanted = letters.get(1);
       if (context.owns(wanted.to()) && markOf(wanted).matches(letters.get(0))) {
-        outbox.resetReceived(wanted.to(), wanted.from(), wanted.number(), wanted.sentAt());
+        outbox.resetReceived(
+            new OutboxFormat.Letter(pairOf(wanted), wanted.number(), wanted.sentAt(), NO_MESSAGE));
         return letters;
       }
     } else if (command.kind() == Packet.Kind.RESUME) {

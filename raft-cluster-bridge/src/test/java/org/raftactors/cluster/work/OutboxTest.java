@@ -23,6 +23,8 @@ import org.raftactors.KeySpace;
 import org.raftactors.PlainCodecs;
 import org.raftactors.SnapshotView;
 import org.raftactors.cluster.work.Outbox.Sent;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
 
 /** The bytes, bounds and repair of an outbox, and the sweeps of its relay, without a cluster. */
 class OutboxTest {
@@ -87,6 +89,22 @@ class OutboxTest {
           .isInstanceOf(IllegalArgumentException.class);
     }
     assertThatThrownBy(() -> restored(new byte[] {2})).hasMessageContaining("version 2");
+  }
+
+  @Test
+  void emptyMessage_isDeletedWithoutSettlement_whenItIsDropped() {
+    outbox.send(NOW, "a", "b", "");
+    OutboxPacket delivery = outbox.query(OutboxPacket.scan()).deliveries().get(0);
+    OutboxAudit audit = new OutboxAudit(outbox);
+    Letter none = Letter.none("a", "b");
+    Letter dropped = audit.query(new Packet(Packet.Kind.NEXT, List.of(none))).get(0).dropped();
+
+    audit.apply(NOW, new Packet(Packet.Kind.RESET, List.of(none, dropped)));
+    assertThat(delivery.settlement(outbox.apply(NOW, delivery))).isEmpty();
+    audit.apply(NOW, new Packet(Packet.Kind.RESUME, List.of(dropped)));
+
+    assertThat(outbox.query(OutboxPacket.scan()).deliveries()).isEmpty();
+    assertThat(received).isEmpty();
   }
 
   @Test
