@@ -57,6 +57,9 @@ final class ArchiveDuties {
   private CompletableFuture<Boolean> check = CompletableFuture.completedFuture(false);
   private long checkedAt;
 
+  /** True if the last check knew no segment. Such a check also succeeds in a wrong store. */
+  private boolean hasOnlyListed;
+
   /** The time of the node's start or of its last warning. */
   private long quietSince;
 
@@ -180,13 +183,15 @@ final class ArchiveDuties {
   private void check(Archive archive) {
     Duration passed = Duration.ofNanos(process.nanoTime() - checkedAt);
     SegmentName newest = watch.newestSegment().orElse(null);
+    boolean canCheckMore = hasOnlyListed && newest != null;
     if (!check.isDone()) {
       if (passed.compareTo(CHECK_PATIENCE) > 0) {
         watch.checked("the store " + store + " does not answer");
       }
     } else if ((newest != null || watch.hasHeardOfAnObstacle())
-        && passed.compareTo(check.join() ? CHECK_EVERY : CHECK_AGAIN) >= 0) {
+        && passed.compareTo(check.join() && !canCheckMore ? CHECK_EVERY : CHECK_AGAIN) >= 0) {
       checkedAt = process.nanoTime();
+      hasOnlyListed = newest == null;
       check =
           CompletableFuture.supplyAsync(() -> canRead(archive, newest), threads)
               .exceptionally(error -> false);

@@ -27,6 +27,7 @@ import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.archive.LogArchive;
+import org.raftactors.cluster.archive.MemoryStore;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -302,6 +303,30 @@ class LogArchiveScenariosTest {
       archived.cluster.start().pass(40);
 
       assertThat(archived.alarms()).anyMatch(text -> text.startsWith("log-archive-unreadable"));
+    }
+  }
+
+  @Test
+  void nodeWithAnotherStore_isReportedSoon_afterTheFirstSegment() {
+    try (var archived = new ArchivedCluster(scratch, Map.of())) {
+      archived.store.isAway = true;
+      ApplicationCluster cluster = archived.cluster.start();
+      Machine other =
+          cluster.site.serving().stream()
+              .filter(each -> !each.equals(archived.archiver()))
+              .findFirst()
+              .orElseThrow();
+      other.useArchive(new MemoryStore());
+      cluster.restart(other, 2);
+      cluster.pass(20);
+
+      archived.store.isAway = false;
+      cluster.pass(60);
+
+      assertThat(archived.alarms())
+          .singleElement()
+          .asString()
+          .contains(other.nodeId() + " cannot read");
     }
   }
 
