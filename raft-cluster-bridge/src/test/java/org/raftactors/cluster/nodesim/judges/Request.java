@@ -77,7 +77,11 @@ record Request(String what) {
                   && named(before).filter(each -> !isBeingRemoved(each)).isPresent());
       case "split", "merge" -> beginsItsPlan(before, after);
       // A move of the operator comes after a hold, which keeps balancing from making that move.
-      case "move" -> isHeld(before) && beginsItsPlan(before, after);
+      // A lowered factor also makes a replica leave, but gives the target no new replica.
+      case "move" ->
+          isHeld(before)
+              && partition(before).filter(each -> on(each, 5) == null).isPresent()
+              && beginsItsPlan(before, after);
       case "cancel" -> !isCancelled(before) && isCancelled(after);
       default -> false;
     };
