@@ -233,6 +233,7 @@ final class Run {
     clusters.checkLinearizability();
     texts.check();
     if (usesWholeApi) {
+      site.part(Maps.class).awaitAnswers();
       Tour.make(site, clusters.current().chronicle());
     }
     world.runFor(Duration.ZERO);

@@ -31,6 +31,8 @@ final class Changes {
   /** A node takes the changed map in before it answers, unless the request's time is over. */
   private static final Duration IN_TIME = Duration.ofSeconds(20);
 
+  private static final Duration LONGEST_CALL = Duration.ofSeconds(30);
+
   private static final class Call {
     final Request request;
     final NodeProcess at;
@@ -90,6 +92,19 @@ final class Changes {
     if (mapsOf(cluster).putIfAbsent(map.version(), map) == null) {
       calls.stream().filter(Call::isRefused).forEach(this::demandNoEffect);
     }
+  }
+
+  /** Runs the world until the running nodes have answered all recent calls. */
+  void awaitAnswers() {
+    while (hasOpenCalls()) {
+      world.runFor(Duration.ofMillis(200));
+    }
+  }
+
+  private boolean hasOpenCalls() {
+    return calls.stream()
+        .filter(call -> call.answer == null && world.now() - call.sentAt < LONGEST_CALL.toNanos())
+        .anyMatch(call -> site.machines().stream().anyMatch(each -> each.process() == call.at));
   }
 
   private void sent(Machine machine, String what, CompletableFuture<?> answer) {

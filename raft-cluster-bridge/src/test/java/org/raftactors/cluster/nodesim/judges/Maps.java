@@ -46,6 +46,11 @@ public final class Maps {
     site.addPart(Maps.class, this);
   }
 
+  /** Waits for the operator's open calls, so that no later change is taken for their effect. */
+  public void awaitAnswers() {
+    changes.awaitAnswers();
+  }
+
   /** The product would catch an exception of the judge, and go on. */
   private void guarded(Runnable check) {
     try {
