@@ -127,12 +127,15 @@ public final class FormationPolicy {
    * @param holders the nodes that hold replicas
    */
   public boolean hearsMajorityOf(Collection<NodeId> holders) {
-    long others =
-        holders.stream()
-            .map(heard::get)
-            .filter(each -> each != null && each.view().standing() != ClusterView.Standing.LEFT)
-            .count();
-    return others >= majority.getAsInt();
+    return countStaying(holders) >= majority.getAsInt();
+  }
+
+  /** Counts the other nodes among the given nodes that are heard, and are not about to end. */
+  public long countStaying(Collection<NodeId> nodes) {
+    return nodes.stream()
+        .map(heard::get)
+        .filter(each -> each != null && each.view().standing() != ClusterView.Standing.LEFT)
+        .count();
   }
 
   /**

@@ -30,7 +30,9 @@ import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.Role;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
@@ -206,7 +208,7 @@ final class ClusterJoiner {
    * Partitions do not need the Pekko cluster, so its repair leaves most nodes with voters running.
    */
   private boolean mayGiveWay(NodeId other) {
-    boolean spared = policy.hearsMajorityOf(state.holders());
+    boolean spared = policy.hearsMajorityOf(state.holders()) && !isNeededForTheMap();
     if (!spared && !isNeededApart) {
       context
           .getLog()
@@ -220,6 +222,16 @@ final class ClusterJoiner {
     }
     isNeededApart = !spared;
     return spared;
+  }
+
+  /** A node without voters of other partitions may still be a voter of the system partition. */
+  private boolean isNeededForTheMap() {
+    List<NodeId> voters =
+        state.map().system().replicas().stream()
+            .filter(replica -> replica.role() == ReplicaRole.VOTER)
+            .map(MappedReplica::node)
+            .toList();
+    return voters.contains(settings.self()) && 2 * policy.countStaying(voters) <= voters.size();
   }
 
   /** Tells whether nobody is at an address but a node that has left for good. */
