@@ -57,6 +57,9 @@ final class FlowRun {
 
   /** Starts the stream, in a task of its process. */
   void start(RaftClient<String, String, String> client) {
+    if (hasIds) {
+      calls.world.count("flow: begins with ids"); // It raises the level even without an outcome.
+    }
     RaftFlow<String, String> flow =
         RaftFlow.of(client).withMaxInFlight(plan.maxInFlight).withDeadline(plan.deadline);
     var proposing =
