@@ -63,6 +63,10 @@ final class PlanAttempt {
     this.stepSince = now;
   }
 
+  long age(long now) {
+    return now - begunAt;
+  }
+
   /** Notes a question to a node. Returns false if the last one is still open. */
   boolean ask(NodeId node) {
     if (!readersBehind.containsKey(node)) {

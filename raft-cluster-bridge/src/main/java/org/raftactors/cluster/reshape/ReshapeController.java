@@ -93,6 +93,9 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   /** The plans of these attempts, as they were seen last. */
   private final Map<Long, Plan> seen = new HashMap<>();
 
+  /** The nanoseconds of this node's earlier attempts, so that elections keep no plan open. */
+  private final Map<Long, Long> spent = new HashMap<>();
+
   private int questions;
 
   private ReshapeController(
@@ -147,6 +150,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
     ClusterMap map = state.map();
     map.ended().stream().filter(plan -> attempts.containsKey(plan.id())).forEach(this::report);
     attempts.keySet().removeIf(id -> map.plan(id).isEmpty());
+    spent.keySet().removeIf(id -> map.plan(id).isEmpty());
     seen.keySet().retainAll(attempts.keySet());
     if (!map.plans().isEmpty()) {
       timers.startSingleTimer(Signal.LOOK, PAUSE);
@@ -169,9 +173,12 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
 
   private Behavior<Event> onLeads() {
     for (Plan plan : state.map().plans()) {
+      // Other plans begin anew, because they must hear of their readers before they are overdue.
+      boolean canBeGivenUp = plan.phase() == Plan.Phase.PLANNED && plan.kind() != Plan.Kind.REMOVAL;
+      long earlier = canBeGivenUp ? spent.getOrDefault(plan.id(), 0L) : 0;
       attempts.computeIfAbsent(
           plan.id(),
-          id -> new PlanAttempt(process.nanoTime(), settings.reshape().waitForReaders()));
+          id -> new PlanAttempt(process.nanoTime() - earlier, settings.reshape().waitForReaders()));
       if (!plan.equals(seen.put(plan.id(), plan))) {
         report(plan);
         decide(plan.id());
@@ -182,6 +189,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   }
 
   private Behavior<Event> onFollows() {
+    attempts.forEach((id, attempt) -> spent.put(id, attempt.age(process.nanoTime())));
     attempts.clear();
     seen.clear();
     return this;
