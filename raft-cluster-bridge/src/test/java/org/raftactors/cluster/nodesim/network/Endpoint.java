@@ -295,6 +295,7 @@ public final class Endpoint implements Remoting {
     unreadBytes.merge(port, (long) bytes, Long::sum);
     Queue<Consumer<Endpoint>> inbox = inboxes.computeIfAbsent(port, each -> new ArrayDeque<>());
     inbox.add(delivery);
+    process.receives();
     if (inbox.size() == 1) {
       process.execute(
           () -> {

@@ -164,6 +164,13 @@ public final class SimulatedProcess extends ProcessEnvironment implements Execut
     paused = true;
   }
 
+  /** Notes that a message has arrived. The work for the backlog of a pause is no spin. */
+  public void receives() {
+    if (paused) {
+      spins.allowATask();
+    }
+  }
+
   public void resume() {
     if (alive && paused) {
       stops.put(stops.lastKey(), world.now());

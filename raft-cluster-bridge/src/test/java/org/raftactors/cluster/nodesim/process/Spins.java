@@ -15,10 +15,16 @@ final class Spins {
   private final String process;
   private long windowBegan;
   private int tasks;
+  private int backlog;
 
   Spins(World world, String process) {
     this.world = world;
     this.process = process;
+  }
+
+  /** Allows one further task after a pause, for a message that has arrived during that pause. */
+  void allowATask() {
+    backlog++;
   }
 
   void runs(Runnable task) {
@@ -26,6 +32,8 @@ final class Spins {
       windowBegan = world.now();
       tasks = 0;
     }
+    tasks -= backlog;
+    backlog = 0;
     if (++tasks == MOST_TASKS) {
       world.fail(
           "spins",
