@@ -173,7 +173,8 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
 
   private Behavior<Event> onLeads() {
     for (Plan plan : state.map().plans()) {
-      // Other plans begin anew, because they must hear of their readers before they are overdue.
+      // A removal or a decided merge counts its time anew. If it were overdue at once, it would
+      // delete a log before any node has reported the readers of that log.
       boolean canBeGivenUp = plan.phase() == Plan.Phase.PLANNED && plan.kind() != Plan.Kind.REMOVAL;
       long earlier = canBeGivenUp ? spent.getOrDefault(plan.id(), 0L) : 0;
       attempts.computeIfAbsent(

@@ -77,6 +77,13 @@ final class ArchivedCluster implements AutoCloseable {
         .orElseThrow();
   }
 
+  Machine otherThanTheArchiver() {
+    return cluster.site.serving().stream()
+        .filter(each -> !each.equals(archiver()))
+        .findFirst()
+        .orElseThrow();
+  }
+
   /** Returns the findings about the archive, each with its code and its text. */
   List<String> alarms() {
     return cluster.ask(node -> node.cluster().explain()).findings().stream()

@@ -311,11 +311,7 @@ class LogArchiveScenariosTest {
     try (var archived = new ArchivedCluster(scratch, Map.of())) {
       archived.store.isAway = true;
       ApplicationCluster cluster = archived.cluster.start();
-      Machine other =
-          cluster.site.serving().stream()
-              .filter(each -> !each.equals(archived.archiver()))
-              .findFirst()
-              .orElseThrow();
+      Machine other = archived.otherThanTheArchiver();
       other.useArchive(new MemoryStore());
       cluster.restart(other, 2);
       cluster.pass(20);
@@ -334,11 +330,7 @@ class LogArchiveScenariosTest {
   void rounds_wakeNoPartitionAndNameANodeWithoutSettings() {
     try (var archived = new ArchivedCluster(scratch, Map.of())) {
       ApplicationCluster cluster = archived.cluster.start();
-      Machine other =
-          cluster.site.serving().stream()
-              .filter(each -> !each.equals(archived.archiver()))
-              .findFirst()
-              .orElseThrow();
+      Machine other = archived.otherThanTheArchiver();
       other.settings().put(SETTINGS + "directory", "");
       cluster.restart(other, 2);
       archived.write("a");
