@@ -2,6 +2,7 @@ package org.raftactors.cluster.nodesim.judges;
 
 import com.typesafe.config.Config;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.mail.WithOutbox;
 import org.raftactors.cluster.nodesim.money.Bank;
@@ -142,7 +144,13 @@ final class Claims {
   private final Majorities majorities;
   private final Troubles troubles;
 
-  Claims(Site site, Machine asked) {
+  /** The processes that may have answered the asked node. Some may have ended since. */
+  private final Map<NodeProcess, Machine> witnesses;
+
+  /** Takes the result that {@link #witnessesIn} had when the node was asked. */
+  Claims(Site site, Machine asked, Map<NodeProcess, Machine> atTheQuestion) {
+    this.witnesses = witnessesIn(site);
+    witnesses.putAll(atTheQuestion);
     this.site = site;
     this.asked = asked;
     this.view = Majorities.View.of(asked);
@@ -263,10 +271,17 @@ final class Claims {
     return machine.settings().keySet().stream().anyMatch(each -> each.startsWith(path));
   }
 
-  /** Returns the machines that can answer a question, although they may not have started. */
+  /** Returns the processes that can answer a question, although they may not have started. */
+  static Map<NodeProcess, Machine> witnessesIn(Site site) {
+    Map<NodeProcess, Machine> witnesses = new LinkedHashMap<>();
+    site.machines().stream()
+        .filter(each -> each.process() != null && each.process().hasNode())
+        .forEach(each -> witnesses.put(each.process(), each));
+    return witnesses;
+  }
+
   private Stream<Machine> running() {
-    return site.machines().stream()
-        .filter(each -> each.process() != null && each.process().hasNode());
+    return witnessesIn(site).values().stream();
   }
 
   private static Config configOf(Machine running) {
@@ -285,7 +300,11 @@ final class Claims {
   }
 
   private boolean agreeOn(String path) {
-    return running().map(each -> configOf(each).getValue(path).unwrapped()).distinct().count() < 2;
+    return witnesses.keySet().stream()
+            .map(each -> each.system().settings().config().getValue(path).unwrapped())
+            .distinct()
+            .count()
+        < 2;
   }
 
   private boolean hasTheZone(Finding finding) {
@@ -295,14 +314,15 @@ final class Claims {
   }
 
   private boolean hasTheTimeOfAll(Machine machine) {
-    return running()
+    return witnesses.values().stream()
         .allMatch(
             each -> Math.abs(each.clock().millis() - machine.clock().millis()) < SAME_TIME_MILLIS);
   }
 
   private boolean knowsAsMuchAsAll(Machine machine) {
     return machine != asked
-        || running().allMatch(each -> Troubles.mapOf(each).version() <= view.version());
+        || witnesses.keySet().stream()
+            .allMatch(each -> each.state().map().version() <= view.version());
   }
 
   /** The figure describes the first partition, which cannot have had more terms than its last. */

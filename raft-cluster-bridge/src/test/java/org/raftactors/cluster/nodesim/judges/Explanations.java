@@ -102,6 +102,7 @@ public final class Explanations {
   }
 
   private List<Finding> falseFindings(Machine at) {
+    Map<NodeProcess, Machine> witnesses = Claims.witnessesIn(site);
     List<Finding> findings =
         ask(at, RaftCluster::explain).map(Explanation::findings).orElse(List.of());
     for (Finding finding : findings) {
@@ -112,7 +113,7 @@ public final class Explanations {
       world.count("finding " + finding.code());
     }
     return site.serving().contains(at) && !findings.isEmpty()
-        ? findings.stream().filter(new Claims(site, at)::refutes).toList()
+        ? findings.stream().filter(new Claims(site, at, witnesses)::refutes).toList()
         : List.of();
   }
 
