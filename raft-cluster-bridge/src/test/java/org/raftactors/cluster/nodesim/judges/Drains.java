@@ -78,9 +78,16 @@ record Drains(Site site, Predicate<Way> preferred) {
 
   private List<PartitionId> due(Machine machine) {
     return led(machine).stream()
-        .filter(each -> !each.isBusy() && hasASuccessor(machine, each))
+        .filter(each -> !each.isBusy() && !hasANewerPlan(machine, each.id()))
+        .filter(each -> hasASuccessor(machine, each))
         .map(MappedPartition::id)
         .toList();
+  }
+
+  /** A node whose own map lags chooses its successors from a map that another node has lent it. */
+  private static boolean hasANewerPlan(Machine machine, PartitionId id) {
+    MappedPartition newest = machine.process().state().routingMap().partition(id);
+    return newest != null && newest.isBusy();
   }
 
   private boolean hasASuccessor(Machine leader, MappedPartition partition) {
