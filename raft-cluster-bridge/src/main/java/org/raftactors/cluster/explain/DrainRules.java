@@ -33,6 +33,7 @@ record DrainRules(Survey survey, Explanation.Node node, List<Group> groups, Find
     Group first = kept.get(0);
     List<String> causes =
         others(first).stream().flatMap(each -> obstacle(first, each).stream()).toList();
+    String staying = first.mapped().move().isPresent() ? " that its open move keeps" : "";
     findings
         .warning(
             Code.NODE_DRAINED,
@@ -40,7 +41,9 @@ record DrainRules(Survey survey, Explanation.Node node, List<Group> groups, Find
                 .formatted(
                     node.id(),
                     Words.some(kept.stream().map(Group::id).toList()),
-                    causes.isEmpty() ? first.id() + " has no other voter" : Words.all(causes)))
+                    causes.isEmpty()
+                        ? first.id() + " has no other voter" + staying
+                        : Words.all(causes)))
         .at(node.id())
         .remedy(waysOut(first) + " " + undrain);
   }

@@ -142,4 +142,15 @@ class StuckPlansTest {
 
     assertThat(warning("node-drained")).contains("cannot give away p1:", "replication factor");
   }
+
+  @Test
+  void drain_namesTheMove_whenItTakesTheOtherVoterAway() {
+    ReplicaId other = new ReplicaId(2);
+    apply(new SystemCommand.Settled(0, P1, 9, List.of(new ReplicaId(1), other), List.of(), 3));
+    apply(new SystemCommand.Assign(0, P1, Optional.empty(), Optional.of(other)));
+    apply(new SystemCommand.PutNode(0, node("n1").leading(false)));
+
+    assertThat(scene.explain(Optional.empty()).findings())
+        .anyMatch(each -> each.text().contains("p1 has no other voter that its open move keeps"));
+  }
 }
