@@ -23,13 +23,15 @@ import org.raftactors.cluster.system.Whereabouts;
  *
  * @param awaited the nodes that are given some time, even when a majority has answered
  * @param groups each without the asking node, which counts in all of them
+ * @param inMoves the nodes that may hold a voter in an open move. Such a node joins each group when
+ *     it answers, so it neither raises nor lowers the least number of answers
  */
-record Quorums(List<String> awaited, List<List<String>> groups) {
+record Quorums(List<String> awaited, List<List<String>> groups, List<String> inMoves) {
 
   /** Returns the quorums of a cluster that has only its initial nodes. */
   static Quorums of(String own, List<String> nodes) {
     List<String> others = nodes.stream().filter(each -> !each.equals(own)).toList();
-    return new Quorums(others, List.of(others));
+    return new Quorums(others, List.of(others), List.of());
   }
 
   /** Returns the quorums of a cluster whose nodes may have changed. */
@@ -43,9 +45,13 @@ record Quorums(List<String> awaited, List<List<String>> groups) {
             standing -> standing == NodeStanding.UP || standing == NodeStanding.LEAVING);
     List<String> leaving = others(own, known, standing -> standing == NodeStanding.LEAVING);
     List<String> votersOrLeaving = Stream.concat(voters.stream(), leaving.stream()).toList();
+    List<String> inMoves = others(own, known.inMoves().orElse(List.of()));
+    List<String> mayVote = Stream.concat(voters.stream(), inMoves.stream()).toList();
     // The only voter is a majority by itself, but it first listens to whoever else there is.
     return new Quorums(
-        voters.isEmpty() ? up : voters, List.of(voters, votersOrLeaving, up, upOrLeaving));
+        voters.isEmpty() ? up : mayVote,
+        List.of(voters, votersOrLeaving, up, upOrLeaving),
+        inMoves);
   }
 
   private static List<String> others(String own, Whereabouts known, Predicate<NodeStanding> which) {
@@ -64,7 +70,9 @@ record Quorums(List<String> awaited, List<List<String>> groups) {
   /** Returns quorums that await the same nodes, and also accept the majorities of other quorums. */
   Quorums or(Quorums other) {
     return new Quorums(
-        awaited, Stream.concat(groups.stream(), other.groups.stream()).distinct().toList());
+        awaited,
+        Stream.concat(groups.stream(), other.groups.stream()).distinct().toList(),
+        inMoves);
   }
 
   /** Tells whether the answer of a node counts. */
@@ -74,7 +82,9 @@ record Quorums(List<String> awaited, List<List<String>> groups) {
 
   /** Tells whether these nodes and the asking node are a majority of some group. */
   boolean isMajority(Set<String> answered) {
+    List<String> joining = inMoves.stream().filter(answered::contains).toList();
     return groups.stream()
+        .map(group -> Stream.concat(group.stream(), joining.stream()).distinct().toList())
         .anyMatch(
             group ->
                 group.stream().filter(answered::contains).count() + 1 > (group.size() + 1) / 2);

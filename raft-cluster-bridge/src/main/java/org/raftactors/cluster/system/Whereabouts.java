@@ -1,9 +1,11 @@
 package org.raftactors.cluster.system;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.settings.RosterNode;
@@ -20,6 +22,8 @@ import org.raftactors.cluster.settings.RosterNode;
  * @param level of the cluster; 0 where an earlier release wrote this
  * @param applications the named applications, if there are any. A recovery needs them if the system
  *     partition is lost, since a log does not say which state machine it is for
+ * @param inMoves the other nodes that may hold voters, if there are any. During a move, a map says
+ *     which roles are wanted, but not which replicas vote
  */
 public record Whereabouts(
     long version,
@@ -27,7 +31,8 @@ public record Whereabouts(
     MappedPartition system,
     List<NodeId> holders,
     int level,
-    Optional<List<Application>> applications) {
+    Optional<List<Application>> applications,
+    Optional<List<NodeId>> inMoves) {
 
   /** A named application, whose partitions have consecutive ids. */
   public record Application(String name, int count, long firstPartition) {
@@ -48,14 +53,14 @@ public record Whereabouts(
     }
   }
 
-  /** Those of a cluster without named applications. */
+  /** Those of a cluster without named applications and open moves. */
   public Whereabouts(
       long version,
       List<MappedNode> nodes,
       MappedPartition system,
       List<NodeId> holders,
       int level) {
-    this(version, nodes, system, holders, level, Optional.empty());
+    this(version, nodes, system, holders, level, Optional.empty(), Optional.empty());
   }
 
   /** Copies the lists. */
@@ -66,25 +71,38 @@ public record Whereabouts(
 
   /** Those of a map. */
   public static Whereabouts of(ClusterMap map) {
+    List<NodeId> holders = holders(map);
+    List<NodeId> inMoves =
+        new ArrayList<>(nodesWith(map, (partition, any) -> partition.move().isPresent()));
+    inMoves.removeAll(holders);
     return new Whereabouts(
         map.version(),
         map.nodes(),
         map.system(),
-        holders(map),
+        holders,
         map.level(),
-        Optional.of(Application.in(map)).filter(all -> !all.isEmpty()));
+        Optional.of(Application.in(map)).filter(all -> !all.isEmpty()),
+        Optional.of(List.copyOf(inMoves)).filter(all -> !all.isEmpty()));
   }
 
   /**
    * The nodes that hold voters, by id. Learners do not count, and neither does a replica that an
-   * open move has added, which begins as a learner. Nodes that leave do not count: a dead one that
-   * is being replaced would, beside its successor, and so be missed twice.
+   * open move may have added, which begins as a learner. Nodes that leave do not count: a dead one
+   * that is being replaced would, beside its successor, and so be missed twice.
    */
   public static List<NodeId> holders(ClusterMap map) {
+    return nodesWith(
+        map,
+        (partition, replica) ->
+            replica.role() != ReplicaRole.LEARNER && !mayBeNew(partition, replica));
+  }
+
+  private static List<NodeId> nodesWith(
+      ClusterMap map, BiPredicate<MappedPartition, MappedReplica> counts) {
     Set<NodeId> holders = new TreeSet<>();
     for (MappedPartition partition : map.partitions().all()) {
       partition.replicas().stream()
-          .filter(replica -> replica.role() != ReplicaRole.LEARNER && !isNew(partition, replica))
+          .filter(replica -> counts.test(partition, replica))
           .forEach(replica -> holders.add(replica.node()));
     }
     holders.removeIf(
@@ -95,7 +113,7 @@ public record Whereabouts(
     return List.copyOf(holders);
   }
 
-  private static boolean isNew(MappedPartition partition, MappedReplica replica) {
+  private static boolean mayBeNew(MappedPartition partition, MappedReplica replica) {
     return partition.move().isPresent()
         && replica.id().value() == partition.lastReplica()
         && !partition.genesis().voters().contains(replica.id());
@@ -119,7 +137,7 @@ public record Whereabouts(
                         ? each.at(moved.host(), moved.port(), each.level())
                         : each)
             .toList();
-    return new Whereabouts(version, changed, system, holders, level, applications);
+    return new Whereabouts(version, changed, system, holders, level, applications, inMoves);
   }
 
   /** Tells whether these name the same, perhaps as of another version. */
@@ -128,6 +146,7 @@ public record Whereabouts(
         && nodes.equals(other.nodes)
         && system.equals(other.system)
         && holders.equals(other.holders)
+        && inMoves.equals(other.inMoves)
         && applications.equals(other.applications);
   }
 }

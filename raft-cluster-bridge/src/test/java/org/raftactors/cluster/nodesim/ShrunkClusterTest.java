@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -15,6 +17,7 @@ import org.raftactors.cluster.nodesim.operator.Calls;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.system.MappedPartition;
 
 /** Nodes have left the cluster, and a node that has stayed must start without their answers. */
 class ShrunkClusterTest {
@@ -58,6 +61,29 @@ class ShrunkClusterTest {
     holder.start();
 
     await(() -> site.serving().contains(holder));
+  }
+
+  @Test
+  void voter_startsWithTheYoungestVoter_whileAMoveAddsNoReplica() {
+    Site site = found(3, "500ms");
+    Machine third = site.machines().get(2);
+    Machine fourth = join(site, third);
+    PartitionId id = new PartitionId(1);
+    Supplier<MappedPartition> mapped = () -> third.process().state().map().partition(id);
+    var unused =
+        Calls.send(
+            third, "move", at -> at.partitions().move(id, new NodeId("n1"), new NodeId("n4")));
+    await(() -> mapped.get().replicaOn(new NodeId("n1")) == null);
+    var unusedFactor = Calls.send(third, "replicate", at -> at.partitions().replicate(id, 1));
+    await(() -> mapped.get().move().isPresent());
+    List.of(0, 1).forEach(index -> site.machines().get(index).kill());
+    world.runFor(Duration.ofSeconds(1));
+    assertThat(mapped.get().move()).isPresent();
+
+    third.kill();
+    third.start();
+
+    await(() -> site.serving().containsAll(List.of(third, fourth)));
   }
 
   @Test

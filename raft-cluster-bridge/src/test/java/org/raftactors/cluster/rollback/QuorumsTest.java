@@ -61,6 +61,13 @@ class QuorumsTest {
   }
 
   @Test
+  void nodeInAMove_isListenedTo() {
+    Quorums quorums = Quorums.of("n1", Whereabouts.of(withReplicaOnN4(ReplicaRole.VOTER)));
+
+    assertThat(quorums.awaited()).containsExactly("n2", "n3", "n4");
+  }
+
+  @Test
   void leavingVoter_helpsToAMajority_whileItAnswers() {
     MappedNode third = requireNonNull(THREE.node(new NodeId("n3")));
     ClusterMap leaving =
