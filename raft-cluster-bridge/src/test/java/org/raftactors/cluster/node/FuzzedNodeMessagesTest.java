@@ -35,7 +35,10 @@ import org.raftactors.cluster.rollback.NodeNotes;
 import org.raftactors.cluster.rollback.StoreMark;
 import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.rollback.StoreStart;
+import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.codec.DecodeException;
 import org.raftactors.testkit.fuzz.DecoderFuzz;
 
@@ -186,6 +189,25 @@ class FuzzedNodeMessagesTest {
     byte[] bytes = serializer.toBinary(NodeNotes.NONE);
     assertThat(serializer.fromBinary(bytes, "org.raftactors.cluster.rollback.NodeNotes"))
         .isEqualTo(NodeNotes.NONE);
+  }
+
+  @Test
+  void notes_areRead_withoutTheNodesInMoves() throws Exception {
+    SerializerWithStringManifest serializer = serializerOf(NodeNotes.class);
+    Whereabouts known =
+        Whereabouts.of(
+            ClusterMap.initial(
+                new NodeRecord("c", 1, Map.of("a", "s"), ""),
+                Roster.parse("nodes", List.of("a@a:1"))));
+    NodeNotes notes =
+        new NodeNotes(
+            1, List.of(), List.of(), false, List.of(), "", Optional.empty(), Optional.of(known));
+    CBORMapper mapper = new CBORMapper();
+    ObjectNode older = (ObjectNode) mapper.readTree(serializer.toBinary(notes));
+    assertThat(((ObjectNode) older.get("whereabouts")).remove("inMoves")).isNotNull();
+
+    assertThat(serializer.fromBinary(mapper.writeValueAsBytes(older), serializer.manifest(notes)))
+        .isEqualTo(notes);
   }
 
   @Test
