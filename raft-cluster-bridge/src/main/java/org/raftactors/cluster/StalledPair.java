@@ -23,7 +23,8 @@ import org.raftactors.PartitionId;
  * @param command that message's command as text, cut at 2,000 characters; empty if there is none,
  *     or the pair belongs to an {@code Outbox}. It is also empty if {@code refused} is true and
  *     {@code next} is not above {@code received}. That message is already dropped or delivered, and
- *     only the stall is left to end
+ *     only the stall is left to end. A node that cannot decode the command shows its bytes after
+ *     the prefix {@code base64:}
  */
 public record StalledPair(
     PartitionId partition,

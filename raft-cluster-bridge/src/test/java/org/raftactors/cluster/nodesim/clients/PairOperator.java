@@ -1,7 +1,9 @@
 package org.raftactors.cluster.nodesim.clients;
 
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -108,7 +110,7 @@ final class PairOperator {
   private void repair(NodeProcess at, StalledPair item) {
     Optional<String> refused =
         item.command()
-            .map(command -> Order.parse(command).id())
+            .map(command -> Order.parse(decoded(at, item, command)).id())
             .filter(id -> item.refused() && id.endsWith(Order.REFUSED));
     if (!item.refused() && !isAlerted) {
       return;
@@ -123,6 +125,18 @@ final class PairOperator {
               .permit(at, item.to(), refused.get())
               .thenCompose(any -> resume(at, item, false)));
     }
+  }
+
+  /** A node that lacks the named application has no codec, so it shows a command's bytes. */
+  private static String decoded(NodeProcess at, StalledPair item, String command) {
+    boolean lacksCodec =
+        SecondLedger.has(item.from())
+            && !at.system().settings().config().hasPath(SecondLedger.SETTING);
+    return lacksCodec
+        ? new String(
+            Base64.getDecoder().decode(command.substring("base64:".length())),
+            StandardCharsets.UTF_8)
+        : command;
   }
 
   /** A careless operator often makes the same call through a second node, at once or later. */
