@@ -261,6 +261,8 @@ record OwnFacts(
         Monitor.get(system).events(sample.status().partition()).stream()
             .filter(event -> event.timeMillis() >= since && event.term() > 0)
             .map(NodeEvent::term)
+            // A replica that could not store its candidacy has restarted in the earlier term.
+            .filter(term -> term <= sample.status().term())
             .distinct()
             .count();
     return new ReplicaFacts.Inner(
