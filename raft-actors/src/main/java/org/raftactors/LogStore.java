@@ -88,7 +88,8 @@ public interface LogStore {
    * acknowledged, as after a power failure whose traces look the same; never a term, a vote or
    * members. Then the replica votes only for the leader that it followed before, or for a log at
    * least as up to date as every other voter has shown, until it has caught up with a later leader.
-   * Called at each start of the replica, on its thread: no I/O.
+   * A replica with an empty journal has acknowledged nothing, so it has caught up at once. Called
+   * at each start of the replica, on its thread: no I/O.
    *
    * @param system the actor system of the journal
    * @param persistenceId of the replica

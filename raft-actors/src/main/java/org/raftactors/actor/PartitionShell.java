@@ -224,7 +224,7 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
   @Override
   public void recovered(DurableState durable, RaftLog log, boolean isEmpty) {
     ActorRef<RaftPartition.Command> self = context.getSelf();
-    ShellMessage recovered = new ShellMessage.Recovered(durable, log);
+    ShellMessage recovered = new ShellMessage.Recovered(durable, log, isEmpty);
     if (!isEmpty) {
       self.tell(recovered);
       return;

@@ -172,7 +172,12 @@ final class RunningReplica<C, Q, R> {
             blueprint.environment().electionRandom().get(),
             now);
     if (blueprint.logStore().mayLackEnd(context.getSystem(), blueprint.spec().persistenceId())) {
-      core.distrustEnd();
+      // A replica writes a new term before it acknowledges an entry, and no term is ever lost.
+      if (recovered.isEmpty()) {
+        blueprint.logStore().caughtUp(context.getSystem(), blueprint.spec().persistenceId());
+      } else {
+        core.distrustEnd();
+      }
     }
     core.tick(now, clock.wallClockMillis()); // its first answer tells its clock
     return core;

@@ -164,8 +164,9 @@ public sealed interface ShellMessage extends RaftPartition.Command {
    *
    * @param durable state after all events
    * @param log the same with a tail of entries
+   * @param isEmpty true if the journal has never had an event
    */
-  record Recovered(DurableState durable, RaftLog log) implements ShellMessage {}
+  record Recovered(DurableState durable, RaftLog log, boolean isEmpty) implements ShellMessage {}
 
   /** The journal was read to its end, which says that the replica has left its partition. */
   enum Removed implements ShellMessage {

@@ -410,10 +410,7 @@ final class Majorities {
     DiskLogs.Partition logs = logs(partition);
     List<Configuration> configurations = logs.configurations();
     if (configurations.isEmpty()) { // No replica has written anything yet.
-      Set<String> listed = view.founders().getOrDefault(partition, Set.of());
-      return isMajority(group.stream().filter(each -> !doubting.contains(each)).toList(), listed)
-          || (!listed.isEmpty()
-              && group.stream().map(Machine::nodeId).toList().containsAll(listed));
+      return isMajority(group, view.founders().getOrDefault(partition, Set.of()));
     }
     return configurations.stream()
         .flatMap(each -> Stream.of(each.voters(), each.outgoing()))
