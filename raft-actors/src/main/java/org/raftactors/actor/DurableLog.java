@@ -159,7 +159,8 @@ final class DurableLog {
    * replaced entries back, possibly with other members. A state machine with storage of its own may
    * also have applied their indexes, and the next start would then take them for committed.
    *
-   * @param previous state before the event, null for the first one
+   * @param previous the state before the event, which is the empty state for a journal's first
+   *     event; null if it is unknown
    */
   static boolean changesVote(@Nullable DurableState previous, Written event) {
     return previous == null
