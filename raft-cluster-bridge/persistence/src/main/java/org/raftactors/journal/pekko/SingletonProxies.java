@@ -9,9 +9,11 @@ import org.apache.pekko.actor.ActorCell;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
+import org.apache.pekko.actor.Cell;
 import org.apache.pekko.actor.Deploy;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.RepointableActorRef;
 import org.apache.pekko.cluster.singleton.ClusterSingletonProxy;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -42,8 +44,7 @@ public final class SingletonProxies extends AbstractActor {
   private void onRestart(ActorIdentity singleton) {
     Deque<ActorRef> left = new ArrayDeque<>(List.of(system.guardian(), system.systemGuardian()));
     while (!left.isEmpty()) {
-      if (left.pop() instanceof ActorRefWithCell actor
-          && actor.underlying() instanceof ActorCell cell) {
+      if (left.pop() instanceof ActorRefWithCell actor && cellOf(actor) instanceof ActorCell cell) {
         CollectionConverters.asJava(actor.children()).forEach(left::push);
         if (cell.actor() instanceof ClusterSingletonProxy proxy
             && proxy.membersByAge() != null // It is null while the proxy is being made.
@@ -53,6 +54,11 @@ public final class SingletonProxies extends AbstractActor {
       }
     }
     getSender().tell(system.provider().getDefaultAddress(), getSelf());
+  }
+
+  /** A top-level actor already runs while its {@code underlying} cell is still a placeholder. */
+  private static Cell cellOf(ActorRefWithCell actor) {
+    return actor instanceof RepointableActorRef topLevel ? topLevel.lookup() : actor.underlying();
   }
 
   // Singletons of other roles or data centers may have the same path on other members. The fields

@@ -6,6 +6,8 @@ import org.apache.pekko.actor.Actor;
 import org.apache.pekko.actor.ActorCell;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
+import org.apache.pekko.actor.Cell;
+import org.apache.pekko.actor.RepointableActorRef;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.japi.pf.ReceiveBuilder;
 import org.apache.pekko.persistence.AtomicWrite;
@@ -73,10 +75,15 @@ public final class OneAnswer {
 
   private static boolean isTyped(ActorRef actor) {
     Actor instance =
-        actor instanceof ActorRefWithCell local && local.underlying() instanceof ActorCell cell
+        actor instanceof ActorRefWithCell local && cellOf(local) instanceof ActorCell cell
             ? cell.actor()
             : null;
     return instance != null && instance.getClass().getName().equals(TYPED_ACTOR);
+  }
+
+  /** A top-level actor already runs while its {@code underlying} cell is still a placeholder. */
+  private static Cell cellOf(ActorRefWithCell actor) {
+    return actor instanceof RepointableActorRef topLevel ? topLevel.lookup() : actor.underlying();
   }
 
   private void write(WriteMessages request) {

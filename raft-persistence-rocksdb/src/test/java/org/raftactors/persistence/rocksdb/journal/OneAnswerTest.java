@@ -11,10 +11,13 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.JournalProtocol.WriteMessageSuccess;
 import org.apache.pekko.persistence.JournalProtocol.WriteMessages;
@@ -23,6 +26,7 @@ import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.WriteEventAdapter;
 import org.apache.pekko.serialization.JSerializer;
+import org.apache.pekko.testkit.CallingThreadDispatcher;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,6 +149,28 @@ class OneAnswerTest {
     }
   }
 
+  /** This dispatcher runs the setup before Pekko has completed the top-level actor's reference. */
+  @Test
+  void typedActor_getsOneAnswer_whileItIsStarting() {
+    ActorSystem system = TestSystems.start(directory, UNORDERED);
+    try {
+      ActorRef journal = Persistence.get(system).journalFor("", ConfigFactory.empty());
+      Writer writer = new Writer(journal, List.of(write(1, "text")));
+      Runnable awaitJournal =
+          () -> TestSystems.await(Patterns.ask(journal, new Identify(0), TestSystems.CEILING));
+      Adapter.spawnAnonymous(
+          system,
+          writer.typed(awaitJournal),
+          DispatcherSelector.fromConfig(CallingThreadDispatcher.Id()));
+
+      assertThat(TestSystems.await(writer.answered))
+          .singleElement()
+          .isInstanceOf(WriteMessageSuccess.class);
+    } finally {
+      TestSystems.stop(system);
+    }
+  }
+
   @Test
   void classicActor_getsBothAnswers() {
     assertThat(answers(false, List.of(write(1, "text")), UNORDERED))
@@ -204,9 +230,14 @@ class OneAnswerTest {
     }
 
     Behavior<Object> typed() {
+      return typed(() -> {});
+    }
+
+    Behavior<Object> typed(Runnable afterSending) {
       return Behaviors.setup(
           context -> {
             writeAs(Adapter.toClassic(context.getSelf()));
+            afterSending.run();
             return Behaviors.receiveMessage(
                 message -> {
                   got(message);
