@@ -8,6 +8,7 @@ import org.raftactors.archive.WriteGate;
 import org.raftactors.codec.EntryPages;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.step.StepBound;
 
 /**
  * Answers the log archive's {@link CopyLog}, and knows what the archive holds of the log. It takes
@@ -18,9 +19,11 @@ final class LogCopier {
   private static final long HOLD_NANOS = WriteGate.HOLD.toNanos();
 
   /** A page for another node should fit a frame of remoting. */
-  private static final int REMOTE_PAGE_BYTES = 192 << 10;
+  private static final StepBound REMOTE_PAGE_BYTES =
+      new StepBound("bytes in a remote page of the archive", 192 << 10, 1024);
 
-  private static final int LOCAL_PAGE_BYTES = 1 << 20;
+  private static final StepBound LOCAL_PAGE_BYTES =
+      new StepBound("bytes in a local page of the archive", 1 << 20, 512);
 
   private final ReplicaLog log;
   private long heldFrom = Long.MAX_VALUE;
@@ -63,7 +66,7 @@ final class LogCopier {
       log.read(
           after + 1,
           last,
-          Math.min(request.maxBytes(), isRemote ? REMOTE_PAGE_BYTES : LOCAL_PAGE_BYTES),
+          Math.min(request.maxBytes(), isRemote ? REMOTE_PAGE_BYTES.get() : LOCAL_PAGE_BYTES.get()),
           entries -> found(request, entries));
     }
   }

@@ -23,6 +23,9 @@ final class SnapshotOutput extends OutputStream {
   static final StepBound SYNC_EVERY_BYTES =
       new StepBound("bytes between the syncs of a snapshot", 4 << 20, 64);
 
+  private static final StepBound CHUNK_BYTES =
+      new StepBound("bytes in a chunk of a snapshot", SnapshotFormat.CHUNK_BYTES, 64);
+
   private final SnapshotStore.Draft draft;
   private final BooleanSupplier cancelled;
   private final int headerCheck;
@@ -30,7 +33,7 @@ final class SnapshotOutput extends OutputStream {
 
   /** A whole frame; the state begins behind the frame's header. */
   private final ByteBuffer frame =
-      SnapshotFormat.allocate(SnapshotFormat.FRAME_HEADER_BYTES + SnapshotFormat.CHUNK_BYTES);
+      SnapshotFormat.allocate(SnapshotFormat.FRAME_HEADER_BYTES + CHUNK_BYTES.get());
 
   private byte kind = SnapshotFormat.STATE;
   private long chunks;

@@ -16,6 +16,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Distribution;
 import org.raftactors.monitoring.Monitor;
@@ -46,7 +47,8 @@ final class Archiver implements LogCopy.Sink {
   /** The number of rounds that may pause for longer after the nodes have answered too late. */
   private static final int SLOW_ROUNDS = 6;
 
-  private static final long MOST_SEGMENT_BYTES = 32 << 20;
+  private static final StepBound MOST_SEGMENT_BYTES =
+      new StepBound("bytes in a segment of the archive", 32 << 20, 4096);
 
   /** A segment is in memory twice while it is read back. */
   private static final int PART_OF_HEAP = 16;
@@ -226,7 +228,7 @@ final class Archiver implements LogCopy.Sink {
     lines.copied(page.partition(), entries, end, nextStamp().number(), instantMillis);
     pages.add(page);
     pageBytes += page.bytes().length;
-    if (pageBytes >= Math.min(MOST_SEGMENT_BYTES, process.maxHeapBytes() / PART_OF_HEAP)) {
+    if (pageBytes >= Math.min(MOST_SEGMENT_BYTES.get(), process.maxHeapBytes() / PART_OF_HEAP)) {
       store(false);
     }
   }

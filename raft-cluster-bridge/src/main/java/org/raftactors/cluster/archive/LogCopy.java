@@ -30,6 +30,7 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -47,7 +48,7 @@ import org.raftactors.process.ProcessEnvironment;
 final class LogCopy {
 
   /** The most pages that are on their way. */
-  private static final int WINDOW = 8;
+  private static final StepBound WINDOW = new StepBound("pages in a wave of the archive", 8, 1);
 
   /** The part of the heap for those pages. A replica on this node holds its page twice. */
   private static final int PART_OF_HEAP = 16;
@@ -87,7 +88,7 @@ final class LogCopy {
     long entry =
         node.system().settings().config().getBytes("raft-actors.partition.max-entry-bytes");
     this.window =
-        (int) Math.max(1, Math.min(WINDOW, process.maxHeapBytes() / PART_OF_HEAP / entry));
+        (int) Math.max(1, Math.min(WINDOW.get(), process.maxHeapBytes() / PART_OF_HEAP / entry));
   }
 
   /** Returns the time for an answer in the next round, which grows until the pages arrive. */

@@ -36,6 +36,7 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.RollCall;
 import org.raftactors.cluster.state.SystemLeadership;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.event.Level;
@@ -69,7 +70,7 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
   /** Steps under way at once: of partitions with load, and of any. */
   private static final int BUSY_AT_ONCE = 2;
 
-  private static final int AT_ONCE = 8;
+  private static final StepBound AT_ONCE = new StepBound("transfers of idle leaders at once", 8, 2);
 
   private static final int NAMED_IN_LOG = 8;
 
@@ -205,7 +206,8 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
       waiting.clear();
     }
     while (!waiting.isEmpty()
-        && underWay < (waiting.getFirst().transfers().get(0).load() > 0 ? BUSY_AT_ONCE : AT_ONCE)) {
+        && underWay
+            < (waiting.getFirst().transfers().get(0).load() > 0 ? BUSY_AT_ONCE : AT_ONCE.get())) {
       underWay++;
       send(waiting.removeFirst(), 0);
     }

@@ -143,7 +143,8 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
       new StepBound("changes of the map in a tick", 8, 1);
 
   /** Most partitions that are asked between two ticks. */
-  private static final int MOST = 32;
+  private static final StepBound MOST =
+      new StepBound("moving partitions that are asked in a tick", 32, 2);
 
   private final NodeId self;
   private final Supplier<ClusterMap> maps;
@@ -345,7 +346,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   private Behavior<Event> askMoving() {
     moving(confirmed).stream()
         .filter(partition -> attempt(partition.id()).isDue(now))
-        .limit(MOST)
+        .limit(MOST.get())
         .forEach(
             partition ->
                 ask(

@@ -30,6 +30,7 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 
@@ -41,7 +42,7 @@ import org.slf4j.Logger;
 final class Hellos {
 
   /** Most damaged replicas that a hello names: the others follow when these are replaced. */
-  private static final int MOST = 100;
+  private static final StepBound MOST = new StepBound("damaged replicas in a hello", 100, 2);
 
   /** Rounds of hellos between two attempts to connect to a silent node anew. */
   private static final int RECONNECT_EVERY = 4;
@@ -309,7 +310,10 @@ final class Hellos {
   /** The partitions whose replicas here are damaged, as this node has found last. */
   private Optional<List<Long>> damaged() {
     List<Long> found =
-        presence.damaged(new NodeId(self)).stream().map(PartitionId::value).limit(MOST).toList();
+        presence.damaged(new NodeId(self)).stream()
+            .map(PartitionId::value)
+            .limit(MOST.get())
+            .toList();
     return found.isEmpty() ? Optional.empty() : Optional.of(found);
   }
 

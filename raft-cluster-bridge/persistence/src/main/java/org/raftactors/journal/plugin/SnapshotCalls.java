@@ -11,6 +11,7 @@ import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.apache.pekko.util.ByteString;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.connection.Bodies;
 import org.raftactors.journal.connection.Connection;
@@ -24,7 +25,8 @@ import scala.jdk.javaapi.OptionConverters;
 public final class SnapshotCalls {
 
   private static final int MAX_BYTES = 64 << 20;
-  private static final int MAX_PART_BYTES = 512 << 10;
+  private static final StepBound MAX_PART_BYTES =
+      new StepBound("bytes in a part of an entity's snapshot", 512 << 10, 1024);
   private static final int LOAD_ATTEMPTS = 5;
   private static final int PUBLISH_ATTEMPTS = 3;
 
@@ -50,7 +52,8 @@ public final class SnapshotCalls {
       throw connection.counters().unusable(text.formatted(id, bytes.size()), null);
     }
     int size =
-        (int) Math.max(1, Math.min(MAX_PART_BYTES, connection.settings().roomInACommandOf(id)));
+        (int)
+            Math.max(1, Math.min(MAX_PART_BYTES.get(), connection.settings().roomInACommandOf(id)));
     int parts = (bytes.size() + size - 1) / size;
     Snapshot snapshot = new Snapshot(metadata.sequenceNr(), metadata.timestamp(), writeId, parts);
     Runnable end = waiting.admit(id, bytes.size());
