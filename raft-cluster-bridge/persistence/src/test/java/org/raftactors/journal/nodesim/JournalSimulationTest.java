@@ -12,12 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.raftactors.cluster.nodesim.Shrinker;
+import org.raftactors.cluster.nodesim.resources.HeavySchedules;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.cluster.nodesim.schedule.Storm;
+import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.journal.nodesim.JournalRun.Outcome;
 
 /**
@@ -90,6 +94,21 @@ class JournalSimulationTest {
         "import");
     reach("backup", "cluster from a backup", "history that has lost its end");
     reach("recovery", "recovery that may lose writes");
+  }
+
+  @Test
+  @DisabledIfSystemProperty(named = "nodes.seed", matches = ".*")
+  void heavySchedules_keepTheBoundsOfTheHeap() {
+    List<String> open = new ArrayList<>(List.of("large deletion"));
+    Stream.of(Crowd.Load.values()).forEach(load -> open.add(Storm.counterOf(load, Trigger.NONE)));
+    var seeds = LongStream.range(1, 200).filter(HeavySchedules::isDue).iterator();
+    while (seeds.hasNext() && !open.isEmpty()) {
+      long seed = seeds.nextLong();
+      Outcome outcome = JournalRun.of(JournalSchedules.draw(seed));
+      assertThat(outcome.violation()).as("seed %d", seed).isNull();
+      open.removeAll(outcome.counters().keySet());
+    }
+    assertThat(open).as("the loads that no heavy run has reached").isEmpty();
   }
 
   /** Plays single storms without other faults, until they have reached all situations. */

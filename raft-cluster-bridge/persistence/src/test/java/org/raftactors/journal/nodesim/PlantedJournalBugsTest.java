@@ -24,7 +24,7 @@ import org.raftactors.cluster.nodesim.process.Violation;
 
 /**
  * The judges of the simulated journal find the bugs in {@code src/test/resources/planted-bugs}. A
- * build compiles all bugs, and searches for those that almost every schedule reveals.
+ * build compiles all bugs, and searches for those that a few schedules reveal.
  */
 @Tag("long")
 class PlantedJournalBugsTest {
@@ -70,7 +70,8 @@ class PlantedJournalBugsTest {
     private static final String ONLY =
         System.getProperty(
             "planted.only",
-            "missing-fence|query-emits-what-one-page-covers|full-page-covers-the-clock");
+            "missing-fence|query-emits-what-one-page-covers|full-page-covers-the-clock"
+                + "|batch-ignores-the-rows-of-deletions|recoveries-have-no-limit");
     private static final long FIRST_SEED = Long.getLong("nodes.seed", 1);
     private static final int SCHEDULES = Integer.getInteger("planted.schedules", 100);
 
