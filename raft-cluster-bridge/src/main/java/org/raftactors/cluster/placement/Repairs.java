@@ -109,7 +109,10 @@ final class Repairs {
     List<Intent> intents = new ArrayList<>();
     partition.replicas().stream()
         .filter(replica -> nodes.mustLeave(partition, replica))
-        .sorted(Comparator.comparing(replica -> nodes.isWell(partition, replica)))
+        .sorted(
+            Comparator.comparing((MappedReplica replica) -> nodes.isWell(partition, replica))
+                // Of two voters that do not work, the operator waits for the leaving voter.
+                .thenComparing(replica -> !nodes.isLeaving(replica.node())))
         .forEach(replica -> intents.add(replace(partition, replica)));
     int voters = voters(partition).size();
     int factor = map.factorOf(partition);

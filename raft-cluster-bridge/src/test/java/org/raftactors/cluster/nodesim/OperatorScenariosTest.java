@@ -145,6 +145,22 @@ class OperatorScenariosTest {
   }
 
   @Test
+  void leaveOfADeadNodeBesideADeadVoter_ends_byOneNewNode() {
+    cluster = new SteeredCluster(5, SOON).start();
+    cluster.ask(cluster.node(1), node -> node.cluster().replicate(5));
+    await(() -> holders().size() == 5 && map().partition(P1).move().isEmpty());
+    kill(cluster.node(4));
+    kill(cluster.node(5));
+    cluster.pass(30);
+
+    Machine successor = NodeCall.join(cluster.site, cluster.node(5));
+    await(() -> map().partition(P1).replicaOn(id(successor)) != null);
+    cluster.pass(60);
+
+    assertThat(map().named("n5").standing()).isEqualTo(NodeStanding.GONE);
+  }
+
+  @Test
   void repairWithoutASpareNode_ends_byANewNode() {
     cluster = new SteeredCluster(3, SOON).start();
     kill(cluster.node(3));
