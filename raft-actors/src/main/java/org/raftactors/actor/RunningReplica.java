@@ -46,6 +46,7 @@ import org.raftactors.loop.Loops;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.pekko.Mailboxes;
+import org.raftactors.remoting.PatientTransfer;
 import org.raftactors.reshape.SourceStaged;
 import org.raftactors.snapshot.PurgeLog;
 import org.raftactors.snapshot.SnapshotEvent;
@@ -266,6 +267,10 @@ final class RunningReplica<C, Q, R> {
       describe.replyTo().tell(publishStatus(now));
     } else if (message instanceof TransferLeadership transfer) {
       core.transferLeadership(transfer, transfer.target().orElse(null), now);
+    } else if (message instanceof PatientTransfer patient) {
+      TransferLeadership transfer = patient.request();
+      core.transferLeadership(
+          transfer, transfer.target().orElse(null), patient.patience().toNanos(), now);
     } else if (message instanceof ChangeMembers change) {
       memberChanges.change(core, change, now);
     } else if (message instanceof Reshape reshape) {

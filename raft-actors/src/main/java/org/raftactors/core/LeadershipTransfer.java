@@ -9,13 +9,16 @@ import org.raftactors.core.replication.Progress;
 /**
  * Hands leadership over (thesis 3.10): no new proposals, bring the target to the end of the log,
  * tell it to campaign at once. The leader leads until it sees a newer term, and goes on as before
- * if none has come within an election timeout.
+ * if none has come within an election timeout, or within the longer patience of the request.
  */
 final class LeadershipTransfer {
 
   private final ReplicaState state;
   private @Nullable TransferState current;
   private CoreObserver.Resignation reason = CoreObserver.Resignation.REQUESTED;
+
+  /** Until this time, the current transfer gets a further election timeout instead of failing. */
+  private long patientUntil;
 
   /** Voters that did not take over lately: others are asked before them. */
   private final Set<ReplicaId> unwilling = new HashSet<>();
@@ -34,7 +37,10 @@ final class LeadershipTransfer {
 
   /** Starts a hand-over, or answers at once why there will be none. */
   void start(
-      @Nullable Object waiter, @Nullable ReplicaId wanted, @Nullable Replication replication) {
+      @Nullable Object waiter,
+      @Nullable ReplicaId wanted,
+      long patienceNanos,
+      @Nullable Replication replication) {
     if (replication == null) {
       end(waiter, TransferOutcome.NOT_LEADER);
       return;
@@ -54,6 +60,7 @@ final class LeadershipTransfer {
     }
     long deadline = state.now() + state.settings.electionTimeoutMin();
     current = new TransferState(target, wanted != null, waiter, deadline);
+    patientUntil = state.now() + patienceNanos;
     reason = waiter == null ? ownReason() : CoreObserver.Resignation.REQUESTED;
   }
 
@@ -137,7 +144,12 @@ final class LeadershipTransfer {
 
   void onTick() {
     if (nextDeadline() <= state.now()) {
-      finish(TransferOutcome.TIMED_OUT);
+      if (current != null && state.now() < patientUntil) {
+        long deadline = state.now() + state.settings.electionTimeoutMin();
+        current = new TransferState(current.target(), current.named(), current.waiter(), deadline);
+      } else {
+        finish(TransferOutcome.TIMED_OUT);
+      }
     }
   }
 

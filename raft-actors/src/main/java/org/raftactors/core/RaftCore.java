@@ -193,11 +193,17 @@ public final class RaftCore {
    * @param now monotonic nanoseconds
    */
   public void transferLeadership(Object waiter, @Nullable ReplicaId target, long now) {
+    transferLeadership(waiter, target, 0, now);
+  }
+
+  /** Starts a transfer that gets further election timeouts until the patience has run out. */
+  public void transferLeadership(
+      Object waiter, @Nullable ReplicaId target, long patienceNanos, long now) {
     if (stopped) {
       state.effect(new Effect.TransferEnded(waiter, TransferOutcome.NOT_LEADER));
       return;
     }
-    step(now, () -> replica.startTransfer(waiter, target));
+    step(now, () -> replica.startTransfer(waiter, target, patienceNanos));
   }
 
   /**

@@ -321,11 +321,11 @@ final class Replica {
     return replication != null && state.commitIndex() >= noOpIndex;
   }
 
-  void startTransfer(@Nullable Object waiter, @Nullable ReplicaId target) {
+  void startTransfer(@Nullable Object waiter, @Nullable ReplicaId target, long patienceNanos) {
     if (replication != null) {
       sleep.wake(WakeCause.CHECK);
     }
-    transfers.start(waiter, target, replication);
+    transfers.start(waiter, target, patienceNanos, replication);
     if (replication != null) {
       transfers.progress(replication, !proposals.hasGathered());
     }
@@ -442,7 +442,7 @@ final class Replica {
       return;
     }
     if ((leaving || state.isStorageSlow() || !state.canServe()) && !transfers.isActive()) {
-      startTransfer(null, null);
+      startTransfer(null, null, 0);
     }
     evict();
     if (state.now() >= heartbeats.dueAt()) {

@@ -1,5 +1,6 @@
 /**
- * Messages that exceed a frame of remoting. Shared by replicas and clients; not for applications.
+ * Messages that exceed a frame of remoting, or that cope with a cut or slow network. Shared by
+ * replicas and clients; not for applications.
  */
 @InternalApi
 @NullMarked

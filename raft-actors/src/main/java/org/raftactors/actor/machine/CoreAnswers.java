@@ -34,6 +34,7 @@ import org.raftactors.core.Refusal;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.Uncertainty;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.remoting.PatientTransfer;
 import org.raftactors.snapshot.PurgeLog;
 import org.raftactors.stream.FollowLog;
 
@@ -103,6 +104,8 @@ public final class CoreAnswers {
       reject(read, cause, null, retryAfter);
     } else if (message instanceof TransferLeadership transfer) {
       transferEnded(transfer, TransferOutcome.NOT_LEADER);
+    } else if (message instanceof PatientTransfer patient) {
+      transferEnded(patient.request(), TransferOutcome.NOT_LEADER);
     } else if (message instanceof ChangeMembers change) {
       change.replyTo().tell(new MembersResult.NotLeader(Optional.empty()));
     } else if (message instanceof Reshape reshape) {

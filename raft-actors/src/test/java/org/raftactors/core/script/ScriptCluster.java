@@ -355,9 +355,9 @@ final class ScriptCluster {
     replica.step(core -> core.read(reader, token, now));
   }
 
-  void transfer(ScriptReplica replica, @Nullable ReplicaId target, String name) {
+  void transfer(ScriptReplica replica, @Nullable ReplicaId target, long patience, String name) {
     Waiter waiter = waiter(name, Waiter.Kind.TRANSFER, replica);
-    replica.step(core -> core.transferLeadership(waiter, target, now));
+    replica.step(core -> core.transferLeadership(waiter, target, patience, now));
   }
 
   private Waiter waiter(String name, Waiter.Kind kind, ScriptReplica replica) {

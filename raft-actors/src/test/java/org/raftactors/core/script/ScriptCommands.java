@@ -58,7 +58,8 @@ import org.raftactors.core.write.HardState;
  * read-leased R x               a read under the lease, if R holds one
  * read-at-least R x 2/1         a read with a token
  * lease R                       says whether R holds a lease
- * transfer R [TARGET] as NAME   asks for a transfer of leadership
+ * transfer R [TARGET] as NAME   asks for a transfer of leadership; "for TIME" after the target
+ *                               gives it that patience
  * disk R auto|manual|complete   writes finish at once (default), or when the script says so
  * apply R auto|manual|next      the same for the state machine
  * apply R blocked               the state machine cannot apply what comes next
@@ -335,7 +336,9 @@ public final class ScriptCommands {
   private void transfer(List<String> arguments) {
     boolean named = !arguments.get(1).equals("as");
     ReplicaId target = named ? id(arguments.get(1)) : null;
-    cluster().transfer(one(arguments.get(0)), target, arguments.get(arguments.size() - 1));
+    long patience = arguments.contains("for") ? ScriptSettings.nanos(arguments.get(3)) : 0;
+    cluster()
+        .transfer(one(arguments.get(0)), target, patience, arguments.get(arguments.size() - 1));
   }
 
   private void change(ScriptReplica replica, long expectedIndex, Configuration wanted) {

@@ -39,6 +39,7 @@ import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.remoting.PatientTransfer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,10 +67,10 @@ public final class HandOver {
   private static final int NAMED_IN_LOG = 16;
 
   /**
-   * The transfers in a row for a leader without a good connection to a majority. Its successor's
-   * answers may need longer than one transfer lasts, so it must accept no writes in between.
+   * The time for the transfer of a leader without a good connection to a majority. Its successor's
+   * answers may need longer than an election timeout.
    */
-  private static final int TRIES_ON_A_SLOW_NETWORK = 8;
+  private static final Duration PATIENCE_ON_A_SLOW_NETWORK = Duration.ofSeconds(8);
 
   /**
    * A partition that the node's own map lacks is offered in the first turns, and then only rarely.
@@ -83,13 +84,20 @@ public final class HandOver {
    * A replica to ask.
    *
    * @param successor empty for the voter that is furthest
-   * @param tries the number of transfers that may follow each other without a pause
+   * @param isPatient true if the transfer may last longer than an election timeout
    */
   private record Task(
       PartitionId id,
       ActorRef<RaftPartition.Command> replica,
       Optional<ReplicaId> successor,
-      int tries) {}
+      boolean isPatient) {
+
+    RaftPartition.Command request(long nanosLeft, ActorRef<TransferOutcome> replyTo) {
+      TransferLeadership plain = new TransferLeadership(successor, replyTo);
+      long patience = Math.min(nanosLeft, PATIENCE_ON_A_SLOW_NETWORK.toNanos());
+      return isPatient ? new PatientTransfer(plain, Duration.ofNanos(patience)) : plain;
+    }
+  }
 
   private final ProcessEnvironment process;
   private final ActorSystem<?> system;
@@ -179,10 +187,10 @@ public final class HandOver {
           successor(state, id, turn, isBetter.and(MappedNode::mayLead))
               .or(() -> isServed ? Optional.empty() : successor(state, id, turn, isBetter));
       if (successor.isPresent()) {
-        int tries = isServed ? 1 : TRIES_ON_A_SLOW_NETWORK;
         state
             .replica(id)
-            .ifPresent(replica -> handOver.waiting.add(new Task(id, replica, successor, tries)));
+            .ifPresent(
+                replica -> handOver.waiting.add(new Task(id, replica, successor, !isServed)));
       }
     }
     return handOver.run().thenApply(done -> !handOver.hasTimedOut);
@@ -299,7 +307,7 @@ public final class HandOver {
   }
 
   private void add(NodeState state, PartitionId id, Optional<ReplicaId> successor) {
-    state.replica(id).ifPresent(replica -> waiting.add(new Task(id, replica, successor, 1)));
+    state.replica(id).ifPresent(replica -> waiting.add(new Task(id, replica, successor, false)));
   }
 
   private CompletionStage<Done> run() {
@@ -327,7 +335,7 @@ public final class HandOver {
     var unused =
         DirectAsk.<RaftPartition.Command, TransferOutcome>stage(
                 task.replica(),
-                replyTo -> new TransferLeadership(task.successor(), replyTo),
+                replyTo -> task.request(left, replyTo),
                 Duration.ofNanos(left),
                 system)
             .exceptionally(failure -> TransferOutcome.TIMED_OUT)
@@ -343,9 +351,7 @@ public final class HandOver {
     if (outcome == TransferOutcome.DONE && handedOver.incrementAndGet() <= NAMED_IN_LOG) {
       LOG.info("leadership of partition {} was handed over", task.id());
     }
-    if (outcome == TransferOutcome.TIMED_OUT && task.tries() > 1) {
-      waiting.addFirst(new Task(task.id(), task.replica(), task.successor(), task.tries() - 1));
-    } else if (outcome == TransferOutcome.TIMED_OUT) {
+    if (outcome == TransferOutcome.TIMED_OUT) {
       hasTimedOut = true;
     }
     boolean mayWorkLater =
@@ -357,7 +363,7 @@ public final class HandOver {
     if (retries && mayWorkLater) {
       Runnable again =
           () -> {
-            waiting.add(new Task(task.id(), task.replica(), Optional.empty(), 1));
+            waiting.add(new Task(task.id(), task.replica(), Optional.empty(), false));
             next(lane);
           };
       var unused = system.scheduler().scheduleOnce(PAUSE, again, system.executionContext());

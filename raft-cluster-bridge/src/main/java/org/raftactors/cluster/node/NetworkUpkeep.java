@@ -11,8 +11,8 @@ import org.slf4j.event.Level;
 
 /**
  * Gives leaderships to better connected nodes while this node's network has a lasting trouble. A
- * failed transfer holds up writes for an election timeout, so the pause between attempts then
- * grows. It belongs to the node's actor, and nothing is durable.
+ * failed transfer holds up writes for at least an election timeout, so the pause between attempts
+ * then grows. It belongs to the node's actor, and nothing is durable.
  *
  * <p>About 10 s after a cut, the leaderships move to a voter that reaches more nodes, unless that
  * voter is drained. This also applies to the system partition, and while leader balancing is off. A

@@ -9,12 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.apache.pekko.dispatch.Mailbox;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
+import org.raftactors.Propose;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.judges.Bystanders;
@@ -22,11 +25,15 @@ import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.judges.Promptness;
 import org.raftactors.cluster.nodesim.judges.VoterChanges;
 import org.raftactors.cluster.nodesim.machine.Caller;
+import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.core.Role;
+import org.raftactors.core.log.Payload;
+import org.raftactors.monitoring.Monitor;
 
 /** Some connections are cut or slow, while every partition has a working majority. */
 @Tag("long")
@@ -243,7 +250,7 @@ class BadNetworksTest {
         spoil(cluster.site, Set.of("n1"), Set.of("n2", "n3"), loss);
       }
       for (int i = 0; i < 120; i++) {
-        for (String key : Clients.KEYS.subList(0, 4)) {
+        for (String key : Clients.KEYS.subList(0, 5)) {
           var unused = cluster.clients.write(busy, key);
         }
         cluster.world.runFor(Duration.ofMillis(250));
@@ -251,6 +258,45 @@ class BadNetworksTest {
 
       assertThat(leadersSeenBy(cluster, 3)).doesNotContain("n1", "none");
       assertPrompt(cluster, List.of(cluster.node(2).process(), cluster.node(3).process()));
+    }
+  }
+
+  /** The writes never pause, so they would get in between two chained transfers. */
+  @Test
+  void leaders_leaveABusyNode_whenARoundTripOutlastsAnElectionTimeout() {
+    try (CountingCluster cluster =
+        new CountingCluster(3, Map.of("raft-actors.node.partitions", 1))) {
+      PartitionId id = new PartitionId(1);
+      Predicate<Machine> leads =
+          each ->
+              Monitor.get(each.process().system()).replica(id).orElseThrow().status().role()
+                  == Role.LEADER;
+      Machine busy = cluster.site.machines().stream().filter(leads).findFirst().orElseThrow();
+      List<Machine> others = cluster.site.machines().stream().filter(each -> each != busy).toList();
+      var delay =
+          new Network.Fault(
+              Set.of(busy.nodeId()),
+              Set.of(others.get(0).nodeId(), others.get(1).nodeId()),
+              Set.of(Network.Port.values()),
+              0,
+              100_000_000);
+      var node = busy.process();
+      var replica = node.state().replica(id).orElseThrow();
+      var write =
+          new Propose(
+              Payload.of(Ledger.CODECS.command().encode("k a")), false, node.system().ignoreRef());
+      node.process().delayTasks(task -> task instanceof Mailbox ? 0 : 100_000_000);
+
+      for (int i = 0; i < 600; i++) {
+        if (i < 100) { // The delay grows slowly, so that no follower starts an election.
+          cluster.site.network().add(delay);
+        }
+        replica.tell(write);
+        cluster.world.runFor(Duration.ofMillis(50));
+      }
+
+      assertThat(cluster.appliedTo("k")).isGreaterThan(100);
+      assertThat(others).anyMatch(leads);
     }
   }
 
