@@ -208,7 +208,7 @@ final class ClusterJoiner {
    * Partitions do not need the Pekko cluster, so its repair leaves most nodes with voters running.
    */
   private boolean mayGiveWay(NodeId other) {
-    boolean spared = policy.hearsMajorityOf(state.holders()) && !isNeededForTheMap();
+    boolean spared = policy.hearsMajorityOf(notStopping(state.holders())) && !isNeededForTheMap();
     if (!spared && !isNeededApart) {
       context
           .getLog()
@@ -231,7 +231,13 @@ final class ClusterJoiner {
             .filter(replica -> replica.role() == ReplicaRole.VOTER)
             .map(MappedReplica::node)
             .toList();
-    return voters.contains(settings.self()) && 2 * policy.countStaying(voters) <= voters.size();
+    return voters.contains(settings.self())
+        && 2 * policy.countStaying(notStopping(voters)) <= voters.size();
+  }
+
+  /** A node announces its stop before it leaves its Pekko cluster, and may say nothing later. */
+  private List<NodeId> notStopping(List<NodeId> nodes) {
+    return nodes.stream().filter(node -> !state.presence().conditions().isStopping(node)).toList();
   }
 
   /** Tells whether nobody is at an address but a node that has left for good. */

@@ -2,6 +2,8 @@ package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -9,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.network.Network;
 
-/** With replication factor 1, one of two nodes can form a second Pekko cluster on its own. */
+/** With replication factor 1, a node can form a second Pekko cluster on its own. */
 @Tag("long")
 class TwoNodesApartTest {
 
@@ -32,6 +34,41 @@ class TwoNodesApartTest {
       assertThat(other.process()).isSameAs(needed);
       assertThat(cluster.world.trace().lines())
           .anyMatch(line -> line.contains("but keeps running"));
+    }
+  }
+
+  @Test
+  void nodeApart_keepsRunning_whileAnotherOfThreeNodesIsStopping() {
+    try (var cluster = new CountingCluster(3, Map.of("raft-actors.node.partitions", 1))) {
+      var first = cluster.first().process();
+      cluster.await(CountingCluster.in(first, () -> first.node().cluster().replicate(1)), 30);
+      cluster.pass(20);
+      List<Machine> others = new ArrayList<>(cluster.site.machines());
+      String holderId = first.state().holders().get(0).value();
+      Machine holder =
+          others.remove(others.stream().map(Machine::nodeId).toList().indexOf(holderId));
+      others.forEach(
+          each ->
+              cluster.site.network().add(Network.Fault.cut(Set.of(each.name()), Set.of(holderId))));
+      holder.kill();
+      holder.start();
+      cluster.pass(30);
+      var apart = holder.process();
+      var stopping = others.get(0).process();
+      cluster.site.network().heal();
+      cluster.await(CountingCluster.in(stopping, () -> stopping.node().cluster().replicate(3)), 30);
+      cluster.pass(12);
+
+      stopping.state().markStopping();
+      cluster.pass(40);
+      assertThat(holder.process()).isSameAs(apart);
+
+      others.get(0).kill();
+      others.get(0).start();
+      cluster.pass(60);
+      // The restarted node may join either cluster, and then the remaining node gives way.
+      assertThat(cluster.world.trace().lines())
+          .anyMatch(line -> line.contains("shutting down: this node is in another Pekko cluster"));
     }
   }
 }
