@@ -74,6 +74,9 @@ public final class Application {
   private long wrongAt = -1;
   private long restoredAt = -1;
 
+  /** The present process has had its time to stop, so no further call may delay its end. */
+  private boolean isExiting;
+
   Application(Machine machine) {
     this.machine = machine;
   }
@@ -136,6 +139,7 @@ public final class Application {
     }
     process.process().onEnd(symptoms::clear);
     process.process().onEnd(hanging::clear);
+    process.process().onEnd(() -> isExiting = false);
     return new Calls(factory, named, process, null).as(StateMachineFactory.class);
   }
 
@@ -204,7 +208,7 @@ public final class Application {
         machine.world().count("application throws in " + call);
         note(bug.stopsItsReplica() ? of : null, Symptom.THROWS);
         throw bug;
-      } else if (defect.symptom() == Symptom.HANGS && SlicedTask.current() != null) {
+      } else if (defect.symptom() == Symptom.HANGS && !isExiting && SlicedTask.current() != null) {
         CompletableFuture<Void> end = new CompletableFuture<>();
         hanging.add(end);
         machine.world().count("application hangs in " + call);
@@ -217,6 +221,7 @@ public final class Application {
 
     private void endWithTheProcess(CompletableFuture<Void> end, int secondsLeft) {
       if (secondsLeft == 0) {
+        isExiting |= process.process().isAlive();
         end.complete(null);
       } else if (!end.isDone() && process.process().isAlive()) {
         machine
