@@ -35,7 +35,10 @@ public final class Application {
   private static final Set<String> VITAL_CALLS =
       Set.of("apply", "endBatch", "split", "merge", "restore", "create", "discard");
 
-  /** A JVM ends although a thread hangs, after the timeouts of the coordinated shutdown. */
+  /**
+   * A JVM ends although a thread hangs, after the timeouts of the coordinated shutdown. These take
+   * about 70 seconds with raft-node.conf, so a simulated process ends sooner.
+   */
   private static final int SECONDS_UNTIL_EXIT = 10;
 
   /** The ways in which a defect shows at a replica. */
