@@ -5,8 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.sleep.SleepWatch;
+import org.raftactors.format.Feature;
 import org.raftactors.reshape.Birth;
 import org.raftactors.reshape.ReshapeWatch;
 
@@ -106,6 +108,23 @@ public interface ReplicaLookup {
    */
   default boolean admitsFourthReleaseFormats() {
     return false;
+  }
+
+  /**
+   * Tells whether the replica may use a feature. This method is internal. Asked as {@link #find}
+   * is.
+   *
+   * @param feature something that an earlier release cannot read
+   * @return by default the answer of the public method that covers the feature, or else false
+   */
+  @InternalApi
+  default boolean allows(Feature feature) {
+    return switch (feature.level()) {
+      case 1, 2 -> admitsHostedEntries();
+      case 3, 4 -> admitsThirdReleaseEntries();
+      case 5 -> admitsFourthReleaseFormats();
+      default -> false;
+    };
   }
 
   /**

@@ -23,6 +23,7 @@ import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.ReplicaMonitor;
 
 /**
@@ -113,7 +114,7 @@ final class HostedIntake {
 
   static boolean isAdmitted(ReplicaBlueprint<?, ?, ?> blueprint) {
     return blueprint.settings().hostedEntries()
-        || blueprint.environment().lookup().admitsHostedEntries();
+        || blueprint.environment().lookup().allows(Feature.HOSTED_ENTRIES);
   }
 
   private boolean refusesBatch(HostedEntry entry) {

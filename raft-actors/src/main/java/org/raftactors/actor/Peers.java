@@ -28,6 +28,7 @@ import org.raftactors.core.message.SleepRequest;
 import org.raftactors.core.message.SleepResponse;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.sleep.SleepWatch;
+import org.raftactors.format.Feature;
 import org.raftactors.link.ReplicaLinks;
 import org.raftactors.monitoring.TableBudget;
 
@@ -75,6 +76,10 @@ final class Peers {
     boolean tablesFull;
 
     long acknowledgedAt;
+
+    boolean reads(Feature feature) {
+      return level >= feature.peerLevel();
+    }
   }
 
   /** For how many times the trusted time a link is used without a sign of remoting. */
@@ -172,15 +177,14 @@ final class Peers {
     return peer(replica).level != UNKNOWN;
   }
 
-  /** True if a replica has said that its release reads hosted entries and their state. */
-  boolean readsHosted(ReplicaId replica) {
-    return peer(replica).level >= PeerMessage.HOSTED_LEVEL;
+  /** True if a replica has said that its release has a feature. */
+  boolean reads(ReplicaId replica, Feature feature) {
+    return peer(replica).reads(feature);
   }
 
-  /** True if a replica has answered, and runs release 0.1.0 or 0.2.0. */
-  boolean isBeforeThirdRelease(ReplicaId replica) {
-    int level = peer(replica).level;
-    return level != UNKNOWN && level < PeerMessage.THIRD_RELEASE_PEER_LEVEL;
+  /** True if a replica has answered, and its release lacks a feature. */
+  boolean lacks(ReplicaId replica, Feature feature) {
+    return hasToldLevel(replica) && !reads(replica, feature);
   }
 
   /** Names the source of what answers to heartbeats say about the {@link TableBudget} here. */
@@ -202,7 +206,7 @@ final class Peers {
     if (message instanceof SleepRequest) {
       return peer.level > 0; // its node may have been downgraded since its last hello
     }
-    return peer.level >= PeerMessage.LEVEL
+    return peer.level >= Feature.NEWEST_PEER_LEVEL
         || !(message instanceof AppendRequest append)
         || append.entries().stream().allMatch(entry -> canRead(peer, entry));
   }
@@ -211,12 +215,10 @@ final class Peers {
     return switch (entry.kind()) {
       case NO_OP, COMMAND -> true;
       case CONFIGURATION ->
-          peer.level >= (Attachment.of(entry) == null ? 1 : PeerMessage.RESHAPE_LEVEL);
+          peer.reads(Attachment.of(entry) == null ? Feature.MEMBER_CHANGES : Feature.RESHAPING);
       case HOSTED ->
-          peer.level
-              >= (Envelope.isVersion2(entry.payload())
-                  ? PeerMessage.THIRD_RELEASE_PEER_LEVEL
-                  : PeerMessage.HOSTED_LEVEL);
+          peer.reads(
+              Envelope.isVersion2(entry.payload()) ? Feature.KEY_OWNERS : Feature.HOSTED_ENTRIES);
     };
   }
 
@@ -278,7 +280,7 @@ final class Peers {
             ? !peer.heartbeatCameByParent
             : mayLink && (heartbeat || maySleep(to));
     LinkAddress own = links.address();
-    int level = PeerMessage.tellsLevel(message) ? PeerMessage.LEVEL : 0;
+    int level = PeerMessage.tellsLevel(message) ? Feature.NEWEST_PEER_LEVEL : 0;
     boolean linked =
         byLink && link.sendPromptly(new PeerMessage(group, self, to, null, own, message, level));
     if (!linked || (heartbeat && isProofDue(peer, link, now))) {

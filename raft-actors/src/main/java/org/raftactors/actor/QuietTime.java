@@ -20,6 +20,7 @@ import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.sleep.WakeCause;
+import org.raftactors.format.Feature;
 import org.raftactors.snapshot.HostedProgress;
 
 /**
@@ -119,7 +120,7 @@ final class QuietTime {
   }
 
   private boolean countsLongGaps() {
-    return blueprint.environment().lookup().admitsThirdReleaseEntries();
+    return blueprint.environment().lookup().allows(Feature.QUIET_TIME);
   }
 
   private void propose(long quietMillis, long now) {

@@ -25,6 +25,7 @@ import org.raftactors.core.SavedSnapshot;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
+import org.raftactors.format.Feature;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.SnapshotSender;
@@ -114,7 +115,7 @@ final class SnapshotCoordinator {
     } else if (peers.isOfOlderRelease(effect.to()) && !core.members().isPlain()) {
       notSent(effect, "its release cannot read who the members are");
     } else if (!peers.hasToldLevel(effect.to())
-        && blueprint.environment().lookup().admitsHostedEntries()) {
+        && blueprint.environment().lookup().allows(Feature.HOSTED_ENTRIES)) {
       // A sender would find that out only after it has read the whole file.
       notSent(effect, "it has not answered a heartbeat yet");
     } else if (children == null) {
@@ -125,7 +126,7 @@ final class SnapshotCoordinator {
             way,
             effect.atLeastIndex(),
             effect.term(),
-            peers.readsHosted(effect.to())))) {
+            peers.reads(effect.to(), Feature.HOSTED_ENTRIES)))) {
       notSent(effect, "that of an earlier term has not ended yet");
     }
   }

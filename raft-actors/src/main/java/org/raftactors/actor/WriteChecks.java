@@ -23,6 +23,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.WriteDigests;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.settings.Determinism;
 import org.raftactors.snapshot.WriteDigest;
@@ -228,7 +229,7 @@ final class WriteChecks implements WriteComparison.Shell {
   }
 
   private boolean allCompare() {
-    return members().members().stream().noneMatch(peers::isBeforeThirdRelease);
+    return members().members().stream().noneMatch(each -> peers.lacks(each, Feature.WRITE_DIGESTS));
   }
 
   void stop() {

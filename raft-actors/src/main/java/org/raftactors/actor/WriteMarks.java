@@ -12,6 +12,7 @@ import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.write.WriteMark;
 import org.raftactors.core.write.Written;
+import org.raftactors.format.Feature;
 
 /**
  * Stores the {@link WriteMark} for the {@link ReplayCheck} of the next start. The mark travels in
@@ -70,7 +71,7 @@ final class WriteMarks {
 
   /** Returns the mark that the journal lacks, or null. */
   private @Nullable WriteMark due() {
-    if (applied == null || !blueprint.environment().lookup().admitsFourthReleaseFormats()) {
+    if (applied == null || !blueprint.environment().lookup().allows(Feature.REPLAY_CHECKS)) {
       return null;
     }
     WriteMark wanted = lacksMajority.getAsBoolean() ? WriteMark.NONE : applied;

@@ -10,6 +10,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.VoteResponse;
+import org.raftactors.format.Feature;
 import org.raftactors.util.Hashes;
 
 /**
@@ -26,8 +27,7 @@ import org.raftactors.util.Hashes;
  *     and if it takes none
  * @param message content of the envelope
  * @param level of formats that the sender's release can read, on answers to heartbeats and vote
- *     requests: 0 as the first release, which does not say it; 1 also members in the log; 3 also
- *     hosted entries
+ *     requests: 0 as the first release, which does not say it. See {@link Feature#peerLevel}
  */
 public record PeerMessage(
     long group,
@@ -38,18 +38,6 @@ public record PeerMessage(
     RaftMessage message,
     int level)
     implements RaftPartition.Command {
-
-  /** The level from which hosted entries, and snapshots with their state, can be read. */
-  public static final int HOSTED_LEVEL = 3;
-
-  /** The level from which splits, seals and absorptions can be read. */
-  public static final int RESHAPE_LEVEL = 4;
-
-  /** The level from which the entries and messages that release 0.3.0 has added can be read. */
-  public static final int THIRD_RELEASE_PEER_LEVEL = 5;
-
-  /** The level of this release. */
-  public static final int LEVEL = THIRD_RELEASE_PEER_LEVEL;
 
   /**
    * A message that does not tell the sender's level.

@@ -32,6 +32,7 @@ import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.TimeoutNow;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.AttachmentFormat;
+import org.raftactors.format.Feature;
 import org.raftactors.link.ReplicaLinks;
 
 /** Which way messages go, and which are not for this replica. */
@@ -366,7 +367,7 @@ class PeersTest {
   @Test
   void hostedEntries_goToThoseWhoCanReadThem() {
     LogEntry entry = new LogEntry(1, 1, 0, EntryKind.HOSTED, Payload.EMPTY);
-    for (int level : new int[] {0, 1, PeerMessage.LEVEL, 1}) {
+    for (int level : new int[] {0, 1, Feature.NEWEST_PEER_LEVEL, 1}) {
       assertThat(
               peers.accepts(
                   new PeerMessage(
@@ -375,7 +376,7 @@ class PeersTest {
           .isTrue();
       peers.send(TWO, new AppendRequest(1, LogPosition.ZERO, List.of(entry), 0), 0);
       assertThat(stable.getAllReceived()).hasSize(level > 1 ? 1 : 0);
-      assertThat(peers.readsHosted(TWO)).isEqualTo(level > 1);
+      assertThat(peers.reads(TWO, Feature.HOSTED_ENTRIES)).isEqualTo(level > 1);
     }
   }
 
@@ -387,13 +388,14 @@ class PeersTest {
             Configuration.ofVoters(List.of(ONE, TWO)),
             AttachmentFormat.write(new Attachment.Seal(1, 2)));
     LogEntry entry = new LogEntry(1, 1, 0, EntryKind.CONFIGURATION, Payload.of(seal));
-    for (int level : new int[] {0, PeerMessage.RESHAPE_LEVEL, PeerMessage.HOSTED_LEVEL}) {
+    for (int level :
+        new int[] {0, Feature.RESHAPING.peerLevel(), Feature.HOSTED_ENTRIES.peerLevel()}) {
       peers.accepts(
           new PeerMessage(
               PeerMessage.group(spec), TWO, ONE, null, null, new HeartbeatAck(1, 7), level),
           0);
       peers.send(TWO, new AppendRequest(1, LogPosition.ZERO, List.of(entry), 0), 0);
-      assertThat(stable.getAllReceived()).hasSize(level == PeerMessage.RESHAPE_LEVEL ? 1 : 0);
+      assertThat(stable.getAllReceived()).hasSize(level == Feature.RESHAPING.peerLevel() ? 1 : 0);
     }
   }
 }

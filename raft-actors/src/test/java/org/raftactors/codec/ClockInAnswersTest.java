@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.VoteResponse;
+import org.raftactors.format.Feature;
 
 /** A wall clock and the sender's level stand behind what releases without them read. */
 class ClockInAnswersTest {
@@ -55,7 +56,7 @@ class ClockInAnswersTest {
   @Test
   void level_followsTheClock() {
     for (RaftMessage message : WITH) {
-      PeerMessage levelled = withLevel(message, PeerMessage.LEVEL);
+      PeerMessage levelled = withLevel(message, Feature.NEWEST_PEER_LEVEL);
       byte[] bytes = bytes(levelled);
       assertThat(PeerFrames.decode(bytes)).isEqualTo(levelled);
       assertThat(bytes).startsWith(bytes(message)).hasSize(bytes(message).length + 5);

@@ -18,6 +18,7 @@ import org.raftactors.core.message.HeartbeatAck;
 import org.raftactors.core.message.PreVoteRequest;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.TimeoutNow;
+import org.raftactors.format.Feature;
 
 /** Leases and tokens stand behind what releases without them read. */
 class ReadLevelFormatsTest {
@@ -46,7 +47,8 @@ class ReadLevelFormatsTest {
   private static byte[] bytes(RaftMessage message) {
     ByteWriter out = ByteWriter.ofSize(16);
     PeerMessageFormat.write(
-        new PeerMessage(1, Samples.ONE, Samples.TWO, null, null, message, PeerMessage.LEVEL),
+        new PeerMessage(
+            1, Samples.ONE, Samples.TWO, null, null, message, Feature.NEWEST_PEER_LEVEL),
         out,
         REFS);
     return out.toArray();

@@ -38,6 +38,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.format.Feature;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -478,7 +479,7 @@ public final class ClusterPartitions {
         started ->
             (on
                     ? started.change(reports.placement()::balance, within)
-                    : started.raise(ClusterMap.RESHAPE_LEVEL, PartitionRequest.FEATURES, within))
+                    : started.raise(Feature.RESHAPING.level(), PartitionRequest.FEATURES, within))
                 .thenCompose(
                     first ->
                         first instanceof SystemAnswer.Done

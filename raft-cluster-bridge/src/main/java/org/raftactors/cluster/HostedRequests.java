@@ -24,7 +24,6 @@ import org.raftactors.cluster.client.HostedScope;
 import org.raftactors.cluster.client.HostedSender;
 import org.raftactors.cluster.client.RequestKeys;
 import org.raftactors.cluster.client.ResultDecoding;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -32,6 +31,7 @@ import org.raftactors.core.hosted.HybridClock;
 import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultList;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
@@ -188,10 +188,10 @@ final class HostedRequests<C, R> {
 
   /** Tells whether the cluster's format level allows renewals, and else asks for that level. */
   private boolean mayRenew() {
-    if (host.map().level() >= ClusterMap.FOURTH_RELEASE_LEVEL) {
+    if (host.map().allows(Feature.ID_RENEWAL)) {
       return true;
     }
-    host.askForLevel(ClusterMap.FOURTH_RELEASE_LEVEL);
+    host.askForLevel(Feature.ID_RENEWAL.level());
     return false;
   }
 

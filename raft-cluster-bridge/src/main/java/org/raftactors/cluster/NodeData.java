@@ -23,6 +23,7 @@ import org.raftactors.cluster.system.InitialKeys;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
@@ -173,7 +174,7 @@ public final class NodeData implements AutoCloseable {
     KeySpace keys = new KeySpace(files.record().partitions());
     long position = keys.position(key);
     int level = files.notes().whereabouts().map(Whereabouts::level).orElse(0);
-    Optional<ClusterMap> map = level < ClusterMap.RESHAPE_LEVEL ? Optional.empty() : files.map();
+    Optional<ClusterMap> map = Feature.RESHAPING.isIn(level) ? files.map() : Optional.empty();
     return map.map(known -> known.partitions().at(position).id())
         .orElseGet(() -> keys.initialPartition(position));
   }
@@ -224,9 +225,7 @@ public final class NodeData implements AutoCloseable {
     if (range.isEmpty()) {
       int level = files.notes().whereabouts().map(Whereabouts::level).orElse(0);
       range =
-          level
-                  < ClusterMap
-                      .THIRD_RELEASE_FORMAT_LEVEL // without named applications, no map is needed
+          !Feature.NAMED_APPLICATIONS.isIn(level) // without named applications, no map is needed
               ? InitialKeys.of(files.record().partitions(), partition)
               : files.initialRange(partition);
     }

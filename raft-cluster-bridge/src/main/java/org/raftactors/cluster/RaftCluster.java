@@ -34,6 +34,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.format.Feature;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -447,9 +448,9 @@ public final class RaftCluster {
     }
     return change(
             map ->
-                map.level() < ClusterMap.MEMBERS_LEVEL
+                !map.allows(Feature.MEMBER_CHANGES)
                     ? Optional.of(
-                        new SystemCommand.RaiseLevel(map.version(), ClusterMap.MEMBERS_LEVEL))
+                        new SystemCommand.RaiseLevel(map.version(), Feature.MEMBER_CHANGES.level()))
                     : Optional.empty())
         .thenCompose(
             level ->
@@ -583,6 +584,6 @@ public final class RaftCluster {
         : refused(
             ClusterChange.Reason.OLDER_RELEASE,
             "this needs level %d on all nodes, and node %s reads up to 0: upgrade it first. Nodes to upgrade: %s"
-                .formatted(ClusterMap.MEMBERS_LEVEL, older.get(0), older));
+                .formatted(Feature.MEMBER_CHANGES.level(), older.get(0), older));
   }
 }

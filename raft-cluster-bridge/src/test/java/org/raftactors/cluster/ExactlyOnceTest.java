@@ -24,8 +24,8 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TransferLeadership;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.Role;
+import org.raftactors.format.Feature;
 
 /** Sessions, ids, tickets and timers while leaders die, nodes restart and one is replaced. */
 class ExactlyOnceTest {
@@ -98,10 +98,7 @@ class ExactlyOnceTest {
     start("n1");
     await("the level is known without a majority")
         .atMost(LONG)
-        .until(
-            () ->
-                cluster.get("n1").node().cluster().level()
-                    == ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
+        .until(() -> cluster.get("n1").node().cluster().level() == Feature.KEY_OWNERS.level());
     CompletionStage<ProposalResult<String>> waiting =
         at("n1").renewingSession().propose("a", "a", HOUR);
     cluster.down("n1");

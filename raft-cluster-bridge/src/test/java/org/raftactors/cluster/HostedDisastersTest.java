@@ -25,7 +25,7 @@ import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.recovery.ClusterRecovery;
 import org.raftactors.cluster.storage.NodeDirectory;
-import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.format.Feature;
 
 /** Request ids and tickets in a cluster that was promoted from a standby's backup, or recovered. */
 @Tag("long")
@@ -50,7 +50,7 @@ class HostedDisastersTest {
     var withStorage = new DamagedJournalTest.Keeping().application();
     RaftNode node = cluster.up("n1", withStorage).node();
     cluster.awaitReady();
-    await().atMost(LONG).until(() -> node.cluster().level() >= ClusterMap.HOSTED_LEVEL);
+    await().atMost(LONG).until(() -> node.cluster().level() >= Feature.HOSTED_ENTRIES.level());
     write(cluster, "later");
     requests.forEach(each -> write(cluster, each));
     assertThat(cluster.read("n1", KEY, ReadLevel.LINEARIZABLE)).isEqualTo("later");

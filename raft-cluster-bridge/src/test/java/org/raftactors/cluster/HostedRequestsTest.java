@@ -24,8 +24,8 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.backup.BackupFile;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.hosted.Id;
+import org.raftactors.format.Feature;
 
 /** The meaning of each request, on one node without faults. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -139,9 +139,7 @@ class HostedRequestsTest {
     Restore.restore(other.resolve("backup"), other.resolve("r"));
     try (TestCluster restored = new TestCluster(other, "r").through(via())) {
       TestCluster.Running node = restored.up("r", Tally.APPLICATION);
-      await()
-          .atMost(LONG)
-          .until(() -> node.node().cluster().level() == ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
+      await().atMost(LONG).until(() -> node.node().cluster().level() == Feature.KEY_OWNERS.level());
       assertThat(committed(node.client().propose("h", "h", RequestId.of("1")))).isEqualTo("1");
       assertThat(restored.read("r", "h", ReadLevel.LINEARIZABLE)).isEqualTo("1");
     }

@@ -26,8 +26,8 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.Role;
+import org.raftactors.format.Feature;
 
 /** Nodes in one JVM, each with an actor system, remoting and a store of its own. */
 public final class TestCluster implements AutoCloseable {
@@ -257,7 +257,7 @@ public final class TestCluster implements AutoCloseable {
             () ->
                 all().stream()
                     .flatMap(each -> each.node().map().nodes().stream())
-                    .allMatch(node -> node.level() == ClusterMap.NEWEST_LEVEL));
+                    .allMatch(node -> node.level() == Feature.NEWEST_LEVEL));
   }
 
   /**

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.format.Feature;
 import org.raftactors.pekko.Versions;
 
 @AnalyzeClasses(
@@ -66,13 +67,17 @@ class JournalArchitectureTest {
     return name.startsWith("org.raftactors.") && !name.startsWith(MODULE + ".");
   }
 
-  /** Neither a {@link StepBound} nor the check of {@link Versions} gives access to a module. */
+  /**
+   * A {@link StepBound}, a {@link Feature} and the check of {@link Versions} give no access to a
+   * module.
+   */
   private static boolean isInternal(JavaClass used) {
     JavaClass type = used.getBaseComponentType();
     String file = type.getName().replaceAll("\\$.*", "").replace('.', '/');
     String folder = type.getPackageName().replace('.', '/');
     return isOfAnotherModule(type)
         && !type.isEquivalentTo(StepBound.class)
+        && !type.isEquivalentTo(Feature.class)
         && !type.isEquivalentTo(Versions.class)
         && (type.isAnnotatedWith(InternalApi.class)
             || !(API.contains(file + ".java") || API.contains(folder + "/*.java")));

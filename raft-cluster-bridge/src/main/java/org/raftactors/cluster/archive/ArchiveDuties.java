@@ -16,7 +16,7 @@ import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.settings.ArchiveSettings;
 import org.raftactors.cluster.state.LevelGate;
 import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ArchiveDuties {
 
-  private static final int LEVEL = ClusterMap.FOURTH_RELEASE_LEVEL;
   private static final Duration CHECK_EVERY = Duration.ofMinutes(5);
   private static final Duration CHECK_AGAIN = Duration.ofSeconds(15);
   private static final Duration CHECK_PATIENCE = Duration.ofMinutes(1);
@@ -118,9 +117,11 @@ final class ArchiveDuties {
     warnIfPointsLack();
     state.deferred().needAll(); // A replica that has not started has no log end.
     LevelGate gate = state.releases().gate();
-    if (state.map().level() < LEVEL) {
-      var unused = gate.askFor(LEVEL);
-      watch.waitsFor(gate.refusal(state.map(), true, LEVEL, "restore points").orElse(""));
+    if (!state.map().allows(Feature.LOG_ARCHIVE)) {
+      var unused = gate.request(Feature.LOG_ARCHIVE);
+      watch.waitsFor(
+          gate.refusal(state.map(), true, Feature.LOG_ARCHIVE.level(), "restore points")
+              .orElse(""));
       return;
     }
     watch.waitsFor("");

@@ -28,6 +28,7 @@ import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.Fence;
+import org.raftactors.format.Feature;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotLimits;
@@ -48,9 +49,6 @@ public final class NodeBackup implements BackupSelection {
 
   /** Attempts that splits and merges may make useless, beyond one for each partition. */
   private static final int MOST_IN_VAIN = 100;
-
-  /** From this format level on, the header of a backup keeps earlier releases out. */
-  private static final int FIRST_RECORDED_LEVEL = ClusterMap.FOURTH_RELEASE_LEVEL;
 
   private static final String OVERTAKEN = "the cluster's format level has risen";
 
@@ -93,7 +91,7 @@ public final class NodeBackup implements BackupSelection {
     /** The first release lends nothing, and all of its nodes have all partitions. */
     private boolean lends(NodeId node) {
       MappedNode known = map.get().node(node);
-      return known != null && known.level() >= ClusterMap.MEMBERS_LEVEL && present.test(node);
+      return known != null && Feature.MEMBER_CHANGES.isIn(known.level()) && present.test(node);
     }
   }
 
@@ -141,7 +139,7 @@ public final class NodeBackup implements BackupSelection {
             .toList();
     // Only a backup with a layout gives the restored cluster a first map, which holds the level.
     this.reshaped =
-        level >= FIRST_RECORDED_LEVEL
+        Feature.LEVEL_IN_BACKUPS.isIn(level)
             || !cluster.map().get().partitions().all().stream().allMatch(NodeBackup::isInitial);
   }
 
@@ -237,13 +235,13 @@ public final class NodeBackup implements BackupSelection {
   /** A snapshot can hold data of a level that this node's map does not show yet. */
   private CompletionStage<Optional<Taken>> end() {
     CompletionStage<Optional<Taken>> whole = CompletableFuture.completedStage(Optional.empty());
-    return level >= ClusterMap.NEWEST_LEVEL
+    return level >= Feature.NEWEST_LEVEL
         ? whole
         : confirmed.get().thenCompose(map -> hasRisen(map) ? overtaken(map) : whole);
   }
 
   private boolean hasRisen(ClusterMap map) {
-    return map.level() > level && map.level() >= FIRST_RECORDED_LEVEL;
+    return map.level() > level && map.allows(Feature.LEVEL_IN_BACKUPS);
   }
 
   private CompletionStage<Optional<Taken>> overtaken(ClusterMap map) {

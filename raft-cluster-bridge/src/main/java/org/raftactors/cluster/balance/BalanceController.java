@@ -35,8 +35,8 @@ import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.RollCall;
 import org.raftactors.cluster.state.SystemLeadership;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.event.Level;
@@ -143,7 +143,7 @@ final class BalanceController extends AbstractBehavior<BalanceController.Command
     boolean isInCharge = isInCharge();
     RollCall asked =
         RollCall.ofPresent(state, state.map())
-            .knownToRead(ClusterMap.MEMBERS_LEVEL)
+            .knownToRead(Feature.MEMBER_CHANGES)
             .only(node -> isInCharge && Fitness.mayLead(node));
     agents.clear();
     asked

@@ -15,8 +15,8 @@ import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.format.Feature;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.process.ProcessEnvironment;
 
@@ -81,7 +81,7 @@ public final class LeaderBalancing {
    */
   public CompletionStage<Willingness> inquire(
       ActorSystem<?> system, NodeState state, Addresses addresses, MappedNode node) {
-    return state.releases().level(node) < ClusterMap.THIRD_RELEASE_FORMAT_LEVEL
+    return !state.releases().reads(node, Feature.LEADER_STEERING)
         ? CompletableFuture.completedStage(new Willingness(Optional.empty(), holdMillis()))
         : DirectAsk.<BalanceAgent.Command, Willingness>stage(
             addresses.service(addresses.locate(node), BalanceAgent.NAME),

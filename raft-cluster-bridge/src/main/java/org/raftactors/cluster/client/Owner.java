@@ -10,6 +10,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 
 /**
  * A partition in one generation, and so with one range. All that is sent to it is fenced by that
@@ -44,8 +45,7 @@ record Owner(PartitionId id, long generation, Optional<PositionRange> range, int
    * partition takes that for its first one.
    */
   long fence(ClusterMap map) {
-    return generation > 1
-            || (map.level() >= ClusterMap.RESHAPE_LEVEL && !id.equals(ClusterMap.SYSTEM))
+    return generation > 1 || (map.allows(Feature.RESHAPING) && !id.equals(ClusterMap.SYSTEM))
         ? generation
         : Fence.UNFENCED;
   }

@@ -17,10 +17,10 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.StartReplica;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.format.Feature;
 
 /**
  * Decides which replicas wait with their start, and starts each of these once, a few per interval:
@@ -105,8 +105,7 @@ final class BackgroundStarts {
     if (waiting.isEmpty()) {
       return;
     }
-    boolean mayHoldTimers =
-        !waiting.first().isNew() && state.map().level() >= ClusterMap.HOSTED_LEVEL;
+    boolean mayHoldTimers = !waiting.first().isNew() && state.map().allows(Feature.HOSTED_ENTRIES);
     int factor = mayHoldTimers || state.deferred().areAllNeeded() ? HASTE : 1;
     double seconds = settings.helloInterval().toNanos() / 1e9;
     double share = seconds * settings.backgroundStartsPerSecond();

@@ -37,6 +37,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 import org.raftactors.inspect.Finding;
 import org.raftactors.inspect.ReplicaData;
 import org.raftactors.inspect.StoredJournal;
@@ -209,7 +210,7 @@ public final class NodeFiles implements AutoCloseable {
   public SortedMap<PartitionId, ApplicationPart> applicationParts() throws IOException {
     SortedMap<PartitionId, ApplicationPart> parts = new TreeMap<>();
     int level = notes().whereabouts().map(Whereabouts::level).orElse(0);
-    if (level >= ClusterMap.THIRD_RELEASE_FORMAT_LEVEL) { // else a damaged map must not matter
+    if (Feature.NAMED_APPLICATIONS.isIn(level)) { // else a damaged map must not matter
       laterPartitions().forEach((id, each) -> each.part().ifPresent(part -> parts.put(id, part)));
     }
     return parts;

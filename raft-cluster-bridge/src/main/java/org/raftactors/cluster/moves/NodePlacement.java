@@ -33,6 +33,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.Move;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.format.Feature;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -180,7 +181,7 @@ public final class NodePlacement {
 
   private boolean cannotReport(NodeId id) {
     MappedNode node = maps.get().node(id);
-    return node != null && releases.wasHeard(id) && releases.level(node) < ClusterMap.RESHAPE_LEVEL;
+    return node != null && releases.wasHeard(id) && !releases.reads(node, Feature.LOAD_REPORTS);
   }
 
   Duration reportInterval() {

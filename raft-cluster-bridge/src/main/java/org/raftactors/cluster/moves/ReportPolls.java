@@ -23,6 +23,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.format.Feature;
 
 /** Asks the nodes that are heard for their reports. Keeps nothing, and its stages never fail. */
 public record ReportPolls(
@@ -87,7 +88,7 @@ public record ReportPolls(
   }
 
   private RollCall reachable() {
-    return present().knownToRead(ClusterMap.RESHAPE_LEVEL);
+    return present().knownToRead(Feature.LOAD_REPORTS);
   }
 
   private CompletionStage<Reports> poll(

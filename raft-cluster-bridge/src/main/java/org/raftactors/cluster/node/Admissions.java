@@ -24,6 +24,7 @@ import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemAnswer.Reason;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.Whereabouts;
+import org.raftactors.format.Feature;
 
 /**
  * Answers nodes that want to join, on any node of the cluster: by the cluster's map, which each
@@ -222,12 +223,14 @@ final class Admissions {
         request.replaces().isEmpty() ? null : map.node(new NodeId(request.replaces()));
     if (replaced != null
         && replaced.standing() != NodeStanding.GONE
-        && replaced.level() < ClusterMap.MEMBERS_LEVEL) {
+        && !Feature.MEMBER_CHANGES.isIn(replaced.level())) {
       // It never runs again, so its release must not hold up its own replacement.
-      MappedNode upgraded = replaced.at(replaced.host(), replaced.port(), ClusterMap.MEMBERS_LEVEL);
+      MappedNode upgraded =
+          replaced.at(replaced.host(), replaced.port(), Feature.MEMBER_CHANGES.level());
       return Optional.of(new SystemCommand.PutNode(map.version(), upgraded));
-    } else if (map.level() < ClusterMap.MEMBERS_LEVEL) {
-      return Optional.of(new SystemCommand.RaiseLevel(map.version(), ClusterMap.MEMBERS_LEVEL));
+    } else if (!map.allows(Feature.MEMBER_CHANGES)) {
+      return Optional.of(
+          new SystemCommand.RaiseLevel(map.version(), Feature.MEMBER_CHANGES.level()));
     }
     MappedNode node =
         new MappedNode(

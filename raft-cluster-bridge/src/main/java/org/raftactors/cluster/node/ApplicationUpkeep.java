@@ -15,6 +15,7 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedApplication;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.format.Feature;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +62,7 @@ final class ApplicationUpkeep {
 
   /** The level cannot be lowered, so it is raised only if nothing else stands in the way. */
   private Optional<SystemCommand> next(ClusterMap map) {
-    int level = ClusterMap.THIRD_RELEASE_FORMAT_LEVEL;
+    int level = Feature.NAMED_APPLICATIONS.level();
     return own().keySet().stream()
         .filter(name -> !map.partitions().applications().containsKey(name))
         .map(name -> creation(map, name))
@@ -112,8 +113,7 @@ final class ApplicationUpkeep {
                   state
                       .releases()
                       .gate()
-                      .refusal(
-                          map, true, ClusterMap.THIRD_RELEASE_FORMAT_LEVEL, "named applications"))
+                      .refusal(map, true, Feature.NAMED_APPLICATIONS.level(), "named applications"))
           .map(obstacle -> "has not been created, because " + obstacle)
           .orElse("");
     } else if (!mapped.isWhole()) {

@@ -29,10 +29,10 @@ import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.storage.PassingFailure;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.Whereabouts;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
@@ -341,7 +341,7 @@ final class Entering {
             identity.store(),
             own.host(),
             own.port(),
-            ClusterMap.NEWEST_LEVEL,
+            Feature.NEWEST_LEVEL,
             entry.isSeeking() ? settings.join().replaces() : "",
             entry.greeting().record().map(NodeRecord::clusterId),
             Optional.of(settings.zone()).filter(zone -> !zone.isEmpty()),

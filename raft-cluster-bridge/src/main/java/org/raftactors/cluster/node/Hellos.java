@@ -31,6 +31,7 @@ import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 
@@ -225,7 +226,7 @@ final class Hellos {
                         Optional.of(stores.news(to, place, 0)),
                         Optional.empty(),
                         Optional.empty(),
-                        ClusterMap.NEWEST_LEVEL,
+                        Feature.NEWEST_LEVEL,
                         Optional.empty(),
                         Optional.of(Map.of()),
                         Optional.empty(),
@@ -295,7 +296,7 @@ final class Hellos {
             Optional.of(news),
             damaged(),
             Optional.of(newestVersion.getAsLong()).filter(version -> version > 0),
-            ClusterMap.NEWEST_LEVEL,
+            Feature.NEWEST_LEVEL,
             sleepers.numberFor(new NodeId(to)),
             Optional.of(following.moved()),
             presence.announcements().of(new NodeId(self)).filter(own -> !own.isEmpty()),

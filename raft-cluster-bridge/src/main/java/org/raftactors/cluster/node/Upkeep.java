@@ -34,6 +34,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.settings.Determinism;
 import org.slf4j.event.Level;
@@ -102,7 +103,7 @@ final class Upkeep {
         context.spawn(MapCourier.create(setup.state(), setup.addresses()), MapCourier.NAME);
     setup.state().releases().gate().connect(setup.state()::map, setup.changes()::change);
     if (Determinism.of(context.getSystem()) == Determinism.STRICT) { // for the check of replays
-      setup.state().releases().gate().dataNeeds(ClusterMap.FOURTH_RELEASE_LEVEL);
+      setup.state().releases().gate().dataNeeds(Feature.REPLAY_CHECKS);
     }
     context.spawn(NameWatch.create(() -> setup.addresses().nodes(setup.state().map())), "names");
   }
@@ -196,7 +197,7 @@ final class Upkeep {
   private boolean sendsMaps(MappedNode node) {
     return !node.id().equals(self)
         && setup.state().presence().isPresent(node.id())
-        && setup.state().releases().level(node) >= ClusterMap.RESHAPE_LEVEL;
+        && setup.state().releases().reads(node, Feature.RESHAPING);
   }
 
   private void look() {
@@ -327,7 +328,7 @@ final class Upkeep {
     RosterNode address = setup.addresses().self(self);
     MappedNode known = map.node(self);
     return Optional.ofNullable(known)
-        .map(node -> node.at(address.host(), address.port(), ClusterMap.NEWEST_LEVEL))
+        .map(node -> node.at(address.host(), address.port(), Feature.NEWEST_LEVEL))
         .map(node -> node.in(setup.settings().zone()))
         .filter(node -> !node.equals(known))
         .map(node -> new SystemCommand.PutNode(map.version(), node));

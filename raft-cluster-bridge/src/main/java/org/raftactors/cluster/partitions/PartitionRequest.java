@@ -24,6 +24,7 @@ import org.raftactors.cluster.system.ApplicationPart;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
@@ -86,7 +87,7 @@ public final class PartitionRequest {
   public CompletionStage<PartitionChange> run(Function<Wishes, Wish> request) {
     // Among nodes of the first release, the system partition may never answer.
     return unless(
-            olderRelease(state.map(), false, ClusterMap.MEMBERS_LEVEL),
+            olderRelease(state.map(), false, Feature.MEMBER_CHANGES.level()),
             () ->
                 changes
                     .latest(left())

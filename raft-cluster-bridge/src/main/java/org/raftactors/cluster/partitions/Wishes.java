@@ -28,6 +28,7 @@ import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.format.Feature;
 
 /**
  * Makes the {@link Wish} for each kind of request. Names and boundaries are resolved once, so that
@@ -281,7 +282,7 @@ public record Wishes(ClusterMap first) {
                             map,
                             new SystemCommand.Tune(
                                 map.version(), id, factor, known(map, id).eager()),
-                            ClusterMap.MEMBERS_LEVEL));
+                            Feature.MEMBER_CHANGES.level()));
   }
 
   /** Gives up a split, merge or removal. An open move is left to {@link MoveCancellation}. */
@@ -354,7 +355,7 @@ public record Wishes(ClusterMap first) {
   }
 
   private static Verdict reshape(ClusterMap map, SystemCommand command) {
-    return propose(map, command, ClusterMap.RESHAPE_LEVEL);
+    return propose(map, command, Feature.RESHAPING.level());
   }
 
   /** Tries a command as if the level were reached, since raising it cannot be undone. */

@@ -14,6 +14,7 @@ import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.format.Feature;
 
 /**
  * Decides whether the partitions of a named application can be created, and where. Their number can
@@ -60,7 +61,7 @@ public record ApplicationCreation(
           "its partitions are to have %d voters, and only %d nodes can take one"
               .formatted(wanted, voters));
     }
-    ClusterMap raised = map.withLevel(Math.max(map.level(), ClusterMap.THIRD_RELEASE_FORMAT_LEVEL));
+    ClusterMap raised = map.withLevel(Math.max(map.level(), Feature.NAMED_APPLICATIONS.level()));
     return SystemMachine.answer(raised, command) instanceof SystemAnswer.Refused refused
         ? Optional.of("the cluster refuses it (" + refused.text() + ")")
         : Optional.empty();

@@ -21,6 +21,7 @@ import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.format.Feature;
 
 /**
  * Decides on the next change of the {@link ClusterMap}: which node is taken in or let go, and which
@@ -265,10 +266,11 @@ public final class Planner {
 
   /** Members in the log of a partition cannot be read by the first release. */
   private Intent afterItsLevel(Intent intent) {
-    if (map.level() < ClusterMap.MEMBERS_LEVEL
+    if (!map.allows(Feature.MEMBER_CHANGES)
         && intent instanceof Intent.Step step
         && step.command() instanceof SystemCommand.Assign assign) {
-      SystemCommand raise = new SystemCommand.RaiseLevel(map.version(), ClusterMap.MEMBERS_LEVEL);
+      SystemCommand raise =
+          new SystemCommand.RaiseLevel(map.version(), Feature.MEMBER_CHANGES.level());
       return SystemMachine.decide(map, raise).answer() instanceof SystemAnswer.Refused refused
           ? new Intent.Wait(
               assign.partition(),

@@ -20,6 +20,7 @@ import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.StateSize;
 
 /**
@@ -261,10 +262,10 @@ public final class ReshapeAdvisor {
       }
       if (!map.plans().isEmpty()) {
         return due.waits(Obstacle.TURN, map.plans().get(0).title() + " is open");
-      } else if (map.level() >= ClusterMap.RESHAPE_LEVEL) {
+      } else if (map.allows(Feature.RESHAPING)) {
         return new Intent.Step(command, due.reason());
       }
-      SystemCommand raise = new SystemCommand.RaiseLevel(map.version(), ClusterMap.RESHAPE_LEVEL);
+      SystemCommand raise = new SystemCommand.RaiseLevel(map.version(), Feature.RESHAPING.level());
       return SystemMachine.answer(map, raise) instanceof SystemAnswer.Refused refused
           ? due.waits(Obstacle.OLDER_RELEASE, refused.text())
           : new Intent.Step(raise, due.partitions().get(0).id() + " " + due.wish());

@@ -18,6 +18,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.format.Feature;
 
 /**
  * Plans the replicas of the system partition: one on each node, of which up to five vote.
@@ -213,7 +214,7 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
     int neighbours = nodes.neighbours(crowded, voters);
     boolean dependsOnOneZone = voters.size() == wanted && 2 * (neighbours + 1) > voters.size();
     if (neighbours == 0
-        || (map.level() < ClusterMap.MEMBERS_LEVEL && !dependsOnOneZone)
+        || (!map.allows(Feature.MEMBER_CHANGES) && !dependsOnOneZone)
         || !nodes.nodes().containsAll(voters)) {
       return Optional.empty();
     }

@@ -28,9 +28,9 @@ import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.state.LevelGate;
 import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.post.Letter;
+import org.raftactors.format.Feature;
 import org.raftactors.post.Carrier;
 import org.raftactors.post.Posts;
 import org.slf4j.Logger;
@@ -44,7 +44,6 @@ public final class NodePost {
       UnaryOperator<byte[]> query, UnaryOperator<byte[]> command, UnaryOperator<byte[]> answer) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(NodePost.class);
-  private static final int LEVEL = ClusterMap.FOURTH_RELEASE_LEVEL;
 
   private final NodeState state;
   private final ClientHost host;
@@ -80,7 +79,7 @@ public final class NodePost {
     state.listen(
         system.executionContext(),
         (before, after) -> {
-          if (before.level() < LEVEL && after.level() >= LEVEL) {
+          if (!before.allows(Feature.KEY_MESSAGES) && after.allows(Feature.KEY_MESSAGES)) {
             audit.runIfUneven();
           }
         });
@@ -98,7 +97,7 @@ public final class NodePost {
     if (!replica.clusterId().equals(state.clusterId())) {
       return null;
     }
-    state.releases().gate().dataNeeds(LEVEL);
+    state.releases().gate().dataNeeds(Feature.KEY_MESSAGES);
     PartitionId id = replica.partition();
     // After a start, a replica may run by another node's map. A partition in neither map has ended.
     return Optional.ofNullable(state.map().partition(id))
@@ -124,7 +123,9 @@ public final class NodePost {
         engine,
         engine.sender(gate, false),
         own,
-        () -> state.map().level() >= LEVEL || (gate.askFor(LEVEL) && state.map().level() >= LEVEL),
+        () ->
+            state.map().allows(Feature.KEY_MESSAGES)
+                || (gate.request(Feature.KEY_MESSAGES) && state.map().allows(Feature.KEY_MESSAGES)),
         null,
         null);
   }
@@ -135,7 +136,7 @@ public final class NodePost {
   private List<Pairs> pairsOf(MappedPartition partition) {
     NodeCarrier carrier = carrierOf(partition);
     return Stream.concat(
-            Stream.of(carrier).filter(ofRows -> state.map().level() >= LEVEL),
+            Stream.of(carrier).filter(ofRows -> state.map().allows(Feature.KEY_MESSAGES)),
             outboxes.getOrDefault(partition.application(), Map.of()).values().stream()
                 .map(outbox -> carrier.with(carrier.named(), outbox)))
         .map(each -> new Pairs(each, heaviestQuery))

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.client.HostedGate;
 import org.raftactors.cluster.state.MapMessage.Permission;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.format.Feature;
 
 /**
  * The gate for hosted requests of a client without a replica. The client's map tells whether the
@@ -52,12 +53,12 @@ final class RemoteGate implements HostedGate {
 
   @Override
   public boolean admitsOwners() {
-    return owners && maps.get().level() >= ClusterMap.THIRD_RELEASE_FORMAT_LEVEL;
+    return owners && maps.get().allows(Feature.KEY_OWNERS);
   }
 
   @Override
   public boolean isOpen() {
-    if (maps.get().level() < ClusterMap.HOSTED_LEVEL) {
+    if (!maps.get().allows(Feature.HOSTED_ENTRIES)) {
       return false;
     }
     return !owners || admitsOwners() || permission().filter(Permission::open).isPresent();

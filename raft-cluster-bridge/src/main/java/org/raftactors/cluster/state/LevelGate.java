@@ -21,13 +21,14 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.format.Feature;
 
 /**
- * Raises the cluster to {@link ClusterMap#HOSTED_LEVEL} when a request or this node's data needs
- * it, to {@link ClusterMap#THIRD_RELEASE_FORMAT_LEVEL} for request ids and timers, and to any level
- * that a feature {@linkplain #askFor asks for}. The level is durable in the system partition and in
- * each node's notes; nothing here is. Each step follows from the present map, so any node can go on
- * after a crash. For any thread.
+ * Raises the cluster to the level of {@link Feature#HOSTED_ENTRIES} when a request or this node's
+ * data needs it, to that of {@link Feature#KEY_OWNERS} for request ids and timers, and to any level
+ * that a feature {@linkplain #request asks for}. The level is durable in the system partition and
+ * in each node's notes; nothing here is. Each step follows from the present map, so any node can go
+ * on after a crash. For any thread.
  *
  * <p>A request id or timer that raises the level to 4 waits for that. If the system partition does
  * not answer within three seconds, the request is served in the older format. In that format, an id
@@ -36,12 +37,9 @@ import org.raftactors.cluster.system.SystemCommand;
  * cancelled while its partition is at the limit for request ids.
  */
 public final class LevelGate implements HostedGate {
-  private static final int LEVEL = ClusterMap.HOSTED_LEVEL;
 
   /** Time for one step, and for the first hello of a node whose level is not known. */
   private static final Duration PATIENCE = Duration.ofSeconds(10);
-
-  private static final int OWNERS_LEVEL = ClusterMap.THIRD_RELEASE_FORMAT_LEVEL;
 
   /** Time for which requests wait for a level that they can do without. */
   private static final Duration BRIEF_PATIENCE = Duration.ofSeconds(3);
@@ -72,21 +70,16 @@ public final class LevelGate implements HostedGate {
     node = new Node(map, changes);
   }
 
-  /** Notes that a replica holds hosted state, as after a restore into a new cluster. */
-  void dataNeedsIt() {
-    dataNeeds(LEVEL);
-  }
-
-  /** Notes that a replica holds data of a level. */
-  public void dataNeeds(int level) {
-    neededByData.accumulateAndGet(level, Math::max);
+  /** Notes that a replica holds data of a feature, as after a restore into a new cluster. */
+  public void dataNeeds(Feature feature) {
+    neededByData.accumulateAndGet(feature.level(), Math::max);
   }
 
   /** Notes the states that a backup has brought. Called at each start, before any replica runs. */
   public void restored(Map<Long, RestoredAt> positions) {
     restored = Map.copyOf(positions);
     if (positions.values().stream().anyMatch(RestoredAt::hosted)) {
-      dataNeedsIt();
+      dataNeeds(Feature.HOSTED_ENTRIES);
     }
   }
 
@@ -117,7 +110,7 @@ public final class LevelGate implements HostedGate {
   @Override
   public boolean isOpen() {
     Node started = node;
-    return started != null && started.map().get().level() >= LEVEL;
+    return started != null && started.map().get().allows(Feature.HOSTED_ENTRIES);
   }
 
   @Override
@@ -130,18 +123,23 @@ public final class LevelGate implements HostedGate {
     if (firstAsked.isEmpty() && map.version() > 0) {
       firstAsked = OptionalLong.of(nanos.getAsLong());
     }
-    stepTowards(started, LEVEL);
+    stepTowards(started, Feature.HOSTED_ENTRIES.level());
     return refusal(
         map,
         firstAsked.isPresent() && nanos.getAsLong() - firstAsked.getAsLong() > PATIENCE.toNanos());
   }
 
   /**
-   * Takes the next step towards a level, without blocking. A feature calls this again and again
-   * until the map has the level, and uses its older form until then.
+   * Takes the next step towards the level of a feature, without blocking. The feature calls this
+   * again and again until the map has the level, and uses its older form until then.
    *
    * @return false if a node is not known to read the level, so that waiting is of no use
    */
+  public boolean request(Feature feature) {
+    return askFor(feature.level());
+  }
+
+  /** The same for a level that a client names. */
   public boolean askFor(int level) {
     Node started = node;
     if (started == null) {
@@ -168,9 +166,9 @@ public final class LevelGate implements HostedGate {
   }
 
   /**
-   * Request ids and timers name their key from {@link ClusterMap#THIRD_RELEASE_FORMAT_LEVEL} on. If
-   * all nodes read that level, the requests wait until it is raised. If a node does not, or the
-   * system partition does not answer soon, they go on in the format of release 0.2.0.
+   * Request ids and timers name their key from {@link Feature#KEY_OWNERS} on. If all nodes read
+   * that level, the requests wait until it is raised. If a node does not, or the system partition
+   * does not answer soon, they go on in the format of release 0.2.0.
    */
   private final class Owners implements HostedGate {
     private OptionalLong raisingSince = OptionalLong.empty();
@@ -178,7 +176,7 @@ public final class LevelGate implements HostedGate {
     @Override
     public boolean admitsOwners() {
       Node started = node;
-      return started != null && started.map().get().level() >= OWNERS_LEVEL;
+      return started != null && started.map().get().allows(Feature.KEY_OWNERS);
     }
 
     @Override
@@ -198,7 +196,7 @@ public final class LevelGate implements HostedGate {
 
     /** Takes the next step, and returns false if a node stands in the way. */
     private boolean raise() {
-      return node != null && askFor(OWNERS_LEVEL);
+      return node != null && request(Feature.KEY_OWNERS);
     }
 
     @Override
@@ -229,7 +227,11 @@ public final class LevelGate implements HostedGate {
    * @param waited true if those that have not said hello count too
    */
   Optional<String> refusal(ClusterMap map, boolean waited) {
-    return refusal(map, waited, LEVEL, "sessions, request ids, tickets, timers and typed entries");
+    return refusal(
+        map,
+        waited,
+        Feature.HOSTED_ENTRIES.level(),
+        "sessions, request ids, tickets, timers and typed entries");
   }
 
   /** The same for any level, and the features that need it. */

@@ -13,6 +13,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.format.Feature;
 
 /**
  * The releases of the nodes, by their last hellos. The map alone cannot tell: a node of the first
@@ -63,13 +64,14 @@ public final class Releases {
 
   Releases(NodeId self, LongSupplier nanos) {
     this.gate = new LevelGate(this, nanos);
-    heard.put(self, ClusterMap.NEWEST_LEVEL);
+    heard.put(self, Feature.NEWEST_LEVEL);
   }
 
   /** Notes a hello. Those of the first release have no news of stores. */
   public void heard(NodeId node, NodeCommand.Hello hello) {
     heard.put(
-        node, hello.stores().isEmpty() ? 0 : Math.max(hello.level(), ClusterMap.MEMBERS_LEVEL));
+        node,
+        hello.stores().isEmpty() ? 0 : Math.max(hello.level(), Feature.MEMBER_CHANGES.level()));
   }
 
   /** Tells whether a node ran the first release when it was heard last. */
@@ -80,6 +82,11 @@ public final class Releases {
   /** The newest formats that a node reads. */
   public int level(MappedNode node) {
     return heard.getOrDefault(node.id(), node.level());
+  }
+
+  /** Tells whether a node is known to run a release that has a feature. */
+  public boolean reads(MappedNode node, Feature feature) {
+    return feature.isIn(level(node));
   }
 
   /** Tells whether a node has said hello since this one started. */
@@ -110,7 +117,10 @@ public final class Releases {
         .findFirst()
         .map(
             node ->
-                node.at(node.host(), node.port(), Math.max(level(node), ClusterMap.MEMBERS_LEVEL)))
+                node.at(
+                    node.host(),
+                    node.port(),
+                    Math.max(level(node), Feature.MEMBER_CHANGES.level())))
         .map(node -> new SystemCommand.PutNode(map.version(), node));
   }
 

@@ -15,6 +15,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.format.Feature;
 
 /**
  * Lists the replicas of a partition by the node's present map. Nothing is durable; for any thread.
@@ -72,7 +73,7 @@ public final class ReplicaFinder {
     ClusterMap map = state.map();
     MappedPartition partition = map.partitions().get(id);
     if (partition == null) {
-      if (mayBeOld && map.level() >= ClusterMap.RESHAPE_LEVEL) {
+      if (mayBeOld && map.allows(Feature.RESHAPING)) {
         changes.get().ifPresent(this::confirm);
         return List.of();
       }

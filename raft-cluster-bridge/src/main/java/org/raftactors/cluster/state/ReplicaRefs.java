@@ -22,6 +22,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.sleep.SleepWatch;
+import org.raftactors.format.Feature;
 import org.raftactors.reshape.Birth;
 import org.raftactors.reshape.ReshapeWatch;
 
@@ -189,18 +190,8 @@ public final class ReplicaRefs {
     }
 
     @Override
-    public boolean admitsHostedEntries() {
-      return state.routingMap().level() >= ClusterMap.HOSTED_LEVEL;
-    }
-
-    @Override
-    public boolean admitsThirdReleaseEntries() {
-      return state.routingMap().level() >= ClusterMap.THIRD_RELEASE_FORMAT_LEVEL;
-    }
-
-    @Override
-    public boolean admitsFourthReleaseFormats() {
-      return state.routingMap().level() >= ClusterMap.FOURTH_RELEASE_LEVEL;
+    public boolean allows(Feature feature) {
+      return state.routingMap().allows(feature);
     }
 
     @Override
@@ -210,12 +201,12 @@ public final class ReplicaRefs {
 
     @Override
     public void holdsHostedState() {
-      state.releases().gate().dataNeedsIt();
+      state.releases().gate().dataNeeds(Feature.HOSTED_ENTRIES);
     }
 
     @Override
     public void holdsThirdReleaseState() {
-      state.releases().gate().dataNeeds(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
+      state.releases().gate().dataNeeds(Feature.KEY_OWNERS);
     }
   }
 

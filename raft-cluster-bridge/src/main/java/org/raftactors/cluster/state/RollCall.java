@@ -13,6 +13,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.format.Feature;
 
 /**
  * Chooses nodes of the cluster, asks all of them one question at once, and collects the answers.
@@ -35,10 +36,10 @@ public record RollCall(NodeState state, List<MappedNode> nodes) {
     return new RollCall(state, nodes.stream().filter(condition).toList());
   }
 
-  /** Keeps the nodes whose hellos have shown that they read a format level. */
-  public RollCall knownToRead(int level) {
+  /** Keeps the nodes whose hellos have shown that they have a feature. */
+  public RollCall knownToRead(Feature feature) {
     Releases releases = state.releases();
-    return only(node -> releases.wasHeard(node.id()) && releases.level(node) >= level);
+    return only(node -> releases.wasHeard(node.id()) && releases.reads(node, feature));
   }
 
   /** Leaves out the nodes of release 0.1.0, and keeps the nodes whose release is not known yet. */

@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.placement.NodeReport;
+import org.raftactors.format.Feature;
 
 /** Messages by which one node fetches the facts of another, a part at a time, or its report. */
 public sealed interface FactsMessage {
@@ -36,8 +37,7 @@ public sealed interface FactsMessage {
   record Part(long look, int parts, long clockMillis, byte[] bytes) implements FactsMessage {}
 
   /**
-   * Asks for a report. Nodes below {@link org.raftactors.cluster.system.ClusterMap#RESHAPE_LEVEL}
-   * are sent none.
+   * Asks for a report. Nodes below {@link Feature#LOAD_REPORTS} are sent none.
    *
    * @param partitions to be listed in any case
    * @param outstanding true if the busiest and the largest are to be listed, too

@@ -22,6 +22,7 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.Monitor;
 
 /**
@@ -51,9 +52,7 @@ public final class ReplicaStatuses {
   public static CompletionStage<List<PartitionStatus>> forHealth(
       ActorSystem<?> system, NodeState state, Duration timeout) {
     ActorRef<RaftPartition.Command> own = state.replica(ClusterMap.SYSTEM).orElse(null);
-    if (own == null
-        || state.arrivals().hadItsMap()
-        || state.map().level() < ClusterMap.RESHAPE_LEVEL) {
+    if (own == null || state.arrivals().hadItsMap() || !state.map().allows(Feature.RESHAPING)) {
       return ofServing(system, state, timeout);
     }
     return one(system, state, ClusterMap.SYSTEM, own, timeout)

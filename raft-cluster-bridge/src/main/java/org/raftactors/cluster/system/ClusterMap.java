@@ -15,6 +15,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.format.Feature;
 
 /**
  * Nodes and partitions of the cluster as of one version, immutable. The system partition decides on
@@ -46,35 +47,18 @@ public record ClusterMap(
     Map<String, String> settings,
     Optional<List<Plan>> history) {
 
-  /** The level from which on partitions may write down other members than their first ones. */
-  public static final int MEMBERS_LEVEL = 1;
-
-  /** The level from which on partitions may keep sessions, request ids, tickets and timers. */
-  public static final int HOSTED_LEVEL = 2;
-
-  /** The level from which on requests are fenced, and partitions may be split and merged. */
-  public static final int RESHAPE_LEVEL = 3;
-
-  /** The level of all stored formats and rules of applying that release 0.3.0 has added. */
-  public static final int THIRD_RELEASE_FORMAT_LEVEL = 4;
-
-  /** The level of all stored formats and rules of applying that release 0.4.0 has added. */
-  public static final int FOURTH_RELEASE_LEVEL = 5;
-
-  /** The newest level that this release knows. */
-  public static final int NEWEST_LEVEL = FOURTH_RELEASE_LEVEL;
-
   /** The setting that says how many voters a partition has unless it says otherwise. */
   public static final String REPLICATION_FACTOR = SettingRules.REPLICATION_FACTOR;
 
   /**
-   * The setting whose value {@code off} stops moves for balance. It needs {@link #RESHAPE_LEVEL}.
+   * The setting whose value {@code off} stops moves for balance. It needs {@link
+   * Feature#RESHAPING}.
    */
   public static final String BALANCE = SettingRules.BALANCE;
 
   /**
    * The setting that names partitions which an operator has placed. It needs {@link
-   * #RESHAPE_LEVEL}.
+   * Feature#RESHAPING}.
    */
   public static final String HELD = SettingRules.HELD;
 
@@ -367,5 +351,10 @@ public record ClusterMap(
       }
     }
     return null;
+  }
+
+  /** Tells whether the cluster has the format level of a feature. */
+  public boolean allows(Feature feature) {
+    return feature.isIn(level);
   }
 }

@@ -11,6 +11,7 @@ import org.raftactors.cluster.system.SystemAnswer.Reason;
 import org.raftactors.cluster.system.SystemCommand.NewPartition;
 import org.raftactors.cluster.system.SystemCommand.NewReplica;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 
 /** Decides on commands that create, remove and tune partitions. */
 final class PartitionRules {
@@ -76,13 +77,13 @@ final class PartitionRules {
           wanted.get(i).part().equals(Optional.of(part))
               && wanted.get(i).name().equals(part.partitionName());
     }
-    if (map.level() < ClusterMap.THIRD_RELEASE_FORMAT_LEVEL) {
+    if (!map.allows(Feature.NAMED_APPLICATIONS)) {
       return Optional.of(
           Decision.refused(
               map,
               Reason.LEVEL_TOO_LOW,
               "named applications need level %d, and the cluster has level %d"
-                  .formatted(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL, map.level())));
+                  .formatted(Feature.NAMED_APPLICATIONS.level(), map.level())));
     } else if (!isWhole) {
       return Optional.of(
           Decision.refused(

@@ -9,6 +9,7 @@ import org.raftactors.cluster.system.SystemAnswer.Reason;
 import org.raftactors.cluster.system.SystemCommand.PlanMerge;
 import org.raftactors.cluster.system.SystemCommand.PlanRemoval;
 import org.raftactors.cluster.system.SystemCommand.PlanSplit;
+import org.raftactors.format.Feature;
 
 /** Decides on commands that open a {@link Plan}. No range changes by them. */
 final class PlanRules {
@@ -113,7 +114,7 @@ final class PlanRules {
 
   /** Finds a reason why partitions can have no plan of any kind now. */
   private static Optional<Decision> refusal(ClusterMap map, PartitionId... partitions) {
-    if (map.level() < ClusterMap.RESHAPE_LEVEL) {
+    if (!map.allows(Feature.RESHAPING)) {
       return Optional.of(levelTooLow(map));
     }
     for (PartitionId id : partitions) {
@@ -132,7 +133,7 @@ final class PlanRules {
         map,
         Reason.LEVEL_TOO_LOW,
         "this needs formats of level %d, and the cluster writes level %d: raise it first"
-            .formatted(ClusterMap.RESHAPE_LEVEL, map.level()));
+            .formatted(Feature.RESHAPING.level(), map.level()));
   }
 
   private static Decision withoutRange(ClusterMap map, MappedPartition partition) {

@@ -10,6 +10,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 
 /**
  * Makes the maps that a recovered cluster begins with. Each partition has one replica, its only
@@ -53,7 +54,7 @@ public final class RecoveredMap {
     return new ClusterMap(
         1,
         old.initialPartitions(),
-        Math.max(old.level(), isReshaped ? ClusterMap.RESHAPE_LEVEL : 0),
+        Math.max(old.level(), isReshaped ? Feature.RESHAPING.level() : 0),
         nodes,
         InitialMap.system(
             nodes.stream().filter(node -> node.standing() == NodeStanding.UP).toList()),
@@ -133,7 +134,7 @@ public final class RecoveredMap {
     return new ClusterMap(
         map.version(),
         map.initialPartitions(),
-        Math.max(map.level(), ClusterMap.THIRD_RELEASE_FORMAT_LEVEL),
+        Math.max(map.level(), Feature.NAMED_APPLICATIONS.level()),
         map.nodes(),
         map.system(),
         PartitionTable.of(partitions),

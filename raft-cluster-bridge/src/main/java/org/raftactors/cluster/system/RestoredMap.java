@@ -7,6 +7,7 @@ import java.util.Set;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.format.Feature;
 
 /**
  * Makes the first map of a cluster that begins with the backup of a reshaped one. It depends on
@@ -31,7 +32,7 @@ public final class RestoredMap {
     int level =
         Math.max(
             recordedLevel,
-            marked.isEmpty() ? ClusterMap.RESHAPE_LEVEL : ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
+            marked.isEmpty() ? Feature.RESHAPING.level() : Feature.NAMED_APPLICATIONS.level());
     Set<PartitionId> parts = new HashSet<>(marked);
     return new ClusterMap(
         1,

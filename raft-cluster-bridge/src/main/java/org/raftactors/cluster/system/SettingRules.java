@@ -1,6 +1,7 @@
 package org.raftactors.cluster.system;
 
 import org.raftactors.cluster.system.SystemAnswer.Reason;
+import org.raftactors.format.Feature;
 
 /** Decides on settings of the cluster, and on what the application keeps beside them. */
 final class SettingRules {
@@ -33,8 +34,7 @@ final class SettingRules {
     String broken = broken(key, value);
     if (!broken.isEmpty()) {
       return Decision.refused(map, Reason.INVALID, broken);
-    } else if ((key.equals(BALANCE) || key.equals(HELD))
-        && map.level() < ClusterMap.RESHAPE_LEVEL) {
+    } else if ((key.equals(BALANCE) || key.equals(HELD)) && !map.allows(Feature.RESHAPING)) {
       return PlanRules.levelTooLow(map); // older releases refuse the key, and all must decide alike
     } else if (map.settings().size() >= MOST_SETTINGS && !map.settings().containsKey(key)) {
       return Decision.refused(

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 
 /**
  * A change of the {@link ClusterMap}. Each names the version of the map that it was made for, and
@@ -108,7 +109,7 @@ public sealed interface SystemCommand {
    * @param factor own replication factor, 0 for that of the cluster
    * @param eager true if its replicas start with their nodes, not when they are needed
    * @param part empty unless it belongs to a named application, which needs {@link
-   *     ClusterMap#THIRD_RELEASE_FORMAT_LEVEL}
+   *     Feature#NAMED_APPLICATIONS}
    */
   record NewPartition(
       String name,

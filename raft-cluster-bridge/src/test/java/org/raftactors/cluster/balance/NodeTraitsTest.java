@@ -12,6 +12,7 @@ import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
+import org.raftactors.format.Feature;
 
 class NodeTraitsTest {
   private static final ClusterMap MAP =
@@ -57,7 +58,7 @@ class NodeTraitsTest {
     ClusterMap map = MAP;
     for (MappedNode node : MAP.nodes()) {
       if (List.of(nodes).contains(node.id().value())) {
-        map = map.with(node.at(node.host(), node.port(), ClusterMap.NEWEST_LEVEL).in("y"));
+        map = map.with(node.at(node.host(), node.port(), Feature.NEWEST_LEVEL).in("y"));
       }
     }
     return map;

@@ -9,11 +9,11 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.placement.Planner;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemCommand.NewReplica;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 
 /** Findings for a partition whose logs name other replicas than the map of the asked node. */
 class ChangedVotersTest {
@@ -36,7 +36,7 @@ class ChangedVotersTest {
 
   /** The voters r1 and r3 were settled at index 100. Then r3 has ended, and r1 is to move to r4. */
   private void beginMoveWithoutALeader() {
-    scene.map = scene.map.withLevel(ClusterMap.RESHAPE_LEVEL);
+    scene.map = scene.map.withLevel(Feature.RESHAPING.level());
     scene.map =
         Planner.after(scene.map, new SystemCommand.Settled(0, P1, 100, R1_AND_R3, List.of(), 3));
     NewReplica added = new NewReplica(new NodeId("n2"), ReplicaRole.VOTER);

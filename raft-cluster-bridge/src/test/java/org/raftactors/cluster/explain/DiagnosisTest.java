@@ -29,6 +29,7 @@ import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 
 /** Findings for states that are hard to hold still in a real cluster, and their absence. */
 class DiagnosisTest {
@@ -71,7 +72,7 @@ class DiagnosisTest {
   @Test
   void openMove_isTold_withItsWait() {
     PartitionId id = new PartitionId(1);
-    ClusterMap map = scene.map.withLevel(ClusterMap.RESHAPE_LEVEL);
+    ClusterMap map = scene.map.withLevel(Feature.RESHAPING.level());
     Optional<ReplicaId> leaving = Optional.of(new ReplicaId(3));
     scene.map =
         Planner.after(map, new SystemCommand.Assign(map.version(), id, Optional.empty(), leaving));
@@ -84,7 +85,7 @@ class DiagnosisTest {
 
   @Test
   void openSplit_isTold_withItsReasonAndItsWait() {
-    ClusterMap map = scene.map.withLevel(ClusterMap.RESHAPE_LEVEL);
+    ClusterMap map = scene.map.withLevel(Feature.RESHAPING.level());
     scene.map =
         Planner.after(
             map, new SystemCommand.PlanSplit(map.version(), new PartitionId(1), 9, "it is busy"));

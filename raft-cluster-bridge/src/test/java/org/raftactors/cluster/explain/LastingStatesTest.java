@@ -12,11 +12,11 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.placement.Planner;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.Setbacks;
 
 /** A state that does not end by itself has a finding, and no finding tells the operator to wait. */
@@ -33,7 +33,7 @@ class LastingStatesTest {
   private final Scene.Node n3 = scene.node(3);
 
   LastingStatesTest() {
-    scene.map = scene.map.withLevel(ClusterMap.RESHAPE_LEVEL);
+    scene.map = scene.map.withLevel(Feature.RESHAPING.level());
   }
 
   private void apply(SystemCommand command) {

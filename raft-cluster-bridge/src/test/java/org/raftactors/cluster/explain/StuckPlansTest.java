@@ -14,13 +14,13 @@ import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.placement.MoveWatch;
 import org.raftactors.cluster.placement.Planner;
-import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SealedState;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 
 /** Plans that do not end by themselves are warnings with cause and remedy, and never "Wait". */
 class StuckPlansTest {
@@ -30,7 +30,7 @@ class StuckPlansTest {
   private final Scene scene = new Scene(2);
 
   StuckPlansTest() {
-    scene.map = scene.map.withLevel(ClusterMap.RESHAPE_LEVEL);
+    scene.map = scene.map.withLevel(Feature.RESHAPING.level());
   }
 
   private void apply(SystemCommand command) {

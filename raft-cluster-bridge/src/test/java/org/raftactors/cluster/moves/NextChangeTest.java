@@ -20,6 +20,7 @@ import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.format.Feature;
 import org.raftactors.process.ProcessEnvironment;
 
 /** The planner is asked again when anything that it goes by has changed. */
@@ -37,7 +38,7 @@ class NextChangeTest {
 
   @Test
   void leave_goesOn_whenTheTwoOtherNodesAreConnectedAgain() {
-    ClusterMap map = SystemPartitionTest.initial().withLevel(ClusterMap.MEMBERS_LEVEL);
+    ClusterMap map = SystemPartitionTest.initial().withLevel(Feature.MEMBER_CHANGES.level());
     map =
         Planner.after(
             map, new SystemCommand.PutSetting(map.version(), ClusterMap.REPLICATION_FACTOR, "2"));

@@ -17,21 +17,14 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.RecoveredMap;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.format.Feature;
 
 /** The way of a node into the cluster's map. */
 class AdmissionsTest {
 
   private static final NodeCommand.JoinRequest REQUEST =
       new NodeCommand.JoinRequest(
-          1,
-          "n4",
-          "s4",
-          "h4",
-          4,
-          ClusterMap.NEWEST_LEVEL,
-          "n2",
-          Optional.empty(),
-          Optional.empty());
+          1, "n4", "s4", "h4", 4, Feature.NEWEST_LEVEL, "n2", Optional.empty(), Optional.empty());
 
   /** A cluster of which node n2 has never run this release. */
   private static ClusterMap upgradedWithoutN2() {
@@ -44,7 +37,7 @@ class AdmissionsTest {
           Planner.after(
               map,
               new SystemCommand.PutNode(
-                  map.version(), node.at(node.host(), node.port(), ClusterMap.NEWEST_LEVEL)));
+                  map.version(), node.at(node.host(), node.port(), Feature.NEWEST_LEVEL)));
     }
     return map;
   }

@@ -29,6 +29,7 @@ import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SealedState;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 
 /** Requests, outcomes and events over the maps of four nodes with three partitions. */
 class WishesTest {
@@ -54,7 +55,7 @@ class WishesTest {
                         "h",
                         i,
                         "",
-                        ClusterMap.NEWEST_LEVEL,
+                        Feature.NEWEST_LEVEL,
                         true,
                         NodeStanding.UP))
             .toList();

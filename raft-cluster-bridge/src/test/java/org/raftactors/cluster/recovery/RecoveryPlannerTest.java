@@ -28,6 +28,7 @@ import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 
 class RecoveryPlannerTest {
 
@@ -223,7 +224,7 @@ class RecoveryPlannerTest {
         .extracting(each -> each.id() + " " + each.application().orElse("main"))
         .containsExactly("p1 main", "p3 main", "p4 jobs");
     assertThat(map.lastPartition()).isEqualTo(4);
-    assertThat(map.level()).isEqualTo(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
+    assertThat(map.level()).isEqualTo(Feature.NAMED_APPLICATIONS.level());
   }
 
   @Test

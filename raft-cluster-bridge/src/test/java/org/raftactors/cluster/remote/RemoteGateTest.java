@@ -10,6 +10,7 @@ import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.state.MapMessage.Permission;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.format.Feature;
 
 class RemoteGateTest {
   private ClusterMap map =
@@ -35,14 +36,14 @@ class RemoteGateTest {
   void requests_goWithoutOwners_whileANodeSaysSo() {
     gate.answered(new Permission(true, true, Optional.empty()));
     assertThat(gate.isOpen()).as("the client's own map must have the level").isFalse();
-    map = map.withLevel(ClusterMap.HOSTED_LEVEL);
+    map = map.withLevel(Feature.HOSTED_ENTRIES.level());
     now += RemoteGate.VALID / 2;
     assertThat(gate.isOpen()).isTrue();
     assertThat(gate.admitsOwners()).isFalse();
     assertThat(questions).as("the answer is renewed in time").isOne();
     now += RemoteGate.VALID / 2;
     assertThat(gate.isOpen()).isFalse();
-    map = map.withLevel(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
+    map = map.withLevel(Feature.KEY_OWNERS.level());
     assertThat(gate.isOpen()).isTrue();
     assertThat(gate.admitsOwners()).isTrue();
   }

@@ -22,6 +22,7 @@ import org.raftactors.cluster.system.Plan;
 import org.raftactors.cluster.system.PlanStep;
 import org.raftactors.cluster.system.SealedState;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.format.Feature;
 import org.raftactors.reshape.MergeSource;
 
 /** Decisions of the controller and of a survivor's node about the merge of p2 into p1. */
@@ -37,7 +38,7 @@ class OpenMergeTest {
               new NodeRecord("c", 2, Map.of("n1", "s1"), ""),
               NodeSettings.read(NodeConfigs.of("n1", List.of("n1@127.0.0.1:1"), Path.of("unused")))
                   .roster())
-          .withLevel(ClusterMap.RESHAPE_LEVEL);
+          .withLevel(Feature.RESHAPING.level());
   private final ClusterMap planned =
       after(before, version -> new SystemCommand.PlanMerge(version, SURVIVOR, SOURCE, "test"));
   private final Plan plan = planned.plans().get(0);

@@ -27,6 +27,7 @@ import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.SnapshotHeader;
@@ -42,7 +43,7 @@ class TroubledPlansTest {
       NodeSettings.read(NodeConfigs.of("n1", List.of("n1@127.0.0.1:1"), Path.of("unused")));
   private final ClusterMap before =
       ClusterMap.initial(new NodeRecord("c", 2, Map.of("n1", "s1"), ""), settings.roster())
-          .withLevel(ClusterMap.RESHAPE_LEVEL);
+          .withLevel(Feature.RESHAPING.level());
 
   @Test
   void split_waits_whileAStateMachineDoesNotServe() {

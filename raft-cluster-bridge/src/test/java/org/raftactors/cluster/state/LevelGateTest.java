@@ -23,6 +23,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.Whereabouts;
+import org.raftactors.format.Feature;
 
 class LevelGateTest {
   private final Releases releases = new Releases(new NodeId("n1"), () -> 0);
@@ -64,7 +65,7 @@ class LevelGateTest {
   }
 
   private void introduce() {
-    introduce(ClusterMap.HOSTED_LEVEL);
+    introduce(Feature.HOSTED_ENTRIES.level());
   }
 
   private void introduce(int level) {
@@ -74,7 +75,7 @@ class LevelGateTest {
 
   private int raise() {
     for (int step = 0; step < 5; step++) {
-      gate.next(map, ClusterMap.HOSTED_LEVEL)
+      gate.next(map, Feature.HOSTED_ENTRIES.level())
           .ifPresent(command -> map = Planner.after(map, command));
     }
     return map.level();
@@ -84,7 +85,7 @@ class LevelGateTest {
   void silentNode_holdsUpNothing_ifItsLevelIsKnown() {
     introduce();
     assertThat(gate.refusal(map, true)).isEmpty();
-    assertThat(raise()).isEqualTo(ClusterMap.HOSTED_LEVEL);
+    assertThat(raise()).isEqualTo(Feature.HOSTED_ENTRIES.level());
   }
 
   @Test
@@ -108,7 +109,7 @@ class LevelGateTest {
     introduce();
     raise();
     Whereabouts kept = Whereabouts.of(map);
-    assertThat(initial.with(kept).level()).isEqualTo(ClusterMap.HOSTED_LEVEL);
+    assertThat(initial.with(kept).level()).isEqualTo(Feature.HOSTED_ENTRIES.level());
     assertThat(
             kept.saysAsMuchAs(new Whereabouts(1, kept.nodes(), kept.system(), kept.holders(), 0)))
         .isFalse();
@@ -117,20 +118,20 @@ class LevelGateTest {
   @Test
   void restoredHostedState_keepsOlderNodesOut_beforeTheLevelIsRaised() {
     gate.restored(Map.of(1L, new RestoredAt(7, 2)));
-    assertThat(gate.keepsOut("n3", ClusterMap.MEMBERS_LEVEL)).isEmpty();
+    assertThat(gate.keepsOut("n3", Feature.MEMBER_CHANGES.level())).isEmpty();
 
     gate.restored(Map.of(1L, new RestoredAt(7, 2), 2L, new RestoredAt(7, 2, true)));
 
-    assertThat(gate.keepsOut("n3", ClusterMap.MEMBERS_LEVEL).orElseThrow())
+    assertThat(gate.keepsOut("n3", Feature.MEMBER_CHANGES.level()).orElseThrow())
         .contains("node n3 reads up to 1");
-    assertThat(gate.keepsOut("n3", ClusterMap.HOSTED_LEVEL)).isEmpty();
+    assertThat(gate.keepsOut("n3", Feature.HOSTED_ENTRIES.level())).isEmpty();
   }
 
   @Test
   void firstRequestId_namesItsKey_inANewCluster() {
-    introduce(ClusterMap.NEWEST_LEVEL);
+    introduce(Feature.NEWEST_LEVEL);
     assertThat(passes(gate)).isTrue();
-    assertThat(map.level()).as("after a session").isEqualTo(ClusterMap.HOSTED_LEVEL);
+    assertThat(map.level()).as("after a session").isEqualTo(Feature.HOSTED_ENTRIES.level());
 
     assertThat(passes(owners)).isTrue();
     assertThat(owners.admitsOwners()).isTrue();
@@ -138,20 +139,20 @@ class LevelGateTest {
 
   @Test
   void requestIds_keepTheOlderFormat_untilTheLastNodeIsUpgraded() {
-    introduce(ClusterMap.RESHAPE_LEVEL);
+    introduce(Feature.RESHAPING.level());
     assertThat(passes(owners)).isTrue();
     assertThat(owners.admitsOwners()).isFalse();
-    assertThat(map.level()).isEqualTo(ClusterMap.HOSTED_LEVEL);
+    assertThat(map.level()).isEqualTo(Feature.HOSTED_ENTRIES.level());
 
     nanos.addAndGet(Duration.ofHours(1).toNanos());
-    introduce(ClusterMap.NEWEST_LEVEL);
+    introduce(Feature.NEWEST_LEVEL);
     assertThat(passes(owners)).isTrue();
     assertThat(owners.admitsOwners()).isTrue();
   }
 
   @Test
   void requestIds_waitOnlyBriefly_whileTheSystemPartitionIsSilent() {
-    introduce(ClusterMap.NEWEST_LEVEL);
+    introduce(Feature.NEWEST_LEVEL);
     raise();
     systemAnswers = false;
     assertThat(passes(owners)).isFalse();
@@ -166,19 +167,19 @@ class LevelGateTest {
 
   @Test
   void restoredOwners_raiseTheLevelAndKeepOlderNodesOut() {
-    introduce(ClusterMap.NEWEST_LEVEL);
-    gate.dataNeeds(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
-    gate.dataNeedsIt();
-    assertThat(gate.keepsOut("n3", ClusterMap.RESHAPE_LEVEL).orElseThrow()).contains("level 4");
+    introduce(Feature.NEWEST_LEVEL);
+    gate.dataNeeds(Feature.KEY_OWNERS);
+    gate.dataNeeds(Feature.HOSTED_ENTRIES);
+    assertThat(gate.keepsOut("n3", Feature.RESHAPING.level()).orElseThrow()).contains("level 4");
     gate.followData();
     gate.followData();
-    assertThat(map.level()).isEqualTo(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
+    assertThat(map.level()).isEqualTo(Feature.KEY_OWNERS.level());
   }
 
   @Test
   void levelThatAFeatureAsksFor_risesOnlyIfItAsks_afterAllNodesReadIt() {
-    int level = ClusterMap.FOURTH_RELEASE_LEVEL;
-    introduce(ClusterMap.THIRD_RELEASE_FORMAT_LEVEL);
+    int level = Feature.LOG_ARCHIVE.level();
+    introduce(Feature.KEY_OWNERS.level());
     assertThat(gate.askFor(level)).isFalse();
     introduce(level);
     gate.followData();
@@ -186,6 +187,6 @@ class LevelGateTest {
     assertThat(gate.askFor(level)).isTrue();
     assertThat(gate.askFor(level)).isTrue();
     assertThat(map.level()).isEqualTo(level);
-    assertThat(gate.askFor(ClusterMap.NEWEST_LEVEL + 1)).isFalse();
+    assertThat(gate.askFor(Feature.NEWEST_LEVEL + 1)).isFalse();
   }
 }

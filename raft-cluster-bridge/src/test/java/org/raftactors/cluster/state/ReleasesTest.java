@@ -18,6 +18,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.format.Feature;
 
 /** In a new cluster, n2 has not written its level into the map. */
 class ReleasesTest {
@@ -55,7 +56,8 @@ class ReleasesTest {
     assertThat(releases.introductionOfSilent(map, any -> true)).isEmpty();
     assertThat(releases.introductionOfSilent(map, N1::equals))
         .contains(
-            new SystemCommand.PutNode(map.version(), n2.at("b", 1, ClusterMap.MEMBERS_LEVEL)));
+            new SystemCommand.PutNode(
+                map.version(), n2.at("b", 1, Feature.MEMBER_CHANGES.level())));
   }
 
   @Test
@@ -90,7 +92,8 @@ class ReleasesTest {
 
     assertThat(releases.introductionOfSilent(leaving, N1::equals))
         .contains(
-            new SystemCommand.PutNode(leaving.version(), n2.at("b", 1, ClusterMap.MEMBERS_LEVEL)));
+            new SystemCommand.PutNode(
+                leaving.version(), n2.at("b", 1, Feature.MEMBER_CHANGES.level())));
     hearN2(true);
     assertThat(releases.introductionOfSilent(leaving, N1::equals)).isEmpty();
   }

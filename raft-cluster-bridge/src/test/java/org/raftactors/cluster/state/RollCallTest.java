@@ -20,6 +20,7 @@ import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.format.Feature;
 import org.raftactors.process.ProcessEnvironment;
 
 class RollCallTest {
@@ -74,13 +75,12 @@ class RollCallTest {
   void nodes_areChosenByTheReleasesInTheirHellos() {
     hear(N2, false);
     hear(N3, true);
-    ClusterMap map =
-        state.map().with(state.map().nodes().get(3).at("h4", 1, ClusterMap.NEWEST_LEVEL));
+    ClusterMap map = state.map().with(state.map().nodes().get(3).at("h4", 1, Feature.NEWEST_LEVEL));
     RollCall present = RollCall.ofPresent(state, map);
 
     assertThat(ids(present.withoutFirstRelease())).containsExactly(N1, N2, N4);
-    assertThat(ids(present.knownToRead(ClusterMap.MEMBERS_LEVEL))).containsExactly(N1, N2);
-    assertThat(ids(present.knownToRead(ClusterMap.RESHAPE_LEVEL))).containsExactly(N1);
+    assertThat(ids(present.knownToRead(Feature.MEMBER_CHANGES))).containsExactly(N1, N2);
+    assertThat(ids(present.knownToRead(Feature.RESHAPING))).containsExactly(N1);
   }
 
   @Test

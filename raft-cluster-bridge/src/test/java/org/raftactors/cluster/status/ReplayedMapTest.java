@@ -25,6 +25,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 import org.raftactors.process.ProcessEnvironment;
 
 /** Readiness of a node that has restarted, and holds nothing but the system partition. */
@@ -86,7 +87,7 @@ class ReplayedMapTest {
 
   @Test
   void node_isNotReady_untilItsMapHasCaughtUp() {
-    restartAt(ClusterMap.RESHAPE_LEVEL);
+    restartAt(Feature.RESHAPING.level());
     assertThat(isReadyWith(status(State.RESTORING, false, 0, false))).isFalse();
     assertThat(isReadyWith(status(State.RUNNING, false, 5, false))).isFalse();
     assertThat(isReadyWith(status(State.RUNNING, true, 9, false))).isFalse();
@@ -96,30 +97,30 @@ class ReplayedMapTest {
 
   @Test
   void node_isReady_withoutALeaderOfTheSystemPartition() {
-    restartAt(ClusterMap.RESHAPE_LEVEL);
+    restartAt(Feature.RESHAPING.level());
     assertThat(isReadyWith(status(State.RUNNING, false, 9, false))).isTrue();
     assertThat(isReadyWith(status(State.RUNNING, true, 9, false))).as("led again").isFalse();
   }
 
   @Test
   void node_isNotReady_whileItsSystemPartitionHasFailed() {
-    restartAt(ClusterMap.RESHAPE_LEVEL);
+    restartAt(Feature.RESHAPING.level());
     assertThat(isReadyWith(status(State.FAILED, false, 9, false))).isFalse();
   }
 
   @Test
   void node_waitsForItsMap_onceItLearnsOfChangesThatItMissed() {
-    restartAt(ClusterMap.MEMBERS_LEVEL);
+    restartAt(Feature.MEMBER_CHANGES.level());
     assertThat(isReadyWith(status)).isTrue();
     state.follow(
         Whereabouts.of(
-            SystemPartitionTest.initial().withLevel(ClusterMap.RESHAPE_LEVEL).withVersion(3)));
+            SystemPartitionTest.initial().withLevel(Feature.RESHAPING.level()).withVersion(3)));
     assertThat(isReadyWith(status)).isFalse();
   }
 
   @Test
   void node_needsNoMap_beforeAnyPartitionHasChanged() {
-    restartAt(ClusterMap.MEMBERS_LEVEL);
+    restartAt(Feature.MEMBER_CHANGES.level());
     assertThat(isReadyWith(status)).isTrue();
   }
 }

@@ -24,6 +24,7 @@ import org.raftactors.cluster.placement.MoveWatch;
 import org.raftactors.cluster.placement.Outlook;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.MoveLimits;
+import org.raftactors.format.Feature;
 
 /** A map whose nodes a test controls. Its moves and plans end when the test says so. */
 public final class Fleet implements Planner.Sight {
@@ -44,10 +45,9 @@ public final class Fleet implements Planner.Sight {
   public Fleet(int partitions, String... zones) {
     List<MappedNode> nodes =
         IntStream.range(0, zones.length)
-            .mapToObj(
-                i -> TestMap.node(i + 1, NodeStanding.UP, ClusterMap.NEWEST_LEVEL).in(zones[i]))
+            .mapToObj(i -> TestMap.node(i + 1, NodeStanding.UP, Feature.NEWEST_LEVEL).in(zones[i]))
             .toList();
-    map = InitialMap.of(partitions, nodes).withLevel(ClusterMap.NEWEST_LEVEL);
+    map = InitialMap.of(partitions, nodes).withLevel(Feature.NEWEST_LEVEL);
   }
 
   public static NodeId node(int number) {
@@ -70,8 +70,7 @@ public final class Fleet implements Planner.Sight {
   /** Adds a node, and plans until it is up. */
   public void join(String zone) {
     MappedNode node =
-        TestMap.node(map.nodes().size() + 1, NodeStanding.JOINING, ClusterMap.NEWEST_LEVEL)
-            .in(zone);
+        TestMap.node(map.nodes().size() + 1, NodeStanding.JOINING, Feature.NEWEST_LEVEL).in(zone);
     apply(new SystemCommand.PutNode(map.version(), node));
     while (requireNonNull(map.node(node.id())).standing() != NodeStanding.UP) {
       settle();

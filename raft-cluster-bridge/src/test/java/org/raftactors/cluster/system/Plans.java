@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.raftactors.PartitionId;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 
 /** Shorthand for tests of plans, over a map of three nodes with ranges p1 to p4 and named p5. */
 final class Plans {
@@ -16,10 +17,10 @@ final class Plans {
 
   Plans() {
     for (int number = 1; number <= 3; number++) {
-      MappedNode node = TestMap.node(number, NodeStanding.UP, ClusterMap.RESHAPE_LEVEL);
+      MappedNode node = TestMap.node(number, NodeStanding.UP, Feature.RESHAPING.level());
       done(version -> new SystemCommand.PutNode(version, node));
     }
-    done(version -> new SystemCommand.RaiseLevel(version, ClusterMap.RESHAPE_LEVEL));
+    done(version -> new SystemCommand.RaiseLevel(version, Feature.RESHAPING.level()));
     List<SystemCommand.NewReplica> founders =
         map.now().nodes().stream()
             .map(node -> new SystemCommand.NewReplica(node.id(), ReplicaRole.VOTER))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Random;
+import org.raftactors.format.Feature;
 
 /** Random histories of splits and merges. */
 public final class ReshapedMaps {
@@ -15,8 +16,8 @@ public final class ReshapedMaps {
     TestMap map = new TestMap();
     map.apply(
         new SystemCommand.Found(
-            3, List.of(TestMap.node(1, NodeStanding.UP, ClusterMap.RESHAPE_LEVEL))));
-    map.apply(new SystemCommand.RaiseLevel(map.version(), ClusterMap.RESHAPE_LEVEL));
+            3, List.of(TestMap.node(1, NodeStanding.UP, Feature.RESHAPING.level()))));
+    map.apply(new SystemCommand.RaiseLevel(map.version(), Feature.RESHAPING.level()));
     for (int plan = 1; plan <= plans; plan++) {
       MappedPartition one = map.now().partitions().at(random.nextLong());
       PositionRange range = one.range().orElseThrow();

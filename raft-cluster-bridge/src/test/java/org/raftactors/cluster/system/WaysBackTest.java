@@ -24,6 +24,7 @@ import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.settings.MoveLimits;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.SnapshotEffort;
 
 /** Plans that could not end are refused or not begun, and those that are open have a way out. */
@@ -189,7 +190,7 @@ class WaysBackTest {
               "host",
               1,
               "",
-              ClusterMap.NEWEST_LEVEL,
+              Feature.NEWEST_LEVEL,
               true,
               NodeStanding.JOINING,
               Optional.of(node(2)));

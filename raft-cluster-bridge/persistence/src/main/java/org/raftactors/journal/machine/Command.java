@@ -5,6 +5,7 @@ import java.util.UUID;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.Codec;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.format.Feature;
 
 /**
  * A command of the journal. Every command is safe to retry, and a late copy changes nothing that
@@ -17,7 +18,7 @@ import org.raftactors.core.step.StepBound;
 public sealed interface Command {
 
   /** The format level that the cluster must have before a command of kind 8 to 12 is sent. */
-  int LEVEL_OF_SWEEPS = 5;
+  int LEVEL_OF_SWEEPS = Feature.JOURNAL_SWEEPS.level();
 
   /** The format of commands in the log. */
   Codec<Command> CODEC = In.codec("a command of the journal", Command::writeTo, Command::read);

@@ -23,6 +23,7 @@ import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.format.Feature;
 
 /** The log archive of a run, and what its judges demand in the calms and at the end. */
 public final class Archives {
@@ -194,7 +195,7 @@ public final class Archives {
         && machine.process().partitions().stream()
             .flatMap(each -> each.plan().stream())
             .allMatch(plan -> plan.kind() == PartitionPlan.Kind.MOVE)
-        && (map.level() >= ClusterMap.FOURTH_RELEASE_LEVEL || running.containsAll(site.machines()));
+        && (map.allows(Feature.LOG_ARCHIVE) || running.containsAll(site.machines()));
   }
 
   /** While the points flow, only a gap may be reported, and only if something is really lost. */

@@ -13,7 +13,7 @@ import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
-import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.format.Feature;
 
 /**
  * Judges that a ticket which nobody decides expires without the help of a client. A ticket expires
@@ -43,7 +43,7 @@ public final class Expiries {
   /** Demands nothing of a cluster that has never had a ticket, whose format level must not rise. */
   public void demand(String key) {
     Machine machine = ableToServe(key).stream().findFirst().orElse(null);
-    if (machine == null || machine.process().state().map().level() < ClusterMap.HOSTED_LEVEL) {
+    if (machine == null || !machine.process().state().map().allows(Feature.HOSTED_ENTRIES)) {
       return;
     }
     NodeProcess at = machine.process();

@@ -40,7 +40,7 @@ import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.operator.Calls;
-import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.Monitor;
 
 /**
@@ -63,7 +63,7 @@ record ChangeStops(Visit visit, Writes writes, Roles roles) {
       reads.forEach(
           (each, read) -> visit.expectEqual(key, visit.answer(each, read), Optional.of(value)));
     }
-    int level = ClusterMap.HOSTED_LEVEL + visit.oneOf(List.of(0, 1, 2, 3));
+    int level = Feature.HOSTED_ENTRIES.level() + visit.oneOf(List.of(0, 1, 2, 3));
     visit.need(
         visit.ask(at, () -> at.client().requestLevel(level, Visit.WITHIN)), "no level " + level);
     visit.expect(at.node().cluster().level() >= level, "the level is below " + level);

@@ -32,6 +32,7 @@ import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
 
@@ -49,7 +50,7 @@ record FigureStops(Visit visit, Writes writes, Roles roles) {
     int level = at.node().cluster().level();
     visit.expectEqual("the cluster's level", level, at.state().map().level());
     visit.expect(
-        isNeeded || level < ClusterMap.FOURTH_RELEASE_LEVEL,
+        isNeeded || !Feature.LOG_ARCHIVE.isIn(level),
         "the level is " + level + ", although no feature has needed it");
   }
 
@@ -217,10 +218,7 @@ record FigureStops(Visit visit, Writes writes, Roles roles) {
             "the level, zone, silence and lag of " + machine,
             List.of(node.level(), node.zone(), node.silence(), behind),
             List.of(
-                ClusterMap.NEWEST_LEVEL,
-                Optional.ofNullable(zone),
-                Duration.ZERO,
-                Optional.of(0L)));
+                Feature.NEWEST_LEVEL, Optional.ofNullable(zone), Duration.ZERO, Optional.of(0L)));
         compareMember(wrong, at, machine);
       }
     }

@@ -1,0 +1,103 @@
+package org.raftactors.format;
+
+/**
+ * Everything that an earlier release cannot read, with the levels from which it may be used. Code
+ * asks for its feature, and never for a level or a release.
+ *
+ * <p>The <em>format level</em> is stored in the cluster's map. It rises only if all nodes read it,
+ * and never falls, so it guards what is stored. The <em>peer level</em> is what a replica reports
+ * to the other replicas of its partition. It falls when a node goes back to an earlier release, so
+ * it guards only what is sent. The levels of a released feature never change.
+ */
+public enum Feature {
+  MEMBER_CHANGES(
+      1,
+      1,
+      "A node joins or leaves, or a replica is added, removed or replaced, including by automatic"
+          + " repair. One [zone](placement.md#zones) holds a majority of the system partition's"
+          + " voters, which the cluster then moves."),
+  HOSTED_ENTRIES(
+      2, 3, "A [session, request id, batch, ticket, timer or type name](sessions.md) is used."),
+
+  /** Plans, splits and merges, and the fencing of requests. */
+  RESHAPING(
+      3,
+      4,
+      "A request to change partitions is granted, or a partition is [split or merged](elastic.md)"
+          + " automatically."),
+
+  /** Nodes report the sizes and loads of their replicas. */
+  LOAD_REPORTS(3, 4),
+
+  /** Request ids and timers name their key, and refusals are recorded. */
+  KEY_OWNERS(
+      4,
+      5,
+      "A request id or timer is used, or a state machine refuses a command. In the key-value"
+          + " service, every `Idempotency-Key` is a request id."),
+  NAMED_APPLICATIONS(4, 5, "The last node is started with a [named application](applications.md)."),
+
+  /** Entries that only advance the time of a quiet partition. */
+  QUIET_TIME(4, 5),
+
+  /** Replicas compare what their state machines write. */
+  WRITE_DIGESTS(4, 5),
+
+  /** Leaders move because of zones and disks. */
+  LEADER_STEERING(4, 5),
+  LOG_ARCHIVE(5, 5, "The [log archive](log-archive.md) is on."),
+  ID_RENEWAL(5, 5, "A [flow with ids](messages.md#propose-from-a-stream) is used."),
+  KEY_MESSAGES(
+      5, 5, "A key [sends a message](transfers.md), or the pair of an outbox is repaired."),
+  JOURNAL_SWEEPS(
+      5,
+      5,
+      "The replicated journal [erases an entity](erasure.md) or makes a [large"
+          + " deletion](#upgrading-from-030)."),
+  REPLAY_CHECKS(5, 5, "A node runs with `raft-actors.determinism.mode = strict`."),
+
+  /** The header of a backup records the format level, which keeps earlier releases out. */
+  LEVEL_IN_BACKUPS(5, 5),
+  ;
+
+  /** The highest format level that this release reads. */
+  public static final int NEWEST_LEVEL = 6;
+
+  /** The peer level that the replicas of this release report. */
+  public static final int NEWEST_PEER_LEVEL = 6;
+
+  private final int level;
+  private final int peerLevel;
+  private final String raisedBy;
+
+  /** A feature that never raises the format level by itself. */
+  Feature(int level, int peerLevel) {
+    this(level, peerLevel, "");
+  }
+
+  Feature(int level, int peerLevel, String raisedBy) {
+    this.level = level;
+    this.peerLevel = peerLevel;
+    this.raisedBy = raisedBy;
+  }
+
+  /** Returns the lowest format level that has this feature. */
+  public int level() {
+    return level;
+  }
+
+  /** Returns the lowest peer level that has this feature. */
+  public int peerLevel() {
+    return peerLevel;
+  }
+
+  /** Tells whether a cluster or a node with this format level has the feature. */
+  public boolean isIn(int formatLevel) {
+    return formatLevel >= level;
+  }
+
+  /** Returns the events that raise the cluster's level, as Markdown for the manual, or nothing. */
+  public String raisedBy() {
+    return raisedBy;
+  }
+}
