@@ -122,7 +122,7 @@ final class Effects {
     }
   }
 
-  private WriteGate.Seat seat() {
+  WriteGate.Seat seat() {
     return Objects.requireNonNull(seat);
   }
 

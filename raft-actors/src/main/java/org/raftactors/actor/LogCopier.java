@@ -2,8 +2,10 @@ package org.raftactors.actor;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.raftactors.archive.CopiedLog;
 import org.raftactors.archive.CopyLog;
+import org.raftactors.archive.RoundDigests;
 import org.raftactors.archive.WriteGate;
 import org.raftactors.codec.EntryPages;
 import org.raftactors.core.log.LogEntry;
@@ -26,6 +28,7 @@ final class LogCopier {
       new StepBound("bytes in a local page of the archive", 1 << 20, 512);
 
   private final ReplicaLog log;
+  private RoundDigests digests = new RoundDigests();
   private long heldFrom = Long.MAX_VALUE;
   private long heldSince;
   private boolean reading;
@@ -33,6 +36,10 @@ final class LogCopier {
 
   LogCopier(ReplicaLog log) {
     this.log = log;
+  }
+
+  void use(RoundDigests ofSeat) {
+    digests = ofSeat;
   }
 
   void noteSnapshot() {
@@ -59,7 +66,7 @@ final class LogCopier {
     if (isGap) {
       log.send(request, CopiedLog.of(CopiedLog.Outcome.GAP, log.baseAt(applied), 0, new byte[0]));
     } else if (after >= last) {
-      request.replyTo().tell(CopiedLog.NOT_NOW);
+      request.replyTo().tell(CopiedLog.NOT_NOW.with(writesAt(request.upTo())));
     } else {
       reading = true;
       boolean isRemote = request.replyTo().path().address().hasGlobalScope();
@@ -86,8 +93,16 @@ final class LogCopier {
               ? page.length - from
               : Math.min(page.length - from, request.maxBytes());
       byte[] part = length == page.length ? page : Arrays.copyOfRange(page, from, from + length);
-      log.send(request, CopiedLog.of(CopiedLog.Outcome.READ, end, page.length, part));
+      log.send(
+          request,
+          CopiedLog.of(CopiedLog.Outcome.READ, end, page.length, part)
+              .with(writesAt(request.upTo())));
     }
+  }
+
+  private CopiedLog.Writes writesAt(long index) {
+    boolean isApplied = index <= log.appliedIndex();
+    return new CopiedLog.Writes(isApplied, isApplied ? digests.at(index) : Optional.empty());
   }
 
   /** Returns the lowest index that is held, or {@link Long#MAX_VALUE}. */

@@ -68,6 +68,7 @@ final class LogReaders {
 
   void holdForRounds(WriteGate.Seat seat) {
     heldForRounds = seat::heldFrom;
+    copier.use(seat.digests());
   }
 
   void noteSnapshot() {

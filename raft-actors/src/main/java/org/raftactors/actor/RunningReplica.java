@@ -354,7 +354,7 @@ final class RunningReplica<C, Q, R> {
     RecoveredStateMachine<?, ?, ?> machine = outcome.start();
     hosted.machineStarted(machine);
     machineWatch.started(machine.traits());
-    writeChecks.machineStarted(machine.hosted().writes(), now);
+    writeChecks.machineStarted(machine, effects.seat().digests(), now);
     core.machineStarted(machine.position(), outcome.timestampMillis(), now);
     incarnation.start().prepared(machine.position().index(), MachineWatch.goal(core, now));
     var surroundings =

@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -13,9 +14,11 @@ import org.raftactors.RejectCause;
 import org.raftactors.actor.machine.CoreAnswers;
 import org.raftactors.actor.machine.HostMessage;
 import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.RecoveredStateMachine;
 import org.raftactors.actor.machine.ReplayCheck;
 import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.actor.machine.WriteHistory;
+import org.raftactors.archive.RoundDigests;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.Configuration;
@@ -53,6 +56,7 @@ final class WriteChecks implements WriteComparison.Shell {
   /** Null unless a majority may still outvote the state with which this replica has started. */
   private @Nullable StartComparison start;
 
+  private @Nullable RoundDigests forArchive;
   private boolean withheld;
   private Cancellable timer = Cancellable.alreadyCancelled();
   private long checkAt;
@@ -109,6 +113,7 @@ final class WriteChecks implements WriteComparison.Shell {
   /** Handles a message of the host or the timer. Returns false for any other message. */
   boolean receive(RaftPartition.Command message, long now) {
     if (message instanceof ShellMessage.Wrote wrote) {
+      Objects.requireNonNull(forArchive).applied(wrote.origin(), wrote.index(), wrote.values());
       if (!stopped && !replay.distrusts(wrote.index())) { // An unchecked replay must not vote.
         comparison(now).applied(wrote);
         marks.applied(wrote, now);
@@ -154,7 +159,10 @@ final class WriteChecks implements WriteComparison.Shell {
   }
 
   /** Takes the digest of the state with which the state machine starts. */
-  void machineStarted(WriteDigest writes, long now) {
+  void machineStarted(RecoveredStateMachine<?, ?, ?> machine, RoundDigests digests, long now) {
+    WriteDigest writes = machine.hosted().writes();
+    forArchive = digests;
+    digests.applied(writes.origin(), machine.position().index(), writes.value());
     if (writes.hasBegun()) {
       start = new StartComparison(comparison(now), now);
     }

@@ -43,6 +43,9 @@ public final class WriteGate implements Extension {
    */
   private static final long SPACING_NANOS = 900_000_000;
 
+  /** The longs that all {@link RoundDigests} of a node may keep, which are 4 MiB. */
+  private static final int DIGEST_ROOM = 1 << 19;
+
   private static final ExtensionId<WriteGate> ID =
       new ExtensionId<>() {
         @Override
@@ -104,6 +107,7 @@ public final class WriteGate implements Extension {
       pause = number;
       pausedCluster = cluster;
       closedAt = now;
+      seats.forEach(seat -> seat.digests.beginRound(seat.end.index(), DIGEST_ROOM / seats.size()));
       var unused = process.timer(nanos).thenRun(() -> expire(number));
     }
     return pause;
@@ -143,6 +147,7 @@ public final class WriteGate implements Extension {
   public final class Seat {
     private final ReplicaSpec replica;
     private final long joinedIn;
+    private final RoundDigests digests = new RoundDigests();
     private LogPosition end;
     private boolean isCautious;
     private long shownIndex;
@@ -170,6 +175,10 @@ public final class WriteGate implements Extension {
         end = durable;
         return true;
       }
+    }
+
+    public RoundDigests digests() {
+      return digests;
     }
 
     private void noteRound() {

@@ -11,9 +11,10 @@ import org.raftactors.process.ProcessEnvironment;
  * A place for backups away from the cluster: a directory, or a bucket of an object store. Holds
  * bytes under names, and does not interpret them.
  *
- * <p>It needs no rename, no conditional write and no atomic upload. No name is written twice. Names
- * consist of letters, digits, {@code .}, {@code -} and {@code _}. All methods block, and should
- * fail when the store stays silent. Its {@code toString} names it in messages.
+ * <p>It needs no rename, no conditional write and no atomic upload. Only a few small objects with
+ * {@code newest} in their names are written again, each time after their deletion. Names consist of
+ * letters, digits, {@code .}, {@code -} and {@code _}. All methods block, and should fail when the
+ * store stays silent. Its {@code toString} names it in messages.
  *
  * <p>The log archive calls one store from several threads at once. It closes a store that is {@link
  * AutoCloseable} when the node stops.

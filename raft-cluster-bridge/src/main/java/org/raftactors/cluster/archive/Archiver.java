@@ -138,6 +138,7 @@ final class Archiver implements LogCopy.Sink {
   }
 
   private void resume() throws IOException {
+    Optional<Pointer> pointer = Pointer.read(archive);
     Inventory inventory = Inventory.ofNode(archive, process);
     Listing listing = Listing.newest(inventory);
     List<SegmentName> chain = listing.chain();
@@ -148,11 +149,15 @@ final class Archiver implements LogCopy.Sink {
               .formatted(head.stamp().term(), tenure.term()));
       return;
     }
+    String loss =
+        pointer.isPresent() && pointer.get().isAfter(head) ? pointer.get().loss(archive) : "";
     Table newest = listing.newestTable().orElse(null);
     stored = newest;
     lines = new Lines(newest);
     if (head != null && (newest == null || !newest.name().equals(head))) {
       lines.lose("the store has lost a segment before " + head, process.currentTimeMillis());
+    } else if (!loss.isEmpty()) {
+      lines.lose(loss, process.currentTimeMillis());
     }
     if (newest != null) {
       upkeep.audit(inventory, newest);
@@ -202,7 +207,8 @@ final class Archiver implements LogCopy.Sink {
     Optional<String> obstacle =
         lines
             .missingBase()
-            .or(() -> paused.cut().objection(before, after, id -> lines.get(id).end()));
+            .or(() -> paused.cut().objection(before, after, id -> lines.get(id).end()))
+            .or(copy::missingDigest);
     answerTime = copy.nextAnswerTime(obstacle.isEmpty());
     if (obstacle.isEmpty() || lines.differsFrom(stored)) {
       store(obstacle.isEmpty());
@@ -264,8 +270,20 @@ final class Archiver implements LogCopy.Sink {
           stored = table;
           fullAt = isFull ? OptionalLong.of(process.nanoTime()) : fullAt;
         });
+    if (stored != null && !tenure.isOver()) {
+      pointAt(stored.name());
+    }
     pages.clear();
     pageBytes = 0;
+  }
+
+  /** A store that refuses the pointer, such as one that allows no deletion, still gets points. */
+  private void pointAt(SegmentName name) {
+    try {
+      new Pointer(name, name.isPoint() ? name.millis() : pointMillis).write(archive);
+    } catch (IOException | RuntimeException e) {
+      log.warn("the log archive cannot note its newest segment: {}", Problems.describe(e));
+    }
   }
 
   private void retry(StoreCall call) throws InterruptedException {

@@ -52,7 +52,7 @@ final class Lines {
     return lines.values().stream().filter(test).findFirst();
   }
 
-  private void put(Line line) {
+  void put(Line line) {
     lines.put(line.id(), line);
   }
 
@@ -64,7 +64,7 @@ final class Lines {
       if (line == null) {
         put(Line.first(place));
       } else if (!line.place().equals(place)) {
-        put(new Line(place, line.end(), line.start(), line.previous()));
+        put(new Line(place, line.end(), line.start(), line.previous(), line.writes()));
       }
     }
     for (PartitionId partition : ended.keySet()) {
@@ -90,7 +90,7 @@ final class Lines {
       }
       if (line.start().base() != null) {
         Start due = line.start().backdated(segment, dueMillis);
-        put(new Line(line.place(), line.end(), due, line.previous()));
+        put(line.with(due, line.previous()));
       }
       WantedBase request = wanted.get(partition);
       if (request != null) {
@@ -117,7 +117,9 @@ final class Lines {
       }
     }
     Line line = get(partition);
-    put(new Line(line.place(), end, line.start().continuedIn(segment, millis), line.previous()));
+    put(
+        new Line(
+            line.place(), end, line.start().continuedIn(segment, millis), line.previous(), null));
     WantedBase request = wanted.get(partition);
     if (request != null) {
       request.log = request.log.continuedIn(segment, millis);
@@ -137,7 +139,7 @@ final class Lines {
   }
 
   private void breakAt(PartitionId partition, long index, SnapshotBase end) {
-    put(new Line(get(partition).place(), end, Start.MISSING, Start.MISSING));
+    put(new Line(get(partition).place(), end, Start.MISSING, Start.MISSING, null));
     WantedBase request = wanted.get(partition);
     if (request != null) {
       request.floor = index;
@@ -184,7 +186,7 @@ final class Lines {
                 ? base
                 : base.continuedIn(request.log.since(), request.log.sinceMillis());
         start = request.isDoubted ? start.backdated(segment, dueMillis) : start;
-        put(new Line(line.place(), line.end(), start, line.start()));
+        put(line.with(start, line.start()));
         namedBases++;
       }
     }

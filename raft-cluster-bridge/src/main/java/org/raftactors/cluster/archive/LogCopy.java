@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -12,6 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,6 +24,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.archive.CopiedLog;
 import org.raftactors.archive.CopyLog;
 import org.raftactors.archive.Page;
+import org.raftactors.archive.PointDigest;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.system.ClusterMap;
@@ -44,6 +48,9 @@ import org.raftactors.process.ProcessEnvironment;
  *
  * <p>Other nodes are read at a {@link Pace}, so a large entry may come in parts. The pages of a
  * wave are finished before the next partitions get their turn, which bounds the unfinished pages.
+ *
+ * <p>At the target, further replicas are asked for the digest of their writes until a majority
+ * agrees. Otherwise one replica with a wrong state could make a true restore fail.
  */
 final class LogCopy {
 
@@ -58,6 +65,7 @@ final class LogCopy {
 
   private static final Duration LONGEST_ANSWER = Duration.ofSeconds(32);
   private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration DIGEST_PATIENCE = Duration.ofMillis(500);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   /** Takes what the replicas give. */
@@ -79,6 +87,8 @@ final class LogCopy {
   /** Nodes that have not answered in this round. */
   private final Set<NodeId> silent = new HashSet<>();
 
+  private final SortedSet<PartitionId> withoutDigest = new TreeSet<>();
+
   LogCopy(Surroundings node, Lines lines, Sink sink, Duration answerTime) {
     this.node = node;
     this.process = node.process();
@@ -98,6 +108,13 @@ final class LogCopy {
             ? 2 * slowestAnswerNanos.get()
             : answerTime.toNanos() * (silent.isEmpty() ? 1 : 2);
     return Duration.ofNanos(Math.max(ANSWER.toNanos(), Math.min(nanos, LONGEST_ANSWER.toNanos())));
+  }
+
+  /** Describes a partition whose replicas should have given a digest, if there is one. */
+  Optional<String> missingDigest() {
+    return withoutDigest.stream()
+        .findFirst()
+        .map(id -> "no replica of " + id + " has kept the digest of its writes");
   }
 
   void run(ClusterMap map, Cut cut, Tenure tenure) throws InterruptedException {
@@ -139,6 +156,8 @@ final class LogCopy {
     private final LogPosition target;
     private final List<MappedReplica> replicas;
     private final Map<ReplicaId, SnapshotBase> gaps = new LinkedHashMap<>();
+    private final Map<ReplicaId, CopiedLog.Writes> writes = new LinkedHashMap<>();
+    private boolean hasAgreedDigest;
 
     /** The page of one large entry, while only some of its parts have arrived. */
     private @Nullable ByteBuffer unfinished;
@@ -156,6 +175,7 @@ final class LogCopy {
               .filter(each -> cut.replicas(partition.id()).contains(each.id()))
               .sorted(Comparator.comparing(each -> !node.isSelf(each.node())))
               .toList();
+      this.hasAgreedDigest = after().equals(target) && lines.get(partition.id()).writes() != null;
     }
 
     private MappedReplica replica() {
@@ -206,14 +226,22 @@ final class LogCopy {
 
     void take(Optional<CopiedLog> answer) throws InterruptedException {
       CopiedLog copied = answer.orElse(CopiedLog.NOT_NOW);
+      if (unfinished == null) { // The request for a further part does not name the target.
+        copied.writes().ifPresent(known -> writes.put(replica().id(), known));
+      }
       if (answer.isEmpty()) {
         silent.add(replica().node());
-      } else if (copied.outcome() == CopiedLog.Outcome.GAP) {
+      } else if (copied.outcome() == CopiedLog.Outcome.GAP && !hasReachedTarget()) {
         gaps.put(replica().id(), copied.end());
       } else if (copied.outcome() == CopiedLog.Outcome.READ && add(copied)) {
         failures = 0;
         gaps.clear();
-        return;
+        if (!hasReachedTarget()) {
+          return;
+        }
+      }
+      if (after().equals(target)) {
+        chooseDigest();
       }
       unfinished = null;
       failingSince = failures++ == 0 ? process.nanoTime() : failingSince;
@@ -224,6 +252,33 @@ final class LogCopy {
         failures = 0;
         gaps.clear();
       }
+    }
+
+    private void chooseDigest() {
+      List<PointDigest> given =
+          writes.values().stream().flatMap(each -> each.digest().stream()).toList();
+      if (!given.isEmpty()) {
+        PointDigest most =
+            Collections.max(
+                given, Comparator.comparing(each -> Collections.frequency(given, each)));
+        hasAgreedDigest =
+            most.equals(PointDigest.NONE)
+                || 2 * Collections.frequency(given, most) > replicas.size();
+        lines.put(lines.get(partition.id()).with(most));
+        withoutDigest.remove(partition.id());
+      } else if (writes.values().stream().anyMatch(CopiedLog.Writes::isApplied)) {
+        withoutDigest.add(partition.id());
+      }
+    }
+
+    private boolean wantsDigest() {
+      boolean mayCome =
+          !writes.values().stream().allMatch(CopiedLog.Writes::isApplied)
+              && process.nanoTime() - failingSince < DIGEST_PATIENCE.toNanos();
+      return target.index() > 0
+          && after().equals(target)
+          && !hasAgreedDigest
+          && (!hasAskedAll() || mayCome);
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // It is allocated here.
@@ -261,7 +316,7 @@ final class LogCopy {
     }
 
     boolean isDone() {
-      return replicas.isEmpty() || hasReachedTarget() || isOutOfPatience();
+      return replicas.isEmpty() || (hasReachedTarget() && !wantsDigest()) || isOutOfPatience();
     }
   }
 }

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 import org.raftactors.PartitionId;
 import org.raftactors.archive.Page;
+import org.raftactors.archive.PointDigest;
 import org.raftactors.backup.BackupLayout;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
@@ -34,7 +35,8 @@ import org.raftactors.util.Hashes;
  * <pre>
  * preamble  "RaftArch", version (int), length of the table (int)
  * table     name of the segment (text), format level, initial partitions (ints), last partition,
- *           number of named bases (longs), gap (text), its time (long), number of lines (int), lines
+ *           number of named bases (longs), gap (text), its time (long), number of lines (int), lines,
+ *           and a digest for each line
  * check     CRC32C of preamble and table (int), so that a table can be read alone
  * pages     their number (int); for each the partition, the index and the term before it (longs),
  *           a length (int), and the bytes of a {@link Page}
@@ -44,9 +46,11 @@ import org.raftactors.util.Hashes;
  *           a named application (byte), last index and term (longs), the configuration there (int
  *           length and bytes), the start, the previous start
  * start     name of the base (text, perhaps empty), its size, the first segment and its time (longs)
+ * digest    whether it is known (byte), and if so its origin and value (longs)
  * </pre>
  *
- * <p>Later versions keep the preamble and the check, so that they are not taken for damage.
+ * <p>Later versions keep the preamble and the check, so that they are not taken for damage. Release
+ * 0.4.0 writes no digests, and ignores what follows the lines, so they need no new version.
  */
 record Segment(Table table, List<Page> pages) {
 
@@ -101,6 +105,15 @@ record Segment(Table table, List<Page> pages) {
       for (Start start : List.of(line.start(), line.previous())) {
         out.writeUTF(Objects.toString(start.base(), ""));
         writeLongs(out, start.bytes(), start.since(), start.sinceMillis());
+      }
+    }
+    if (table.lines().values().stream().anyMatch(line -> line.writes() != null)) {
+      for (Line line : table.lines().values()) {
+        PointDigest writes = line.writes();
+        out.writeBoolean(writes != null);
+        if (writes != null) {
+          writeLongs(out, writes.origin(), writes.value());
+        }
       }
     }
   }
@@ -194,7 +207,12 @@ record Segment(Table table, List<Page> pages) {
           new SnapshotBase(
               new LogPosition(in.readLong(), in.readLong()),
               ConfigurationFormat.read(ByteBuffer.wrap(bytes(in, in.readInt()))));
-      lines.put(place.id(), new Line(place, end, readStart(in), readStart(in)));
+      lines.put(place.id(), new Line(place, end, readStart(in), readStart(in), null));
+    }
+    for (var each : lines.entrySet()) {
+      if (in.available() > 0 && in.readBoolean()) {
+        each.setValue(each.getValue().with(new PointDigest(in.readLong(), in.readLong())));
+      }
     }
     return table;
   }

@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -107,6 +108,10 @@ public final class FaultyStore {
     return List.copyOf(lost);
   }
 
+  static boolean isPointer(String object) {
+    return object.contains("newest");
+  }
+
   private final class Client implements BackupStore {
     private final Machine machine;
 
@@ -117,7 +122,10 @@ public final class FaultyStore {
     @Override
     public void put(String object, InputStream content, long size) throws IOException {
       byte[] bytes = content.readAllBytes();
-      if (bytes.length != size || contents.objects.containsKey(object)) {
+      boolean exists = contents.objects.containsKey(object);
+      if (exists && isPointer(object)) { // A deposed archiver and its successor may both write it.
+        throw new FileAlreadyExistsException(object);
+      } else if (bytes.length != size || exists) {
         world.fail("archive", machine + " stores " + object + " twice, or with a wrong size");
       }
       observers.forEach(observer -> observer.puts(machine, object, bytes));

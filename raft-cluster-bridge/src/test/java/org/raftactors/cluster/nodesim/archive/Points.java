@@ -50,7 +50,7 @@ final class Points implements FaultyStore.Observer {
   public void puts(Machine by, String name, byte[] content) {
     ClusterHistory history = site.part(Clusters.class).of(by.name());
     if (!name.contains(".segment.")) {
-      world.count("archive: base");
+      world.count(FaultyStore.isPointer(name) ? "archive: pointer" : "archive: base");
       return;
     }
     try {
@@ -144,6 +144,9 @@ final class Points implements FaultyStore.Observer {
 
   @Override
   public void deletes(Machine by, String name) {
+    if (FaultyStore.isPointer(name)) {
+      return;
+    }
     world.count(name.contains(".base.") ? "archive: base deleted" : "archive: segment deleted");
     world.trace().remark(by.name(), "deletes " + name);
     ClusterHistory history = site.part(Clusters.class).of(by.name());

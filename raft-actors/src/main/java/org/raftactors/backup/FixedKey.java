@@ -1,0 +1,47 @@
+package org.raftactors.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * A line of text under a name that a reader knows without a listing. A store need not overwrite, so
+ * the object is deleted and stored again. A crash leaves it missing, or without its line's end.
+ */
+@InternalApi
+public record FixedKey(BackupStore store, String name) {
+
+  private static final int MOST_BYTES = 1024;
+
+  /** Replaces the text. */
+  public void write(String text) throws IOException {
+    byte[] bytes = (text + "\n").getBytes(UTF_8);
+    store.delete(name);
+    store.put(name, new ByteArrayInputStream(bytes), bytes.length);
+  }
+
+  /** Returns the text, unless the object is missing or torn. */
+  public Optional<String> read() throws IOException {
+    try (InputStream in = store.get(name)) {
+      String text = new String(in.readNBytes(MOST_BYTES), UTF_8);
+      return text.endsWith("\n") ? Optional.of(text.strip()) : Optional.empty();
+    } catch (NoSuchFileException | FileNotFoundException e) {
+      return Optional.empty();
+    } catch (IOException | RuntimeException e) {
+      // The store of an application may report a missing object by any exception.
+      AtomicBoolean isListed = new AtomicBoolean();
+      store.forEachName(each -> isListed.compareAndSet(false, each.equals(name)));
+      if (isListed.get()) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package org.raftactors.cluster.archive;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.backup.BackupStore;
+import org.raftactors.backup.FixedKey;
+import org.raftactors.backup.StoreProvider;
+
+/**
+ * Names the newest segment that was read back, so that a listing that ends too early is noticed.
+ * The objects {@code CLUSTER.newest.0} and {@code .1} take turns, so one of them survives a crash.
+ * The archive may be ahead of its pointer, because release 0.4.0 writes none.
+ *
+ * @param pointMillis the time of the newest restore point, or 0
+ */
+record Pointer(SegmentName segment, long pointMillis) {
+
+  private static final String LAST_CLUSTER = "newest-cluster";
+
+  void write(Archive archive) throws IOException {
+    key(archive, segment.number() % 2).write(segment + " " + pointMillis);
+    if (segment.isFull()) {
+      new FixedKey(archive.store(), LAST_CLUSTER).write(archive.cluster());
+    }
+  }
+
+  /** Returns the cluster that has stored the last full segment. Its objects may be gone. */
+  static Optional<String> lastCluster(BackupStore store) throws IOException {
+    return new FixedKey(store, LAST_CLUSTER).read().filter(StoreProvider::isName);
+  }
+
+  static Optional<Pointer> read(Archive archive) throws IOException {
+    return Stream.of(key(archive, 0).read(), key(archive, 1).read())
+        .flatMap(text -> text.flatMap(Pointer::parse).stream())
+        .max(Comparator.comparing(each -> each.segment.stamp()));
+  }
+
+  private static FixedKey key(Archive archive, long turn) {
+    return new FixedKey(archive.store(), archive.cluster() + ".newest." + turn);
+  }
+
+  private static Optional<Pointer> parse(String text) {
+    String[] words = text.split(" ", -1);
+    return SegmentName.parse(words[0])
+        .filter(any -> words.length > 1 && words[1].matches("-?\\d{1,18}"))
+        .map(name -> new Pointer(name, Long.parseLong(words[1])));
+  }
+
+  boolean isAfter(@Nullable SegmentName head) {
+    return head == null || head.stamp().isBefore(segment.stamp());
+  }
+
+  /**
+   * Describes the loss or damage of the segment, after a later listing has ended before it.
+   *
+   * @throws IOException if the segment is whole, so that the listing is wrong
+   */
+  String loss(Archive archive) throws IOException {
+    try {
+      var unused = archive.segment(segment);
+    } catch (DamagedObjectException e) {
+      return String.valueOf(e.getMessage());
+    }
+    throw new IOException(
+        "the listing of %s is incomplete: it lacks %s.%s of %s, which can be read. Some servers end a listing at the delete markers of a versioned bucket. Remove those markers, or copy the objects to another place"
+            .formatted(archive.store(), archive.cluster(), segment, segment.time()));
+  }
+}
