@@ -48,8 +48,14 @@
     <errorprone.exclusion>-XepExcludedPaths:.*/src/test/java/.*</errorprone.exclusion>
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
-    <!-- The folder in "target" for the main classes. The profile "unchecked" has its own. -->
+    <!-- The folders in "target" for the classes. The profile "unchecked" and examples/bin/run-test have their own. -->
     <classes.folder>classes</classes.folder>
+    <test.classes.folder>test-classes</test.classes.folder>
+
+    <!-- The profiles for later JDKs change these checks. -->
+    <javac.lint>all,-processing,-serial,-classfile</javac.lint>
+    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+    <errorprone.option>-Xplugin:ErrorProne ${errorprone.exclusion} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode</errorprone.option>
 
     <!-- The Automatic-Module-Name. Each published module sets the name that Java derives from its artifact's name. -->
     <module.name>raft.actors.unpublished</module.name>
@@ -366,6 +372,7 @@
 
   <build>
     <outputDirectory>${project.build.directory}/${classes.folder}</outputDirectory>
+    <testOutputDirectory>${project.build.directory}/${test.classes.folder}</testOutputDirectory>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -468,14 +475,13 @@
             <release>17</release>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <failOnWarning>true</failOnWarning>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile</arg>
+              <arg>-Xlint:${javac.lint}</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <!-- Joining strings by generated classes makes each start slower. -->
               <arg>-XDstringConcat=inline</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne ${errorprone.exclusion} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode</arg>
+              <arg>${errorprone.option}</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -668,8 +674,8 @@
                   <version>[3.8.6,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,18)</version>
-                  <message>Raft Actors is built with JDK 17: point JAVA_HOME at one (the static checks of the build do not run on later ones).</message>
+                  <version>[17,)</version>
+                  <message>Raft Actors needs JDK 17 or later, but Maven runs on ${java.version}. Point JAVA_HOME at a newer JDK.</message>
                 </requireJavaVersion>
                 <dependencyConvergence/>
                 <requirePluginVersions/>
@@ -804,6 +810,17 @@
                     <goal>compile</goal>
                   </goals>
                 </execution>
+                <execution>
+                  <id>default-testCompile</id>
+                  <phase>none</phase>
+                </execution>
+                <execution>
+                  <id>unchecked-testCompile</id>
+                  <phase>test-compile</phase>
+                  <goals>
+                    <goal>testCompile</goal>
+                  </goals>
+                </execution>
               </executions>
               <configuration>
                 <failOnWarning>false</failOnWarning>
@@ -832,6 +849,52 @@
             <executions>
               <execution>
                 <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Each JDK adds warnings, which must not stop a user's build. CI builds with JDK 17, where any warning fails. -->
+      <id>jdk-after-17</id>
+      <activation>
+        <jdk>[18,)</jdk>
+      </activation>
+      <properties>
+        <javac.lint>none</javac.lint>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Error Prone and the formatter use internals of javac, and are known to work up to JDK 25. -->
+      <id>jdk-after-25</id>
+      <activation>
+        <jdk>[26,)</jdk>
+      </activation>
+      <properties>
+        <errorprone.option>-proc:none</errorprone.option>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>skipped-checks</id>
+                <inherited>false</inherited>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <alwaysFail>
+                      <level>WARN</level>
+                      <message>Error Prone, NullAway and the formatter are skipped on JDK ${java.version}. They run on JDK 17 to 25.</message>
+                    </alwaysFail>
+                  </rules>
+                </configuration>
               </execution>
             </executions>
           </plugin>

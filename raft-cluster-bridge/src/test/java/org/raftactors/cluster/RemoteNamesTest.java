@@ -19,6 +19,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.formation.NameWatch;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * client needs a JVM of its own for that file.
  */
 @Tag("long")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one loopback address")
 class RemoteNamesTest {
 
   @TempDir private Path directory;

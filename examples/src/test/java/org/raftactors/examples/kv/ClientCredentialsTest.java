@@ -39,6 +39,8 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.admin.cli.ClientCredentials;
 
@@ -131,6 +133,7 @@ class ClientCredentialsTest {
   }
 
   @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one loopback address")
   void client_stillChecksTheHostName() throws Exception {
     Server server = serve("127.0.0.2", FAR);
     assertThat(distrust(trusting(server.ca()), server)).contains(HOST);

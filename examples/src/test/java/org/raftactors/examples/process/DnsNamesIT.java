@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * both of them.
  */
 @Tag("long")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one loopback address")
 class DnsNamesIT {
 
   @RegisterExtension final TestCluster cluster = new TestCluster();

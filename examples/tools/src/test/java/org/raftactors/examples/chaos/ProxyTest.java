@@ -14,9 +14,12 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.raftactors.examples.process.FreePorts;
 
 /** Two nodes connect to a third, which sends back whatever it gets. */
+@EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one loopback address")
 class ProxyTest {
 
   private static final int CEILING_MILLIS = 60_000;
