@@ -6,10 +6,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.nodesim.clients.BackupAction;
+import org.raftactors.cluster.nodesim.clients.PaymentAction;
 import org.raftactors.cluster.nodesim.clients.Payments;
+import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.faults.NetworkFault;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.losses.LossFault;
@@ -23,6 +26,7 @@ import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.cluster.nodesim.state.OnDisk;
+import org.raftactors.cluster.nodesim.state.Spills;
 
 /** Shows that the runs with transfers between accounts reach the situations that are judged. */
 class PaymentScenariosTest {
@@ -31,6 +35,8 @@ class PaymentScenariosTest {
   private static final int MOST_SEEDS = 30;
 
   private final List<Step> steps = new ArrayList<>();
+  private final Map<String, Object> settings =
+      new TreeMap<>(Map.of("raft-actors.node.partitions", 3, Bank.SETTING, true));
 
   @Test
   void money_keepsItsSum_afterRefusalsCrashesSplitsAndMerges() {
@@ -39,6 +45,18 @@ class PaymentScenariosTest {
     add(14_000, PartitionCall.MERGE);
 
     reach(3, true, "money: REFUND", "money: redeliver says true");
+  }
+
+  @Test
+  void money_keepsItsSum_whenSpilledBatchesAreRefusedBesideOtherWrites() {
+    settings.put(Spills.SETTING, true);
+    settings.putAll(ApplicationFault.THREADS_THAT_MAY_HANG);
+    for (int at = 3_000; at < 15_000; at += 3_000) {
+      add(at, PaymentAction.PAYMENTS);
+    }
+    add(9_200, ProcessFault.KILL);
+
+    reach(3, true, Spills.PAUSED, "money: batch committed", "money: batch rejected");
   }
 
   @Test
@@ -80,8 +98,7 @@ class PaymentScenariosTest {
   }
 
   private void reach(int nodes, boolean refusals, String... counters) {
-    Map<String, Object> settings =
-        Map.of("raft-actors.node.partitions", 3, Bank.SETTING, true, Payments.REFUSALS, refusals);
+    settings.put(Payments.REFUSALS, refusals);
     Shape shape = OnDisk.of(new Shape(nodes, 0, 1_000_000, settings));
     List<String> missing = new ArrayList<>(List.of(counters));
     for (int seed = 1; seed <= MOST_SEEDS && !missing.isEmpty(); seed++) {

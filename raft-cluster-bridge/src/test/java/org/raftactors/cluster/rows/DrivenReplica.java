@@ -109,6 +109,8 @@ final class DrivenReplica implements Post.Context {
     index++;
     List<Object> results = new ArrayList<>();
     for (Request command : commands) {
+      store.mend(); // It wakes the store's other replica, which then writes within this entry.
+      store.tick();
       results.add(machine.apply(new Context(results.size(), commands.size()), command));
     }
     return results;

@@ -19,6 +19,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.actor.machine.BatchContext;
 import org.raftactors.actor.machine.FinalResults;
 import org.raftactors.actor.machine.WriteBehind;
+import org.raftactors.core.invariant.InvariantViolation;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.EndedIds;
 import org.raftactors.monitoring.StuckReplicas;
@@ -42,6 +43,7 @@ class ArchitectureTest {
           FinalResults.class.getName(),
           EndedIds.class.getName(),
           FullCompaction.class.getName(),
+          InvariantViolation.class.getName(),
           StateStorePurges.class.getName(),
           StepBound.class.getName(),
           StuckReplicas.class.getName(),

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim.clients;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
@@ -16,6 +17,7 @@ import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.money.Order.Kind;
 import org.raftactors.cluster.nodesim.money.Pair;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.state.Spills;
 
 /** The clients that deposit money and pay it to other accounts, in one cluster. */
 public final class Payments {
@@ -32,6 +34,7 @@ public final class Payments {
   private final PairOperator operator;
   private final boolean hasSecond;
   private final boolean refusals;
+  private final boolean batches;
   private boolean loading;
   private int orders;
 
@@ -42,6 +45,7 @@ public final class Payments {
     this.random = calls.world.random("payments of " + calls.chronicle.cluster());
     this.hasSecond = SecondLedger.isIn(site.shape().settings());
     this.refusals = (boolean) site.shape().settings().getOrDefault(REFUSALS, random.nextBoolean());
+    this.batches = site.shape().settings().containsKey(Spills.SETTING);
     this.operator = new PairOperator(calls, this);
     next();
   }
@@ -83,7 +87,9 @@ public final class Payments {
       return;
     }
     Order order = anyOrder();
-    if (random.nextInt(4) > 0) {
+    if (batches && random.nextInt(8) == 0) {
+      sendBatch(at, order.account());
+    } else if (random.nextInt(4) > 0) {
       calls.watch(send(at, order));
     } else {
       sendWithId(at, order);
@@ -124,6 +130,29 @@ public final class Payments {
               }
               return isCommitted;
             });
+  }
+
+  /** Sends payments in one atomic batch. In half of the batches, the last command is refused. */
+  private void sendBatch(Caller at, String key) {
+    List<String> accounts = Bank.accountsBeside(key);
+    List<Order> batch = new ArrayList<>();
+    for (int left = random.nextInt(1, 4); left > 0; left--) {
+      String to = accounts.get(random.nextInt(accounts.size()));
+      batch.add(new Order(key, Kind.PAY, newId(), random.nextInt(1, 20), to));
+    }
+    String last = newId() + (random.nextBoolean() ? Order.REFUSED : "");
+    batch.add(new Order(key, Kind.DEPOSIT, last, 1, "-"));
+    List<String> commands = batch.stream().map(Order::toString).toList();
+    RequestId id = RequestId.of("batch " + last);
+    calls.judge(
+        calls.call(at, commands.toString(), () -> at.client(key).proposeAll(key, commands, id)),
+        result -> {
+          boolean isCommitted = result instanceof ProposalResult.Committed<?>;
+          if (isCommitted || result instanceof ProposalResult.Rejected<?>) {
+            calls.world.count("money: batch " + (isCommitted ? "committed" : "rejected"));
+            batch.forEach(order -> money.answered(order, isCommitted));
+          }
+        });
   }
 
   private void sendWithId(Caller at, Order order) {

@@ -70,7 +70,8 @@ public final class Bank implements DiskMachine<String, String, String> {
     Booking booking = book(context, order, rows);
     rows.put(BOOKING + (100_000 + booking.number()), PlainCodecs.TEXT, booking.toString());
     rows.put(LAST, PlainCodecs.TEXT, booking.toString());
-    if (order.kind() == Kind.CREDIT && order.id().endsWith(Order.REFUSED)) {
+    if ((order.kind() == Kind.CREDIT || order.kind() == Kind.DEPOSIT)
+        && order.id().endsWith(Order.REFUSED)) {
       refuseUnlessPermitted(order, state); // The refusal must undo the booking.
     }
     ofEntry.add(booking);

@@ -8,7 +8,10 @@ package org.raftactors.cluster.nodesim.money;
  */
 public record Order(String account, Kind kind, String id, long cents, String other) {
 
-  /** Ends the id of a payment whose credit the target refuses until that id is permitted. */
+  /**
+   * Ends the id of a payment whose credit the target refuses until that id is permitted, or of a
+   * deposit that is refused.
+   */
   public static final String REFUSED = "?";
 
   /** What an order does. */

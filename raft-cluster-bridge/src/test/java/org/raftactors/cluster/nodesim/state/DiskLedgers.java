@@ -100,6 +100,7 @@ public record DiskLedgers(
     private final StateMachine<String, String, String> real;
     private final CrashTable.Life life;
     private final OpenBatches batches;
+    private final Spills spills;
     private boolean splits;
     private boolean merges;
     private boolean writes;
@@ -111,6 +112,7 @@ public record DiskLedgers(
         CrashTable.Life life,
         OpenBatches batches) {
       this.batches = batches;
+      this.spills = new Spills(factory.machine);
       this.disk = factory.machine.state();
       this.observer = factory.observer;
       this.partition = partition;
@@ -121,7 +123,7 @@ public record DiskLedgers(
     @Override
     public String apply(ApplyContext context, String command) {
       writes = true;
-      return real.apply(context, command);
+      return real.apply(spills.before(context), command);
     }
 
     @Override

@@ -86,7 +86,7 @@ public final class OnDisk {
   /**
    * Returns the schedule with the state on disk, and with transfers between accounts. It gets more
    * splits and merges, and surges of payments around its steps. A quarter of the schedules get a
-   * restore or a recovery.
+   * restore or a recovery, and half of them get {@link Spills}.
    */
   public static Schedule withTransfers(Schedule schedule) {
     Schedule onDisk = of(schedule);
@@ -116,8 +116,8 @@ public final class OnDisk {
       steps.add(step(steps, round, at + storm / 10, NetworkFault.PARTIAL_CUT));
       steps.add(step(steps, round, at + storm / 5, loss));
     }
-    return new Schedule(
-        schedule.seed(), with(onDisk.shape(), Bank.SETTING), schedule.rounds(), steps);
+    Shape shape = random.nextBoolean() ? Spills.addTo(onDisk.shape()) : onDisk.shape();
+    return new Schedule(schedule.seed(), with(shape, Bank.SETTING), schedule.rounds(), steps);
   }
 
   private static Schedule withRefusals(Schedule schedule) {

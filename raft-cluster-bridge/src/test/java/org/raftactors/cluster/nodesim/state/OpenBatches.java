@@ -9,7 +9,7 @@ import org.raftactors.state.Rows;
 
 /**
  * Lets commands write far more than they carry, and judges the bytes that one state machine writes
- * between the ends of its batches. A simulated process applies one batch at a time.
+ * between the ends of its batches.
  */
 public final class OpenBatches {
 

@@ -102,6 +102,10 @@ public final class StateDisk {
         && (hasBeenStruck || fault == Fault.FULL);
   }
 
+  RandomGenerator random() {
+    return random;
+  }
+
   World world() {
     return world;
   }

@@ -184,10 +184,12 @@ final class Overlay {
     bytes = 0;
   }
 
-  void writeTo(Write write) {
+  void writeTo(Write write, OwnExtents own) {
+    ranges.forEach(own::checkRange);
     ranges.forEach(write::deleteRange);
     rows.forEach(
         (address, change) -> {
+          own.checkRow(address);
           byte[] value = change.value();
           if (value == null) {
             write.delete(address);

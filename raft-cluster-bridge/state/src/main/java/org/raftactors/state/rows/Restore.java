@@ -51,6 +51,7 @@ record Restore(Spaces spaces, long clock, long copiedBytes) {
       return new Restore(detached, header.clock(), 0);
     }
     long space = catalog.newSpace();
+    OwnExtents own = OwnExtents.of(Spaces.of(space));
     AtomicLong copied = new AtomicLong();
     try (Database.Load load = ordered ? catalog.database().load() : new Unordered(catalog)) {
       parser.rows(
@@ -59,6 +60,7 @@ record Restore(Spaces spaces, long clock, long copiedBytes) {
           ordered,
           (address, value) -> {
             copied.addAndGet((long) address.length + value.length);
+            own.checkRow(address);
             load.add(address, value);
           });
       load.finish();

@@ -282,6 +282,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     Detached detached = new Detached(catalog.newSeedId(), moved);
     open.detached.add(detached);
     open.spaces = open.spaces.with(moving.first(), moving.last(), Spaces.of(catalog.newSpace()));
+    stored.gain(open.spaces);
     return new SplitPart<>(part, rows, detached);
   }
 
@@ -306,6 +307,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     // Neither side has rows in the extents that it gives up, unless a snapshot held foreign keys.
     open.dropped.addAll(open.spaces.within(range.first(), range.last()));
     open.dropped.addAll(theirs.outside(range.first(), range.last()));
+    stored.gain(theirs);
     open.adopted.addAll(theirs.extents());
     open.spaces = open.spaces.with(range.first(), range.last(), theirs);
     open.clock = Math.max(open.clock, source.clock());
@@ -381,11 +383,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     try (access) {
       try {
         if (access.isUsable() && writesWaitingAtTheEnd()) {
-          access.run(
-              () -> {
-                access.catalog().drop(adopted);
-                stored.end();
-              });
+          access.run(() -> stored.end(adopted));
         }
       } finally {
         stored.release();

@@ -30,8 +30,11 @@ final class SpilledEntry implements AutoCloseable {
   private final StoredState stored;
   private final Database.View before;
 
-  /** The addresses between which rows have changed, by the position of their key. */
-  private final Map<Long, Span> changed = new TreeMap<>();
+  /**
+   * The addresses between which rows have changed, by the section, space and position of their key.
+   * A span across two sections would cover the rows of other replicas.
+   */
+  private final Map<byte[], Span> changed = new TreeMap<>(Arrays::compareUnsigned);
 
   /** Begins when the database has the changes of all earlier entries, and none of this entry. */
   SpilledEntry(Database database, StoredState stored) {
@@ -44,7 +47,8 @@ final class SpilledEntry implements AutoCloseable {
   void write(Overlay rows) {
     rows.forEachSpan(
         (start, end) ->
-            changed.merge(Layout.positionOf(start), new Span(start, end), Span::including));
+            changed.merge(
+                Arrays.copyOf(start, Layout.PORTABLE), new Span(start, end), Span::including));
     stored.spill(rows);
   }
 
@@ -52,6 +56,7 @@ final class SpilledEntry implements AutoCloseable {
   void undo() {
     Overlay repairs = new Overlay();
     for (Span span : changed.values()) {
+      stored.own().checkRange(span.start, span.end);
       try (Reader.Cursor now = database.cursor(span.start, span.end, false);
           Reader.Cursor old = before.cursor(span.start, span.end, false)) {
         undo(now, old, repairs);

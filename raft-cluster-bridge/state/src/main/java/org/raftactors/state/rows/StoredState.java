@@ -28,6 +28,7 @@ final class StoredState {
   private final @Nullable ResultRows results;
 
   private ReplicaRecord record;
+  private OwnExtents own;
 
   /** The index in the database's copy of the record. */
   private long writtenIndex;
@@ -52,12 +53,22 @@ final class StoredState {
             ? found
             : new ReplicaRecord(
                 keySpace, 0, 0, ReplicaRecord.NO_DIGEST, Spaces.of(catalog.newSpace()));
+    this.own = OwnExtents.of(record.spaces());
     this.writtenIndex = found != null ? found.index() : NO_RECORD;
     this.lastWrite = found != null ? catalog.lastWrite() : 0;
   }
 
   ReplicaRecord record() {
     return record;
+  }
+
+  OwnExtents own() {
+    return own;
+  }
+
+  /** Lets the open batch change the spaces that a split or a merge has brought. */
+  void gain(Spaces spaces) {
+    own = own.and(spaces);
   }
 
   long lastWrite() {
@@ -92,6 +103,7 @@ final class StoredState {
       write(next, rows, dropped);
     }
     record = next;
+    own = OwnExtents.of(next.spaces());
   }
 
   /**
@@ -105,7 +117,7 @@ final class StoredState {
               if (replica != null && writtenIndex != NO_RECORD) {
                 write.delete(Layout.record(replica));
               }
-              rows.writeTo(write);
+              rows.writeTo(write, own);
             });
     writtenIndex = NO_RECORD;
     spilled = true;
@@ -124,10 +136,17 @@ final class StoredState {
     record =
         new ReplicaRecord(
             record.keySpace(), 0, 0, ReplicaRecord.NO_DIGEST, Spaces.of(catalog.newSpace()));
+    own = OwnExtents.of(record.spaces());
   }
 
-  /** Makes the last write of a state whose storage has not failed. */
-  void end() {
+  /**
+   * Makes the last write of a state whose storage has not failed.
+   *
+   * @param adopted the extents that merges have brought into a batch that will never end
+   */
+  void end(List<Extent> adopted) {
+    adopted.forEach(own::checkExtent);
+    catalog.drop(adopted);
     if (replica == null || spilled) {
       catalog.drop(record.spaces().extents());
     } else {
@@ -146,11 +165,12 @@ final class StoredState {
         catalog.write(
             write -> {
               if (rows != null) {
-                rows.writeTo(write);
+                rows.writeTo(write, own);
               }
               if (rows != null && results != null) { // only at the end of a batch
                 results.moveChangesTo(write);
               }
+              dropped.forEach(own::checkExtent);
               write.drop(dropped);
               if (replica != null) {
                 write.put(Layout.record(replica), next.encode());

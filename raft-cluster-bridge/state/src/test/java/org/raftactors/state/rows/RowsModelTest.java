@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.raftactors.Codec;
@@ -30,7 +32,7 @@ import org.raftactors.state.rows.TestNode.Step;
  * Runs random commands on plain sorted maps and on two replicas. The first replica ends its batches
  * at random places, lets their rows wait, spills entries, restarts, splits and merges. The second
  * replica keeps one batch open. All three must give the same results, and the replicas the same
- * hashes and snapshots.
+ * hashes and snapshots. Each replica has a neighbour, which writes and sends between its commands.
  */
 class RowsModelTest {
 
@@ -52,8 +54,11 @@ class RowsModelTest {
   private static void run(int seed) throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
     TestNode node = new TestNode(seed);
-    TestReplica batched = node.start(1);
-    TestReplica unbatched = new TestNode(seed + 1).start(1);
+    TestReplica batched = node.startSender(1);
+    TestReplica unbatched = new TestNode(seed + 1).startSender(1);
+    TestReplica neighbour = node.startSender(3);
+    TestReplica undisturbed = new TestNode(seed + 2).startSender(3);
+    unbatched.beforeEachCommand = paysOn(undisturbed);
     Model model = new Model();
     int batchLength = 1 + random.nextInt(20);
     for (int entry = 0; entry < 150; entry++) {
@@ -71,19 +76,33 @@ class RowsModelTest {
       }
       batched.room = seed % 2 == 0 ? Long.MAX_VALUE : random.nextInt(2000);
       batched.roomToWait = seed % 3 == 0 ? 0 : 50_000;
+      batched.beforeEachCommand = paysOn(neighbour);
       node.database.pretendedDeletions = random.nextInt(3) * 1000L;
       String where = "seed " + seed + ", entry " + entry;
       assertThat(outcome(batched, commands)).as(where).isEqualTo(expected);
       assertThat(outcome(unbatched, commands)).as(where).isEqualTo(expected);
       assertThat(batched.hashes).as(where).isEqualTo(unbatched.hashes);
       if (random.nextInt(batchLength) == 0) {
+        neighbour.close();
         batched = disturb(node, batched.end(), random);
+        neighbour = node.startSender(3);
       }
     }
     assertThat(batched.end().snapshot()).isEqualTo(unbatched.snapshot());
+    assertThat(neighbour.snapshot()).as("seed %d", seed).isEqualTo(undisturbed.snapshot());
+    neighbour.close();
+    node.factory.discard(TestNode.context(3));
     node.catalog.tidy();
-    assertThat(node.rows()).isEqualTo(model.keys.values().stream().mapToInt(Map::size).sum());
+    assertThat(node.rows()).isEqualTo(model.rows());
     node.database.close();
+  }
+
+  private static Runnable paysOn(TestReplica neighbour) {
+    return () ->
+        neighbour
+            .put("a", "payment " + neighbour.index, "1")
+            .apply(state -> state.of("a").send("b", "1"))
+            .end();
   }
 
   private static Object outcome(TestReplica replica, List<Step> commands) {
@@ -102,11 +121,11 @@ class RowsModelTest {
     if (choice == 0) {
       replica.close();
       node.crash(Integer.MAX_VALUE);
-      return node.start(1);
+      return node.startSender(1);
     } else if (choice == 1) {
       byte[] snapshot = replica.snapshot();
       replica.close();
-      return node.start(1).restore(replica.index, snapshot);
+      return node.startSender(1).restore(replica.index, snapshot);
     } else if (choice < 5) {
       long boundary = KEYS.position(pick(random)) + random.nextInt(2);
       KeyRange range =
@@ -171,6 +190,8 @@ class RowsModelTest {
       int choice = random.nextInt(30);
       if (choice == 0) {
         rows.deleteRange(range(random));
+      } else if (choice > 27) {
+        rows.send(pick(random), "message " + random.nextInt(1000));
       } else if (choice < 6) {
         rows.delete(name(random));
       } else {
@@ -206,9 +227,20 @@ class RowsModelTest {
                 .thenComparing(Text::encode, Arrays::compareUnsigned));
     private long clock;
 
+    /** The sender and the target of each message. */
+    private final List<List<String>> sent = new ArrayList<>();
+
+    /** Each message takes a row, and so does the mark of each pair. */
+    int rows() {
+      return keys.values().stream().mapToInt(Map::size).sum()
+          + sent.size()
+          + Set.copyOf(sent).size();
+    }
+
     Model copy() {
       Model copy = new Model();
       keys.forEach((key, rows) -> copy.keys.put(key, new TreeMap<>(rows)));
+      copy.sent.addAll(sent);
       copy.clock = clock;
       return copy;
     }
@@ -219,7 +251,8 @@ class RowsModelTest {
         throw new KeyNotOwnedException(key);
       }
       return new ModelRows(
-          keys.computeIfAbsent(key, absent -> new TreeMap<>(Arrays::compareUnsigned)));
+          keys.computeIfAbsent(key, absent -> new TreeMap<>(Arrays::compareUnsigned)),
+          to -> sent.add(List.of(key, to)));
     }
 
     @Override
@@ -256,7 +289,13 @@ class RowsModelTest {
     }
   }
 
-  private record ModelRows(NavigableMap<byte[], byte[]> rows) implements Rows {
+  private record ModelRows(NavigableMap<byte[], byte[]> rows, Consumer<String> sendTo)
+      implements Rows {
+
+    @Override
+    public void send(String to, Object command) {
+      sendTo.accept(to);
+    }
 
     @Override
     public <T> Optional<T> get(byte[] name, Codec<T> codec) {

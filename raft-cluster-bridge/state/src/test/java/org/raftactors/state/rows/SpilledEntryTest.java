@@ -21,7 +21,7 @@ class SpilledEntryTest {
   private static final String VALUE = "x".repeat(10_000);
 
   private final TestNode node = new TestNode();
-  private final TestReplica replica = node.start(1).fill(3);
+  private final TestReplica replica = node.startSender(1).fill(3);
   private final List<Step> commands = new ArrayList<>();
 
   SpilledEntryTest() {
@@ -75,6 +75,28 @@ class SpilledEntryTest {
     replica.end();
     node.crash(Integer.MAX_VALUE);
     assertThat(node.start(1).content()).isEqualTo(before);
+  }
+
+  @Test
+  void refusalOfAnEntryThatSends_keepsWhatOtherReplicasHaveWrittenMeanwhile() {
+    TestReplica neighbour = node.startSender(2);
+    TestReplica undisturbed = new TestNode().startSender(2);
+    replica.beforeEachCommand =
+        () -> {
+          for (TestReplica each : List.of(neighbour, undisturbed)) {
+            each.put("customer" + each.index, "balance", "100");
+            each.apply(state -> state.of("shop").send("tax", "1")).end();
+          }
+        };
+    byte[] before = replica.snapshot();
+    commands.add(0, TestReplica.step(state -> state.of("k0").send("k1", "salary")));
+    replica.owned = key -> !key.equals("k99");
+
+    assertThatThrownBy(() -> replica.entry(commands)).isInstanceOf(KeyNotOwnedException.class);
+
+    assertThat(neighbour.content()).hasSameSizeAs(commands);
+    assertThat(neighbour.snapshot()).isEqualTo(undisturbed.snapshot());
+    assertThat(replica.end().snapshot()).isEqualTo(before);
   }
 
   @ParameterizedTest

@@ -7,10 +7,12 @@ import java.util.function.Function;
 import org.raftactors.ApplyContext;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
+import org.raftactors.PlainCodecs;
 import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StorageFailure;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.post.OfflinePost;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.storage.MemoryDisk;
@@ -67,6 +69,11 @@ final class TestNode implements Leases {
 
   TestReplica start(ReplicaContext context) {
     return new TestReplica(factory.create(context));
+  }
+
+  /** Starts a replica that can send texts as messages. */
+  TestReplica startSender(long partition) {
+    return start(new OfflinePost(context(partition).spec(), () -> KEYS, PlainCodecs.TEXT));
   }
 
   TestReplica temporary() {

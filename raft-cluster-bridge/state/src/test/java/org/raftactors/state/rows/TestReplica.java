@@ -34,6 +34,9 @@ final class TestReplica {
   Predicate<String> owned = key -> true;
   long index;
 
+  /** Stands for the threads of other replicas, which go on within an entry. */
+  Runnable beforeEachCommand = () -> {};
+
   /** The bytes that an open batch may keep on the heap. */
   long room = Long.MAX_VALUE;
 
@@ -57,6 +60,7 @@ final class TestReplica {
     index++;
     Object result = "";
     for (int place = 0; place < commands.size(); place++) {
+      beforeEachCommand.run();
       result = machine.apply(new Context(place, commands.size()), commands.get(place));
     }
     return result;
