@@ -258,6 +258,19 @@ public final class CborCodec<T> implements Codec<T> {
     return new CborCodec<>(this, CborMissingFields.strict(reader));
   }
 
+  /**
+   * The same codec, except that it skips fields which the class does not know. Use it for results,
+   * so that a node with older code can read the answer of a leader with newer code.
+   *
+   * <p>Never use it for commands, rows or snapshots. Older code would apply only a part of a
+   * command, and would erase the unknown fields of a row when it writes that row again.
+   *
+   * @return a codec that writes the same bytes
+   */
+  public CborCodec<T> ignoringUnknownFields() {
+    return new CborCodec<>(this, reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES));
+  }
+
   /** Returns the class or interface that this codec was made for. */
   Class<T> type() {
     return type;

@@ -68,7 +68,7 @@ final class Wallet implements DiskMachine<Wallet.Command, String, Wallet.Result>
       new Codecs<>(
               CborCodec.evolving(Command.class).strict(),
               PlainCodecs.TEXT,
-              CborCodec.evolving(Result.class))
+              CborCodec.evolving(Result.class).ignoringUnknownFields())
           .withKeys(Command::account, account -> account);
 
   private static final Codec<Long> CENTS = CborCodec.of(Long.class);

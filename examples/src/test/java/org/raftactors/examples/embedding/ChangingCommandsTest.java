@@ -1,7 +1,9 @@
 package org.raftactors.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
@@ -107,5 +109,25 @@ class ChangingCommandsTest {
     assertThat(read(Renamed.TAKES, first)).isEqualTo(new Renamed.Take("a", Optional.empty()));
     assertThat(read(Renamed.TAKES, two)).isEqualTo(new Renamed.Take("a", Optional.of(2)));
     assertThat(read(Prepared.TAKES, renamed)).isEqualTo(new Added.Take("a", Optional.of(2)));
+  }
+
+  record WithStoredName(@JsonProperty("desk") String counter, Optional<Integer> count) {}
+
+  @Test
+  void fieldThatKeepsItsStoredName_keepsItsBytes() {
+    assertThat(
+            CborCodec.evolving(WithStoredName.class)
+                .encode(new WithStoredName("a", Optional.of(2))))
+        .isEqualTo(Added.TAKES.encode(new Added.Take("a", Optional.of(2))));
+  }
+
+  @Test
+  void oldCode_readsAResultWithANewField_ifItIgnoresUnknownFields() {
+    byte[] newer = Added.TAKES.encode(new Added.Take("a", Optional.of(2)));
+    CborCodec<First.Take> old = CborCodec.evolving(First.Take.class).strict();
+
+    assertThat(old.ignoringUnknownFields().decode(newer, 0, newer.length))
+        .isEqualTo(new First.Take("a"));
+    assertThatThrownBy(() -> old.decode(newer, 0, newer.length)).hasMessageContaining("count");
   }
 }
