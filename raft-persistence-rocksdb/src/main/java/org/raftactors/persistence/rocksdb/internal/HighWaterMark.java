@@ -68,8 +68,9 @@ final class HighWaterMark implements AutoCloseable {
           LOG.warn("One slot of {} cannot be read; the other one agrees with the store.", path);
         }
         // A killed process may have left the mark or its name unsynced. The next batch will refer
-        // to this mark, so a power cut must not take it back.
-        file.sync();
+        // to this mark, so a power cut must not take it back. A sync alone would not do, because
+        // Linux calls a page clean after a failed sync.
+        file.write(newest);
         Directories.sync(markDirectory);
         HighWaterMark mark = new HighWaterMark(file, store, newest);
         mark.write(history.position(), false);

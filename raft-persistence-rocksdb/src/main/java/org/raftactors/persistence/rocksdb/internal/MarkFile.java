@@ -66,10 +66,6 @@ final class MarkFile implements AutoCloseable {
   /** Writes a mark and syncs it. */
   void write(Mark mark) throws IOException {
     writeSlot(channel, mark);
-    sync();
-  }
-
-  void sync() throws IOException {
     channel.force(false);
   }
 

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.UUID;
 import org.junit.jupiter.api.DisplayName;
@@ -75,6 +76,24 @@ class HighWaterMarkTest {
       await()
           .atMost(TestSystems.CEILING)
           .until(() -> !Arrays.equals(before, read(directory.resolve(HighWaterMark.FILE))));
+    }
+  }
+
+  /** After a failed sync, the mark may be in the page cache only, where no sync finds it. */
+  @Test
+  void opening_writesTheMarkAgain_whenItLooksCurrent() throws IOException {
+    Path image = temporary.resolve("image");
+    try (TestStore store = new TestStore(temporary.resolve("store"), TestStore.NO_MARKS)) {
+      store.written("p", "w", 1, TestStore.marked("vote"));
+      store.image(image);
+    }
+    Path mark =
+        Files.setLastModifiedTime(image.resolve(HighWaterMark.FILE), FileTime.fromMillis(0));
+    byte[] before = read(mark);
+    try (TestStore store = new TestStore(image, TestStore.NO_MARKS)) {
+      store.engine.awaitOpen();
+      assertThat(read(mark)).isEqualTo(before);
+      assertThat(Files.getLastModifiedTime(mark).toMillis()).isPositive();
     }
   }
 
