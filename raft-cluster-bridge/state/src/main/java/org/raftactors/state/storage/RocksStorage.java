@@ -129,7 +129,7 @@ public final class RocksStorage implements Storage {
       RocksDB.loadLibrary();
     } catch (RuntimeException | LinkageError e) {
       throw Fault.OTHER.failure(
-          "The state store in %s cannot load RocksDB's native library (%s). The folder java.io.tmpdir must be writable, and not be mounted noexec"
+          "The state store in %s cannot load RocksDB's native library (%s). The system needs libstdc++ (on Alpine: apk add libstdc++). The folder java.io.tmpdir must be writable, and not be mounted noexec"
               .formatted(location(), e),
           e);
     }

@@ -76,6 +76,10 @@ final class NativeLibrary {
     while (root.getCause() != null) {
       root = root.getCause();
     }
+    if (root.toString().contains("libstdc++") || root.toString().contains("libgcc_s")) {
+      return "RocksDB's native library needs the system's C++ library (%s). Install it, on Alpine with: apk add libstdc++"
+          .formatted(root);
+    }
     return "RocksDB's native library cannot be unpacked into and loaded from the folder for"
         + " temporary files, %s (%s). It must exist, be writable, have 20 MB of room and not be mounted noexec; set -Djava.io.tmpdir or the environment variable %s to one that is."
             .formatted(folder, root, FOLDER);

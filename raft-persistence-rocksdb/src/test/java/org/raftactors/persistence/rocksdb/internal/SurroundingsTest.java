@@ -51,4 +51,14 @@ class SurroundingsTest {
                 new IllegalStateException(new IOException("No such file or directory"))))
         .contains("java.io.tmpdir = /missing", "No such file or directory", "-Djava.io.tmpdir");
   }
+
+  @Test
+  void missingSystemLibrary_isNamedWithItsPackage() {
+    var linker =
+        new UnsatisfiedLinkError(
+            "/tmp/librocksdbjni1.so: Error loading shared library libstdc++.so.6: No such file");
+    assertThat(NativeLibrary.failure("java.io.tmpdir = /tmp", linker))
+        .contains("apk add libstdc++")
+        .doesNotContain("tmpdir");
+  }
 }
