@@ -15,7 +15,8 @@ public final class RocksDbWriteHints {
 
   /**
    * The write may use the space that {@code min-free-disk} keeps free. For the few small writes
-   * that must still be possible when the disk is nearly full.
+   * that must still be possible when the disk is nearly full. A snapshot of up to 1 MiB that
+   * follows such a write may use that space, too, so that the earlier events can be deleted.
    */
   public static final String RESERVED = "raft-actors.persistence.rocksdb.reserved";
 

@@ -21,6 +21,7 @@ final class Session {
   private static final class Position {
     private final Fence fence;
     private boolean known;
+    private boolean usesReserve;
     private long deletedTo;
     private long highest;
 
@@ -77,6 +78,7 @@ final class Session {
     position.fence.written(first.writer());
     position.highest += events.size();
     position.known = true;
+    position.usesReserve = reserved;
     markRequested |= marked;
     changes.add(new Change.Appended(persistenceId, events));
   }
@@ -98,7 +100,7 @@ final class Session {
   }
 
   void saveSnapshot(String persistenceId, Stored snapshot) {
-    refuseWithoutSpace(false);
+    refuseWithoutSpace(position(persistenceId).usesReserve && snapshot.bytes() <= 1 << 20);
     position(persistenceId).known = true;
     changes.add(new Change.SnapshotSaved(persistenceId, snapshot));
   }

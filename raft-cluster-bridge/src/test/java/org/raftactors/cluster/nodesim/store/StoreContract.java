@@ -304,6 +304,7 @@ abstract class StoreContract {
       assertThat(user.write("a", "w", 2, "y")).isEqualTo("NO_SPACE");
       assertThat(user.saveSnapshot("a", 1, "state")).isEqualTo("NO_SPACE");
       assertThat(user.write("a", "w", 2, hinted("y", RESERVED))).isEqualTo(OK);
+      assertThat(user.saveSnapshot("a", 2, "state")).isEqualTo(OK);
       done(user.cleanup().deleteEventsTo("a", 1));
 
       // Leaving a step takes an eighth of the limit more than entering it.

@@ -63,6 +63,7 @@ final class Database implements AutoCloseable {
   private Events events;
   private @Nullable Segments segments;
   private @Nullable Thread keeper;
+  private @Nullable Headroom headroom;
 
   /** Fair, so that a stream of readers cannot keep the closing thread waiting. */
   private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock(true);
@@ -126,6 +127,7 @@ final class Database implements AutoCloseable {
     RocksDB db;
     try {
       gradualDeletion = GradualDeletion.of(options, settings);
+      Headroom.beforeOpening(gradualDeletion.manager(), settings);
       db = RocksDB.open(options, settings.directory().toString(), families, handles);
     } catch (RocksDBException e) {
       familyOptions.close();
@@ -183,6 +185,8 @@ final class Database implements AutoCloseable {
 
   /** Recovers the segments, gives the store the form of the settings, and starts the keeper. */
   void openLog(StoreSettings settings) {
+    headroom = new Headroom(this, settings);
+    headroom.thread.start();
     Segments opened;
     try {
       opened =
@@ -191,6 +195,7 @@ final class Database implements AutoCloseable {
               stored,
               settings.form(),
               SegmentLimits.of(settings),
+              headroom,
               HighWaterMark.witness(settings, identity));
     } catch (RocksDBException e) {
       throw StoreErrors.opening(settings, e);
@@ -349,6 +354,14 @@ final class Database implements AutoCloseable {
     return Objects.requireNonNull(gradualDeletion, "the database is only read");
   }
 
+  Headroom headroom() {
+    return Objects.requireNonNull(headroom, "the database is only read");
+  }
+
+  ColumnFamilyOptions familyOptions() {
+    return familyOptions;
+  }
+
   StoreIdentity identity() {
     return identity;
   }
@@ -390,7 +403,7 @@ final class Database implements AutoCloseable {
             .setAllowWriteStall(true)) { // nobody writes any more
       if (segments != null) {
         stopKeeper();
-        awaitKeeper();
+        await(keeper);
         segments.keeper().settle();
       }
       db.flush(options, handles);
@@ -409,12 +422,12 @@ final class Database implements AutoCloseable {
     }
   }
 
-  /** Waits despite an interrupt, because the keeper must not outlive the database. */
-  private void awaitKeeper() {
+  /** Waits despite an interrupt, because the thread must not outlive the database. */
+  private static void await(@Nullable Thread thread) {
     boolean interrupted = false;
-    while (keeper != null && keeper.isAlive()) {
+    while (thread != null && thread.isAlive()) {
       try {
-        keeper.join();
+        thread.join();
       } catch (InterruptedException e) {
         interrupted = true;
       }
@@ -431,9 +444,13 @@ final class Database implements AutoCloseable {
       return;
     }
     stopKeeper();
+    if (headroom != null) {
+      headroom.stop();
+      await(headroom.thread);
+    }
     // Not waiting here: it makes a running compaction give up, and with it the read lock it holds.
     db.cancelAllBackgroundWork(false);
-    awaitKeeper();
+    await(keeper);
     lock.writeLock().lock();
     try {
       closed = true;

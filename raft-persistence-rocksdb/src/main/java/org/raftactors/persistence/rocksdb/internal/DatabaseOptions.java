@@ -33,7 +33,16 @@ final class DatabaseOptions {
    */
   private static final int MOST_NEW_FILES = 400;
 
+  /** Each flush adds to the manifest, and RocksDB would renew that file only at 1 GiB. */
+  private static final long MANIFEST_SIZE = 4L << 20;
+
   private DatabaseOptions() {}
+
+  /** A small volume gets small data files, because a compaction needs room for about eight. */
+  static long fileSize(StoreSettings settings) {
+    long volume = settings.directory().toFile().getTotalSpace();
+    return volume == 0 ? 64 << 20 : Math.max(1 << 20, Math.min(64 << 20, volume / 512));
+  }
 
   private static DBOptions verifyingLogs() {
     // There are no setters for these two. They make a vanished log file an error instead of a loss.
@@ -87,6 +96,7 @@ final class DatabaseOptions {
         .setMaxBackgroundJobs(settings.memory().maxBackgroundJobs())
         .setBytesPerSync(BYTES_PER_BACKGROUND_SYNC)
         .setWriteBufferManager(memory.writeBuffers())
+        .setMaxManifestFileSize(MANIFEST_SIZE)
         .setKeepLogFileNum(INFO_LOG_FILES)
         .setMaxLogFileSize(INFO_LOG_FILE_SIZE);
   }
@@ -116,7 +126,11 @@ final class DatabaseOptions {
       options.setLevel0SlowdownWritesTrigger(MOST_NEW_FILES);
       options.setLevel0StopWritesTrigger(2 * MOST_NEW_FILES);
     }
+    long fileSize = fileSize(settings);
     return options
+        .setTargetFileSizeBase(fileSize)
+        .setMaxBytesForLevelBase(4 * fileSize)
+        .setMaxCompactionBytes(8 * fileSize)
         .setWriteBufferSize(settings.memory().writeBufferSize())
         .setMemtableMaxRangeDeletions(MOST_MARKERS)
         .setCompressionType(settings.compression())

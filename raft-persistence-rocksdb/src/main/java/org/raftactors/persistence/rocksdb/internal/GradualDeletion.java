@@ -59,6 +59,10 @@ final class GradualDeletion implements AutoCloseable {
     return new GradualDeletion(manager, settings);
   }
 
+  SstFileManager manager() {
+    return manager;
+  }
+
   /** Before each batch. */
   void follow(StorePressure pressure) {
     long now = System.nanoTime();

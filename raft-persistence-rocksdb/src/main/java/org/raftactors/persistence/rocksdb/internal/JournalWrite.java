@@ -72,6 +72,7 @@ final class JournalWrite extends StoreTask<Iterable<Optional<Exception>>> {
       checksum = session.putEvent(state, sequenceNr++, record, checksum);
     }
     state.written(writerUuid, sequenceNr - 1, checksum);
+    state.usesReserve = hints.reserved();
     session.staged(this);
     if (hints.marked()) {
       session.requestMark();

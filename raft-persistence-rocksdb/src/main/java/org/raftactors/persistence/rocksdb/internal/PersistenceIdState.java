@@ -22,6 +22,9 @@ final class PersistenceIdState {
   long deletedTo;
   long highest;
 
+  /** True if the last write had the hint for the reserve. */
+  boolean usesReserve;
+
   /** Checksum of the last deleted event. */
   int anchor = RecordCodec.NO_PREDECESSOR;
 

@@ -3,6 +3,7 @@ package org.raftactors.persistence.rocksdb.internal;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,7 @@ final class SegmentKeeper {
   static final long RETRY_AFTER = TimeUnit.HOURS.toNanos(1);
 
   private static final int MOVED_AT_ONCE = 1 << 20;
+  private static final int MOST_REFUSALS = 5;
 
   private static final Logger LOG = LoggerFactory.getLogger(SegmentKeeper.class);
 
@@ -59,6 +61,16 @@ final class SegmentKeeper {
     }
   }
 
+  /** Tells how much RocksDB and the disk can take. */
+  interface Room {
+    long spareBytes();
+
+    boolean compactionsLag() throws RocksDBException;
+
+    /** Rises about once a second while a compaction has no room. */
+    long refusals() throws RocksDBException;
+  }
+
   private record Freed(String name, long size) {}
 
   private interface Work {
@@ -70,6 +82,7 @@ final class SegmentKeeper {
   private final SegmentIndex index;
   private final SegmentLog log;
   private final SegmentLimits limits;
+  private final Room room;
   private final List<Freed> freed = new ArrayList<>();
 
   /** The time of the last read error in each segment that has had any, by generation. */
@@ -94,12 +107,14 @@ final class SegmentKeeper {
       SegmentIndex index,
       SegmentLog log,
       SegmentLimits limits,
+      Room room,
       long now) {
     this.directory = directory;
     this.rows = rows;
     this.index = index;
     this.log = log;
     this.limits = limits;
+    this.room = room;
     this.nextSize = limits.smallest();
     this.now = now;
     this.activeSince = now;
@@ -152,7 +167,7 @@ final class SegmentKeeper {
     long usable = directory.files().usableBytes();
     // Begins before FreeSpace reports pressure, and goes on until after that pressure has ended.
     boolean isShort = usable < limits.minFreeDisk() + limits.minFreeDisk() / 4;
-    List<Sealed> due = dueSegments(quiet || isShort, usable);
+    List<Sealed> due = dueSegments(isShort);
     if (!due.isEmpty()) {
       freeOrPostpone(due);
     } else if (unflushed) {
@@ -228,20 +243,44 @@ final class SegmentKeeper {
   }
 
   /** Returns the segments without events, or else the sparsest segment if too much is unused. */
-  private List<Sealed> dueSegments(boolean thrifty, long usable) {
+  private List<Sealed> dueSegments(boolean isShort) throws RocksDBException {
     List<Sealed> empty = index.sealed().stream().filter(each -> each.live() <= 0).toList();
     List<Sealed> movable = index.sealed().stream().filter(each -> !isPostponed(each)).toList();
     long live = movable.stream().mapToLong(Sealed::live).sum();
     long unused = movable.stream().mapToLong(this::cost).sum() - live;
     if (!empty.isEmpty()
-        || unused <= (thrifty ? live / 4 : Math.max(live, limits.reclaimAfter()))) {
+        || unused <= (quiet || isShort ? live / 4 : Math.max(live, limits.reclaimAfter()))) {
       return empty;
     }
-    return movable.stream()
-        .min(Comparator.comparingDouble(each -> (double) each.live() / cost(each)))
-        .filter(each -> 2 * each.live() < usable)
-        .stream()
-        .toList();
+    Sealed sparsest =
+        Collections.min(
+            movable, Comparator.comparingDouble(each -> (double) each.live() / cost(each)));
+    return mayMove(sparsest, isShort) ? List.of(sparsest) : List.of();
+  }
+
+  /**
+   * A move waits for the compaction of earlier moves, unless it adds little to that compaction. If
+   * space is short, it is enough that the move frees more room than the compaction needs for it.
+   */
+  private boolean mayMove(Sealed segment, boolean isShort) throws RocksDBException {
+    return segment.live() <= Math.min(room.spareBytes(), directory.files().usableBytes() / 2)
+        && (segment.live() <= segment.size() / (isShort ? 2 : 8) || !room.compactionsLag());
+  }
+
+  /** Serves the writer until a segment may move. Returns false if waiting does not help. */
+  private boolean awaitRoom(Sealed segment) throws RocksDBException, DamagedRecordException {
+    long before = room.refusals();
+    while (!stopped && !mayMove(segment, room.refusals() > before)) {
+      if (!room.compactionsLag() || room.refusals() - before > MOST_REFUSALS) {
+        return segment.live() <= room.spareBytes() && room.refusals() - before <= MOST_REFUSALS;
+      }
+      rows.write(List.of()); // Fails if an error has ended RocksDB's compactions.
+      if (keepUp()) {
+        rows.flush();
+      }
+      LockSupport.parkNanos(PAUSE / 50);
+    }
+    return true;
   }
 
   private boolean isPostponed(Sealed segment) {
@@ -380,16 +419,28 @@ final class SegmentKeeper {
 
   /** Moves all earlier events into plain rows, and durably deletes every file that has held any. */
   void moveAll() throws RocksDBException, DamagedRecordException {
-    alone(this::emptyAllSegments);
+    boolean[] fits = {false};
+    alone(() -> fits[0] = emptyAllSegments());
+    if (!fits[0]) {
+      throw StoreErrors.noRoomTo(
+          "empty its segments, as a purge and log-form = rocksdb do",
+          directory.files().directory());
+    }
   }
 
-  private void emptyAllSegments() throws RocksDBException, DamagedRecordException {
+  private boolean emptyAllSegments() throws RocksDBException, DamagedRecordException {
     deleteFreed();
     renew(limits.smallest());
     reusableFrom = log.generation();
     keepUp();
-    for (Sealed segment : List.copyOf(index.sealed())) {
+    List<Sealed> sparseFirst = new ArrayList<>(index.sealed());
+    sparseFirst.sort(Comparator.comparingLong(each -> 4 * each.live() / each.size()));
+    for (Sealed segment : sparseFirst) {
       if (segment.generation() < reusableFrom) {
+        if (!awaitRoom(segment)) {
+          rows.flush(); // A checkpoint may wait for it.
+          return false;
+        }
         free(List.of(segment));
       }
     }
@@ -397,5 +448,6 @@ final class SegmentKeeper {
       throw StoreErrors.closed(directory.files().directory());
     }
     directory.files().syncNames();
+    return true;
   }
 }

@@ -48,6 +48,7 @@ record Segments(SegmentIndex index, SegmentLog log, SegmentKeeper keeper, Events
       Rows rows,
       StoreSettings.Form wanted,
       SegmentLimits limits,
+      SegmentKeeper.Room room,
       Witness mark)
       throws RocksDBException, DamagedRecordException {
     if (!MetaTable.hasSegments(rows)) {
@@ -69,7 +70,7 @@ record Segments(SegmentIndex index, SegmentLog log, SegmentKeeper keeper, Events
     } else if (isNew(directory, rows, mark.exists())) {
       directory.create(1, limits.smallest());
     }
-    Segments segments = recover(directory, rows, limits, mark);
+    Segments segments = recover(directory, rows, limits, room, mark);
     if (wanted != StoreSettings.Form.ROCKSDB) {
       return segments;
     }
@@ -117,7 +118,11 @@ record Segments(SegmentIndex index, SegmentLog log, SegmentKeeper keeper, Events
   }
 
   private static Segments recover(
-      SegmentDirectory directory, Rows rows, SegmentLimits limits, Witness mark)
+      SegmentDirectory directory,
+      Rows rows,
+      SegmentLimits limits,
+      SegmentKeeper.Room room,
+      Witness mark)
       throws RocksDBException, DamagedRecordException {
     SegmentIndex index = new SegmentIndex(rows);
     SegmentScan scan = new SegmentScan(directory, rows, index, frame -> {});
@@ -150,7 +155,7 @@ record Segments(SegmentIndex index, SegmentLog log, SegmentKeeper keeper, Events
     return new Segments(
         index,
         log,
-        new SegmentKeeper(directory, rows, index, log, limits, System.nanoTime()),
+        new SegmentKeeper(directory, rows, index, log, limits, room, System.nanoTime()),
         new Events(rows, new Events.InSegments(index, directory, missing)));
   }
 

@@ -5,6 +5,8 @@ import org.rocksdb.RocksDBException;
 /** Stores a snapshot; one with the same sequence number is replaced. */
 final class SnapshotWrite extends StoreTask<Void> {
 
+  private static final int MOST_RESERVED = 1 << 20;
+
   private final String persistenceId;
   private final long sequenceNr;
   private final byte[] record;
@@ -22,8 +24,8 @@ final class SnapshotWrite extends StoreTask<Void> {
 
   @Override
   void stage(WriterSession session) throws RocksDBException {
-    session.refuseWithoutSpace(false);
     PersistenceIdState state = session.state(persistenceId);
+    session.refuseWithoutSpace(state.usesReserve && record.length <= MOST_RESERVED);
     session.register(state, false);
     session.putSnapshot(state.id, sequenceNr, record);
   }

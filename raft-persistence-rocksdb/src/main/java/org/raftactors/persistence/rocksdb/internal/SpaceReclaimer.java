@@ -6,12 +6,15 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
@@ -55,6 +58,7 @@ final class SpaceReclaimer {
   private final Map<RangeKey, RangeReader.Range> pending = new LinkedHashMap<>();
 
   private long pendingBytes;
+  private boolean waitsForRoom;
 
   /**
    * Bytes that must be pending before it is looked at again whether they are worth a compaction.
@@ -123,6 +127,7 @@ final class SpaceReclaimer {
     if (current != database) {
       return;
     }
+    long began = System.nanoTime();
     try {
       for (RangeReader.Range deleted : ranges) {
         pendingBytes += current.read("sizes of deleted ranges", db -> db.size(deleted));
@@ -132,16 +137,29 @@ final class SpaceReclaimer {
       if (pending.size() > MAX_RANGES) {
         joinAll();
       }
-      if (isWorthwhile(current)) {
+      if (!waitsForRoom && isWorthwhile(current)) {
         reclaim(current, List.copyOf(pending.values()));
         dropPending();
         counters.reclaimed();
       }
     } catch (RuntimeException e) {
+      if (e instanceof RocksDbStoreException known
+          && known.reason() == RocksDbStoreException.Reason.NO_SPACE) {
+        waitsForRoom = true; // The pause bounds the share of time that futile attempts take.
+        CompletableFuture.delayedExecutor(
+                4 * (System.nanoTime() - began), TimeUnit.NANOSECONDS, thread)
+            .execute(this::retry);
+        return;
+      }
       // Space only: the records stay deleted. A damaged file shows itself to its readers as well.
       dropPending();
       LOG.warn("Space of deleted records in {} not reclaimed.", settings.directory(), e);
     }
+  }
+
+  private void retry() {
+    waitsForRoom = false;
+    gather(Objects.requireNonNull(database), List.of());
   }
 
   /** Tells whether enough goes for what a compaction of the ranges rewrites. */
@@ -242,9 +260,9 @@ final class SpaceReclaimer {
 
   private void reclaim(Database current, List<RangeReader.Range> ranges) {
     current.read("write buffers", this::flushAll);
+    ranges.forEach(range -> current.read("deleted ranges", db -> dropFiles(db, range)));
     for (RangeReader.Range range : ranges) {
-      current.read("deleted ranges", db -> dropFiles(db, range));
-      current.read("deleted ranges", db -> compact(db, range));
+      current.read("deleted ranges", db -> db.headroom().compact(same -> compact(db, range)));
     }
     current.read("obsolete files", SpaceReclaimer::deleteObsolete);
   }

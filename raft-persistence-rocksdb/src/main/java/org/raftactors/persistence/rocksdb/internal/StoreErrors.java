@@ -184,6 +184,13 @@ final class StoreErrors {
         cause);
   }
 
+  static RocksDbStoreException noRoomTo(String action, Path directory) {
+    String text =
+        "The RocksDB store at %s has too little room beyond min-free-disk to %s. Nothing is lost."
+            + " Free some space, or enlarge the volume.";
+    return error(Reason.NO_SPACE, directory, text.formatted(directory, action), null);
+  }
+
   static RocksDbStoreException writeFailed(Path directory, Throwable cause) {
     return error(
         Reason.WRITE_FAILED,

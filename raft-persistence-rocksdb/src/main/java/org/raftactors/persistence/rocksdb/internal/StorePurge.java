@@ -25,7 +25,8 @@ final class StorePurge implements Supplier<String> {
       engine.read("its segments", StorePurge::emptySegments);
       hasBegun = true;
     }
-    return engine.read("its files", db -> compaction.proceed(db.rocks(), db.all()));
+    Database.Reader<String> step = db -> compaction.proceed(db.rocks(), db.all());
+    return engine.read("its files", db -> db.headroom().compact(step));
   }
 
   private static boolean emptySegments(Database database)

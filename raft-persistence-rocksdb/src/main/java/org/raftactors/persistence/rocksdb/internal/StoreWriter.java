@@ -153,6 +153,7 @@ final class StoreWriter implements Runnable {
     FreeSpace freeSpace = engine.freeSpace();
     freeSpace.check();
     current.database().gradualDeletion().follow(freeSpace.pressure());
+    current.database().headroom().follow(freeSpace.pressure());
     long bytes = 0;
     try {
       StoreTask<?> task = queue.poll();

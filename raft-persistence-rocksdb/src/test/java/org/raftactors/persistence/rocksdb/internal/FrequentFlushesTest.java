@@ -75,6 +75,17 @@ class FrequentFlushesTest {
                 .until(() -> db.getLiveFilesMetaData().size() < FLUSHES / 2));
   }
 
+  @Test
+  void manifest_isRenewed_whileItIsSmall() {
+    RocksDB.loadLibrary();
+    var settings =
+        StoreSettings.of(TestSystems.config(directory), RocksDbStores.DEFAULT_STORE_PATH);
+    try (StoreMemory memory = StoreMemory.of(settings.memory(), null);
+        DBOptions options = DatabaseOptions.database(settings, memory)) {
+      assertThat(options.maxManifestFileSize()).isLessThanOrEqualTo(4 << 20);
+    }
+  }
+
   private void flushDuringALongCompaction(int jobs, Consumer<RocksDB> check)
       throws RocksDBException, InterruptedException {
     RocksDB.loadLibrary();

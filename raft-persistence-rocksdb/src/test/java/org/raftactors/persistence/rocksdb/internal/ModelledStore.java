@@ -80,6 +80,28 @@ final class ModelledStore {
     this.directory = new SegmentDirectory(files, ID);
   }
 
+  /** Makes the compactions lag for lack of room. */
+  boolean starved;
+
+  private final class ModelRoom implements SegmentKeeper.Room {
+    private long refusals;
+
+    @Override
+    public long spareBytes() {
+      return Headroom.spare(files.usableBytes, minFreeDisk, false);
+    }
+
+    @Override
+    public boolean compactionsLag() {
+      return starved;
+    }
+
+    @Override
+    public long refusals() {
+      return starved ? ++refusals : refusals;
+    }
+  }
+
   /** Returns a store with the same past on other files and rows, not yet open. */
   ModelledStore on(ModelFiles otherFiles, ModelRows otherRows) {
     ModelledStore other = new ModelledStore(otherFiles, otherRows, new ArrayList<>(states));
@@ -105,7 +127,7 @@ final class ModelledStore {
     SegmentLimits limits =
         new SegmentLimits(size, size, 3 * size, 2 * size, minFreeDisk, 1L << 40, sync);
     segments = null;
-    segments = Segments.open(directory, rows, form, limits, NO_MARK);
+    segments = Segments.open(directory, rows, form, limits, new ModelRoom(), NO_MARK);
     int batch =
         (int)
             (segments == null ? MetaTable.history(rows) : segments.log().history())
