@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -24,7 +25,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A backup is checked here, uploaded, read back, and then marked by an empty object with {@code
  * .ok} behind its name. Only marked ones count. A crash leaves at most an unmarked one, which goes
- * with the next backup.
+ * with the next backup. The object {@code 0-newest} names the last backup, which is therefore found
+ * even if a listing ends too early.
  *
  * <p>A writer deletes only what is older than the backup that it has just read back and marked. So
  * the last good backup stays, whatever fails, also with several writers at once.
@@ -50,6 +52,7 @@ public final class BackupArchive {
 
   private static final Logger logger = LoggerFactory.getLogger(BackupArchive.class);
   private static final String MARK = ".ok";
+  private static final String NEWEST = "0-newest";
   private static final int BUFFER_BYTES = 256 << 10;
 
   private final ProcessEnvironment process = ProcessEnvironment.ofCaller();
@@ -82,7 +85,14 @@ public final class BackupArchive {
    * @throws IOException if the store fails
    */
   public static List<BackupName> list(BackupStore store) throws IOException {
-    return complete(store.list());
+    List<String> objects = new ArrayList<>(store.list());
+    Optional<BackupName> newest = new FixedKey(store, NEWEST).read().flatMap(BackupName::parse);
+    for (String name : newest.map(it -> List.of(it.toString(), it + MARK)).orElse(List.of())) {
+      if (!objects.contains(name) && new FixedKey(store, name).beginning().isPresent()) {
+        objects.add(name);
+      }
+    }
+    return complete(objects);
   }
 
   Optional<BackupName> newest(Predicate<BackupName> counts) throws IOException {
@@ -136,6 +146,11 @@ public final class BackupArchive {
       upload(store, name.toString(), copy);
     }
     store.put(name + MARK, InputStream.nullInputStream(), 0);
+    try {
+      new FixedKey(store, NEWEST).write(name.toString());
+    } catch (IOException | RuntimeException e) {
+      logger.warn("Only a listing of {} shows the backup {}: {}", store, name, e.toString());
+    }
     prune(name);
     return name;
   }

@@ -29,9 +29,13 @@ public record FixedKey(BackupStore store, String name) {
 
   /** Returns the text, unless the object is missing or torn. */
   public Optional<String> read() throws IOException {
+    return beginning().filter(text -> text.endsWith("\n")).map(String::strip);
+  }
+
+  /** Returns the first bytes of any object, unless it is missing. */
+  Optional<String> beginning() throws IOException {
     try (InputStream in = store.get(name)) {
-      String text = new String(in.readNBytes(MOST_BYTES), UTF_8);
-      return text.endsWith("\n") ? Optional.of(text.strip()) : Optional.empty();
+      return Optional.of(new String(in.readNBytes(MOST_BYTES), UTF_8));
     } catch (NoSuchFileException | FileNotFoundException e) {
       return Optional.empty();
     } catch (IOException | RuntimeException e) {

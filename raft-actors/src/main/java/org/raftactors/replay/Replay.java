@@ -76,6 +76,8 @@ public final class Replay<C, Q, R> implements Closeable {
   private LogPosition position = LogPosition.ZERO;
   private long timestampMillis;
   private long batchBytes;
+  private boolean hasApplied;
+  private boolean hasReported;
 
   /** The last entry of the batch that is open. */
   private @Nullable LogEntry open;
@@ -246,6 +248,11 @@ public final class Replay<C, Q, R> implements Closeable {
     return digest.value();
   }
 
+  /** Tells whether commands have taken effect, and none of them has reported its writes. */
+  public boolean hidesWrites() {
+    return hasApplied && !hasReported;
+  }
+
   public WriteDigest writeDigest() {
     return hosted.writes();
   }
@@ -306,14 +313,15 @@ public final class Replay<C, Q, R> implements Closeable {
               batch);
       if (entry.kind() == EntryKind.HOSTED) {
         applyHosted(machine, at, entry, null);
-        return;
+      } else {
+        hosted.pass(entry);
       }
-      hosted.pass(entry);
       if (entry.kind() == EntryKind.COMMAND) {
         Payload bytes = entry.payload();
         Command command = new Command("", bytes.bytes(), bytes.offset(), bytes.length());
         applyPlain(machine, at, entry, decode(entry, command));
       }
+      hasReported |= at.hasReported();
     }
 
     @Override
@@ -333,7 +341,9 @@ public final class Replay<C, Q, R> implements Closeable {
     @Override
     protected R call(StateMachine<C, ?, R> target, ApplyContext at, LogEntry entry, C command) {
       try {
-        return target.apply(at, command);
+        R result = target.apply(at, command);
+        hasApplied = true;
+        return result;
       } catch (KeyNotOwnedException | Declined e) {
         throw e;
       } catch (Throwable e) {

@@ -67,6 +67,7 @@ class BackupArchiveTest {
     int stepsLeft = -1;
     Action interference = () -> {};
     boolean truncates;
+    int listed = Integer.MAX_VALUE;
 
     private void step() throws IOException {
       if (stepsLeft-- == 0) {
@@ -96,7 +97,7 @@ class BackupArchiveTest {
     @Override
     public List<String> list() throws IOException {
       step();
-      return List.copyOf(objects.keySet());
+      return objects.keySet().stream().sorted().limit(listed).toList();
     }
 
     @Override
@@ -142,7 +143,7 @@ class BackupArchiveTest {
     BackupName second = archive(2).add(backup("c", 2));
     BackupName third = archive(2).add(backup("c", 1));
     assertThat(BackupArchive.list(store)).containsExactly(third, second);
-    assertThat(store.objects).hasSize(5).containsKey("README");
+    assertThat(store.objects).hasSize(6).containsKey("README");
   }
 
   @ParameterizedTest
@@ -177,10 +178,21 @@ class BackupArchiveTest {
                       Files.write(
                           root.resolve("copy"), store.get(name.toString()).readAllBytes())));
       BackupName next = archive(1).add(backup("c", 5));
-      assertThat(store.objects).containsOnlyKeys(next.toString(), next + ".ok");
+      assertThat(store.objects).containsOnlyKeys(next.toString(), next + ".ok", "0-newest");
     }
     assertThat(step).isGreaterThan(8);
     assertThat(work).isEmptyDirectory();
+  }
+
+  @Test
+  void newestBackup_isFound_whenTheListingEndsEarly() throws IOException {
+    BackupName first = archive(2).add(backup("c", 1));
+    BackupName second = archive(2).add(backup("c", 2));
+    store.listed = 3;
+    assertThat(BackupArchive.list(store)).containsExactly(second, first);
+
+    store.delete(second + ".ok");
+    assertThat(BackupArchive.list(store)).containsExactly(first);
   }
 
   @Test
@@ -197,7 +209,7 @@ class BackupArchiveTest {
     store.truncates = true;
     assertThatThrownBy(() -> archive(1).add(backup("c", 2)))
         .hasMessageContaining("gives back other bytes");
-    assertThat(store.objects).containsOnlyKeys(good.toString(), good + ".ok");
+    assertThat(store.objects).containsOnlyKeys(good.toString(), good + ".ok", "0-newest");
   }
 
   @Test

@@ -91,7 +91,7 @@ public final class EntryContext implements BatchContext {
   }
 
   /** True if a command of this entry has reported its writes. */
-  boolean hasReported() {
+  public boolean hasReported() {
     return reported;
   }
 

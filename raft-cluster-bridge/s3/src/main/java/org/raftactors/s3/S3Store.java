@@ -5,11 +5,14 @@ import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import org.raftactors.backup.BackupStore;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
  * The objects directly below a prefix of a bucket. Objects below a longer prefix belong to another
@@ -57,22 +60,37 @@ final class S3Store implements BackupStore {
     return names;
   }
 
-  /** The SDK's paginator would take a truncated page without a token for the last page. */
+  /**
+   * The SDK's paginator would take a truncated page without a token for the last page. SeaweedFS
+   * calls a page with delete markers the last one, so the listing asks again after the highest key.
+   */
   @Override
   public void forEachName(Consumer<String> action) throws IOException {
     String prefix = location.prefix();
     ListObjectsV2Request.Builder next =
         ListObjectsV2Request.builder().bucket(location.bucket()).prefix(prefix).delimiter("/");
+    String highest = "";
     while (true) {
       ListObjectsV2Request request = next.build();
       ListObjectsV2Response page =
           bucket.call(Action.LIST, prefix, s3 -> s3.listObjectsV2(request));
+      String after = Objects.toString(request.startAfter(), "");
+      highest =
+          page.contents().stream()
+              .map(S3Object::key)
+              .reduce(highest, BinaryOperator.maxBy(String::compareTo));
       page.contents().stream()
+          .filter(object -> object.key().compareTo(after) > 0)
           .map(object -> object.key().substring(prefix.length()))
           .filter(name -> !name.isEmpty()) // A web console makes such an object for a folder.
           .forEach(action);
       if (Boolean.FALSE.equals(page.isTruncated())) {
-        return;
+        // The directory buckets of Amazon have no order, and refuse the further request.
+        if (highest.equals(after) || location.bucket().endsWith("--x-s3")) {
+          return;
+        }
+        next.continuationToken(null).startAfter(highest);
+        continue;
       }
       String token = page.nextContinuationToken();
       if (token == null || token.equals(request.continuationToken())) {

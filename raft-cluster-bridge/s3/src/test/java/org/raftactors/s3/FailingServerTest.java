@@ -161,8 +161,11 @@ class FailingServerTest extends WithScriptedServer {
         ok(page.formatted(true, token.formatted(1) + key.formatted("") + key.formatted("a"))));
     server.answer(ok(page.formatted(true, token.formatted(2))));
     server.answer(portion(last.getBytes(StandardCharsets.UTF_8), 0, 60, hangUp()), ok(last));
+    // The last page was not the last, and the server then ignores start-after.
+    server.answer(ok(page.formatted(false, key.formatted("c"))), ok(last));
 
-    assertThat(store("").list()).containsExactly("a", "b");
+    assertThat(store("").list()).containsExactly("a", "b", "c");
+    assertThat(server.lines().get(4)).contains("start-after=kv").doesNotContain("-token");
     assertThat(server.lines().subList(2, 4)).allMatch(line -> line.contains("-token=2"));
   }
 

@@ -3,6 +3,7 @@ package org.raftactors.cluster.archive;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -24,6 +25,9 @@ final class Chain {
       Comparator.comparing(SegmentName::stamp).thenComparing(SegmentName::id);
 
   private record Link(long number, int id) {}
+
+  /** The segments that it has passed over because they are not whole, with the reasons. */
+  final Map<SegmentName, String> skipped = new LinkedHashMap<>();
 
   private final Inventory inventory;
   private final NavigableSet<SegmentName> window = new TreeSet<>(ORDER);
@@ -89,6 +93,9 @@ final class Chain {
       var unused = inventory.archive.segment(name);
       return true;
     } catch (DamagedObjectException e) {
+      if (skipped.size() < inventory.limit / 2) {
+        skipped.put(name, String.valueOf(e.getMessage()));
+      }
       return false;
     }
   }

@@ -5,16 +5,25 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The objects of one cluster as of one listing. Only the tools hold all names like this.
  *
  * @param chain the segments of the {@link Chain}, the oldest first
+ * @param skipped the segments that have turned out not to be whole so far, with the reasons
+ * @param width the number of segments that are read at once
  */
-record Listing(Archive archive, Set<BaseName> bases, List<SegmentName> chain) {
+record Listing(
+    Archive archive,
+    Set<BaseName> bases,
+    List<SegmentName> chain,
+    Map<SegmentName, String> skipped,
+    int width) {
 
   /** Lists the store, which is slow for a large archive. */
   static Listing of(Archive archive) throws IOException {
@@ -30,7 +39,16 @@ record Listing(Archive archive, Set<BaseName> bases, List<SegmentName> chain) {
             bases.add(base);
           }
         });
-    return new Listing(archive, bases, newest(inventory).chain());
+    Listing all = newest(inventory);
+    return new Listing(archive, bases, all.chain, all.skipped, 1);
+  }
+
+  Listing readingAhead() {
+    return new Listing(archive, bases, chain, skipped, ReadAhead.widthForTools());
+  }
+
+  @Nullable SegmentName head() {
+    return chain.isEmpty() ? null : chain.get(chain.size() - 1);
   }
 
   /** Lists no bases, and only as much of the chain's end as half of the inventory's limit. */
@@ -43,7 +61,7 @@ record Listing(Archive archive, Set<BaseName> bases, List<SegmentName> chain) {
       chain.add(each);
     }
     Collections.reverse(chain);
-    return new Listing(inventory.archive, Set.of(), chain);
+    return new Listing(inventory.archive, Set.of(), chain, walk.skipped, 1);
   }
 
   /**
@@ -79,10 +97,12 @@ record Listing(Archive archive, Set<BaseName> bases, List<SegmentName> chain) {
    */
   Optional<Table> tables(int full, int last, Consumer<Table> each) throws IOException {
     Table table = null;
+    var reads = new ReadAhead<>(chain.subList(Math.max(0, full), last + 1), width, archive::table);
     for (int i = full; i >= 0 && i <= last && (i == full || isLinked(i)); i++) {
       try {
-        table = archive.table(chain.get(i)).after(table);
+        table = reads.next().after(table);
       } catch (DamagedObjectException e) {
+        skipped.put(chain.get(i), String.valueOf(e.getMessage()));
         break;
       }
       each.accept(table);

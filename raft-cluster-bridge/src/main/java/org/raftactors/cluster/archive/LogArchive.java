@@ -11,8 +11,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -35,14 +37,14 @@ import org.raftactors.snapshot.WriteDigest;
  * store, and changes nothing there. All methods block, and use the {@link ProcessEnvironment} of
  * their caller.
  *
- * <p>A restore compares the requested time with the clock of the node that stored a point. Until a
- * partition has its second base, a check can compare nothing. If a state machine does not report
- * its writes, a check proves only that all entries are there and can be applied.
+ * <p>A restore compares the requested time with the clock of the node that stored a point. If a
+ * state machine does not report its writes, a check proves only that all entries are there and can
+ * be applied.
  */
 public final class LogArchive {
 
   /** A point stands for the time up to this long after it. */
-  private static final Duration REACH = Duration.ofMinutes(1);
+  static final Duration REACH = Duration.ofMinutes(1);
 
   /** Restore points of which none is more than a minute after the one before. */
   public record Period(Instant first, Instant last, long points) {}
@@ -66,34 +68,51 @@ public final class LogArchive {
   public record Comparison(int replayed, int withWrites, List<String> differences) {}
 
   private final Progress progress;
+  private final Omissions omissions;
   private Listing listing;
+  private boolean hasToldOmissions;
 
-  private LogArchive(Listing listing, Progress progress) {
-    this.listing = listing;
+  private LogArchive(Omissions omissions, Progress progress) {
+    this.omissions = omissions;
+    this.listing = omissions.listing();
     this.progress = progress;
   }
 
   /**
-   * Lists a store once, and returns the archives in it by the ids of their clusters.
+   * Lists a store, and returns the archives in it by the ids of their clusters.
    *
-   * @param progress is told every few seconds what a long call is doing
+   * @param progress is told every few seconds what a long call is doing, and gets the warnings
    */
   public static SortedMap<String, LogArchive> in(
       BackupStore store, Predicate<String> clusters, Consumer<String> progress) throws IOException {
     List<String> names = store.list();
-    SortedMap<String, LogArchive> archives = new TreeMap<>();
+    Set<String> listed = new TreeSet<>();
+    Set<String> named = new TreeSet<>(Pointer.lastCluster(store).stream().toList());
     for (String name : names) {
       String cluster = name.substring(0, Math.max(0, name.indexOf(".segment.")));
       // File managers and copy programs leave files whose names contain the name of a segment.
-      if (!archives.containsKey(cluster)
+      if (!listed.contains(cluster)
           && StoreProvider.isName(cluster)
-          && SegmentName.parse(name.substring(cluster.length() + 1)).isPresent()
-          && clusters.test(cluster)) {
-        Listing listing = Listing.of(new Archive(store, cluster), names);
-        archives.put(cluster, new LogArchive(listing, new Progress(progress)));
+          && SegmentName.parse(name.substring(cluster.length() + 1)).isPresent()) {
+        listed.add(cluster);
+        named.add(cluster);
+      } else if (name.indexOf(".newest.") > 0 && StoreProvider.isName(name)) {
+        named.add(name.substring(0, name.indexOf(".newest.")));
+      }
+    }
+    SortedMap<String, LogArchive> archives = new TreeMap<>();
+    for (String cluster : named.stream().filter(clusters).toList()) {
+      var found = Omissions.of(Listing.of(new Archive(store, cluster), names).readingAhead());
+      if (listed.contains(cluster) || found.pointer().isPresent()) {
+        archives.put(cluster, new LogArchive(found, new Progress(progress)));
       }
     }
     return archives;
+  }
+
+  /** Describes the damaged and lost segments that it has met. Fails if the listing is too short. */
+  public Set<String> damage() throws IOException {
+    return omissions.damage(true);
   }
 
   /**
@@ -127,12 +146,21 @@ public final class LogArchive {
    *
    * @param at empty for the last point of the chain
    * @param uneven true to continue each log beyond the point, up to a gap or a change of its range
-   * @throws IOException also if that point is more than a minute before the time
+   * @throws IOException also if that point is more than a minute before the time, or the replay has
+   *     other writes than the replicas
    */
   public BackupContents restore(Optional<Instant> at, boolean uneven, Means means, Path file)
       throws IOException {
+    return restore(at, uneven, means, file, new Verification(false));
+  }
+
+  /** Does the same, and leaves the outcome of its comparisons in a new verification. */
+  public BackupContents restore(
+      Optional<Instant> at, boolean uneven, Means means, Path file, Verification verification)
+      throws IOException {
     Table point = point(at);
-    Replays replays = new Replays(listing, point, means, progress);
+    omissions.tellDistance(point.name(), at, uneven, progress);
+    Replays replays = new Replays(listing, point, means, progress, verification);
     return new PointBackup(listing.archive().cluster(), point, replays, uneven).write(file);
   }
 
@@ -149,9 +177,14 @@ public final class LogArchive {
                         : one)
             .orElse(-1);
     Optional<Table> table = wholeTable(place);
+    if (!hasToldOmissions) {
+      Instant time = at.orElse(Instant.MAX);
+      omissions.tell(chain.stream().allMatch(each -> each.time().isBefore(time)), progress);
+      hasToldOmissions = true;
+    }
     if (table.isEmpty() && place >= 0) {
       // A listing can show a new segment, and miss an object that was stored just before it.
-      listing = Listing.of(listing.archive());
+      listing = Listing.of(listing.archive()).readingAhead();
       table = wholeTable(listing.chain().indexOf(chain.get(place)));
     }
     if (table.isPresent()) {
@@ -162,8 +195,18 @@ public final class LogArchive {
             ? "the store lacks objects that the restore point of "
                 + chain.get(place).time()
                 + " needs"
+                + lostBases(listing.chain().indexOf(chain.get(place)))
             : "there is no restore point" + at.map(" in the minute up to %s"::formatted).orElse("");
     throw new ReplayException(problem + ". " + nearest(at.orElse(Instant.MAX)), null);
+  }
+
+  private String lostBases(int place) throws IOException {
+    return listing.tableAt(place).stream()
+        .flatMap(table -> table.lines().values().stream())
+        .flatMap(line -> Stream.ofNullable(line.start().base()))
+        .filter(base -> !listing.bases().contains(base))
+        .map(base -> "; " + base + " is missing")
+        .collect(Collectors.joining());
   }
 
   private Optional<Table> wholeTable(int place) throws IOException {
@@ -248,7 +291,7 @@ public final class LogArchive {
     }
     List<String> differences = new ArrayList<>();
     int withWrites = 0;
-    Replays replays = new Replays(listing, point, means, progress);
+    Replays replays = new Replays(listing, point, means, progress, new Verification(true));
     replays.fetch(starts, false);
     for (Line line : point.lines().values()) {
       if (starts.containsKey(line.id())
@@ -286,7 +329,7 @@ public final class LogArchive {
                 + " another version of the state machine, the state machine is not deterministic,"
                 + " or a base comes from a replica that was outvoted later");
       }
-      return comparable;
+      return comparable && !replay.hidesWrites();
     }
   }
 }

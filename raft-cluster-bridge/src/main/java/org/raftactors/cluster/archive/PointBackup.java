@@ -54,11 +54,13 @@ final class PointBackup implements BackupSelection {
         replays.fetch(starts, uneven);
         left = point.lines().values().iterator();
       }
-      Line line = left.hasNext() ? left.next() : null;
+      if (!left.hasNext()) {
+        replays.conclude();
+        return CompletableFuture.completedStage(Optional.empty());
+      }
+      Line line = left.next();
       return CompletableFuture.completedStage(
-          line == null
-              ? Optional.empty()
-              : Optional.of(new Taken(line.id(), replays.snapshot(line, uneven))));
+          Optional.of(new Taken(line.id(), replays.snapshot(line, uneven))));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -18,6 +18,11 @@ final class Progress {
     this.out = out;
   }
 
+  /** Tells something that the operator must know, however recent the last text is. */
+  void warn(String text) {
+    out.accept("warning: " + text);
+  }
+
   void tell(Supplier<String> text) {
     if (process.nanoTime() - toldAt >= EVERY_NANOS) {
       toldAt = process.nanoTime();

@@ -24,6 +24,7 @@ import org.raftactors.replay.Replay;
 import org.raftactors.replay.ReplayException;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotStore;
+import org.raftactors.snapshot.WriteDigest;
 
 /** Replays the partitions of one restore point, one at a time. For one thread, which it blocks. */
 final class Replays {
@@ -41,9 +42,16 @@ final class Replays {
   private final LogArchive.Means means;
   private final Progress progress;
   private final Spool spool;
+  private final Verification verification;
   private int begun;
 
-  Replays(Listing listing, Table point, LogArchive.Means means, Progress progress) {
+  Replays(
+      Listing listing,
+      Table point,
+      LogArchive.Means means,
+      Progress progress,
+      Verification verification) {
+    this.verification = verification;
     this.listing = listing;
     this.archive = listing.archive();
     this.point = point;
@@ -73,17 +81,19 @@ final class Replays {
     while (beyond && listing.isLinked(to + 1)) {
       to++;
     }
+    var reads =
+        new ReadAhead<>(listing.chain().subList(from, to + 1), listing.width(), archive::segment);
     for (int i = from; i <= to; i++) {
       SegmentName name = listing.chain().get(i);
       String text = "reading segment %d of %d".formatted(i - from + 1, to - from + 1);
       progress.tell(() -> text);
       try {
-        spool.add(
-            archive.segment(name), id -> name.number() >= since.getOrDefault(id, Long.MAX_VALUE));
+        spool.add(reads.next(), id -> name.number() >= since.getOrDefault(id, Long.MAX_VALUE));
       } catch (DamagedObjectException e) {
         if (i <= place) {
           throw e;
         }
+        progress.warn(e.getMessage() + ". The restore skips it and all later segments");
         return;
       }
     }
@@ -137,7 +147,10 @@ final class Replays {
           page -> {
             tell(line, () -> "entry %d of %d".formatted(replay.position().index(), upTo));
             return apply(page, replay, upTo, beyond);
-          });
+          },
+          mark ->
+              verification.compare(
+                  line.id(), mark, replay.position().index(), replay.writeDigest()));
       if (replay.position().index() < upTo) {
         throw new ReplayException(
             "the archive lacks the entries of %s after %s".formatted(line.id(), replay.position()),
@@ -192,6 +205,10 @@ final class Replays {
     if (base != null && base.index() == line.lastIndex() && !spool.has(line.id())) {
       begun++;
       tell(line, () -> "copying its base");
+      try (SnapshotStore.Content content = archive.base(base, line.start().bytes())) {
+        WriteDigest writes = archive.open(base, content).hostedState(0).writes();
+        verification.end(line, point.name().millis(), base.index(), writes, false);
+      }
       return archive.base(base, line.start().bytes());
     }
     BooleanSupplier writing = () -> tell(line, () -> "writing its snapshot");
@@ -200,7 +217,17 @@ final class Replays {
         line.start(),
         line.lastIndex(),
         beyond,
-        replay -> replay.snapshot(line.end().configuration(), means.scratch(), writing));
+        replay -> {
+          long index = replay.position().index();
+          verification.end(
+              line, point.name().millis(), index, replay.writeDigest(), replay.hidesWrites());
+          return replay.snapshot(line.end().configuration(), means.scratch(), writing);
+        });
+  }
+
+  /** Follows the last snapshot, so that a refusal knows the first difference of all partitions. */
+  void conclude() throws IOException {
+    verification.conclude(listing.chain(), progress);
   }
 
   /** Returns false, so that it can stand where a long step asks whether it is abandoned. */

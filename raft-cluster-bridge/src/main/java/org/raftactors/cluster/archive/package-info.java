@@ -42,7 +42,8 @@
  *
  * <p>A restore sorts the entries by partition ({@code Spool}), and feeds each state machine from
  * its base. {@code Replay} and the replicas apply entries through the same {@code EntryApplier}, so
- * they reach the same results, refusals, timers and digests.
+ * they reach the same results, refusals, timers and digests. {@code Verification} compares the
+ * digest of the writes with that of the replicas, and a {@code Pointer} reveals a short listing.
  */
 @InternalApi
 @NullMarked

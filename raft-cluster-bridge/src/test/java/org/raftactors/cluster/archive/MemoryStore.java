@@ -10,10 +10,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.backup.BackupStore;
 
-/** A store on the heap, whose failures a test controls. It is not thread-safe. */
+/** A store on the heap, whose failures a test controls. Only reads may run at once. */
 public final class MemoryStore implements BackupStore {
 
   public final NavigableMap<String, byte[]> objects = new TreeMap<>();
@@ -29,6 +30,9 @@ public final class MemoryStore implements BackupStore {
 
   /** If this is set, each stream throws it instead of giving bytes. */
   public @Nullable IOException streamFailure;
+
+  /** Listings lack the names that pass this test. */
+  public Predicate<String> unlisted = any -> false;
 
   public int listings;
   public int reads;
@@ -53,7 +57,7 @@ public final class MemoryStore implements BackupStore {
   }
 
   @Override
-  public InputStream get(String name) throws IOException {
+  public synchronized InputStream get(String name) throws IOException {
     check();
     reads++;
     byte[] bytes = objects.get(name);
@@ -80,7 +84,7 @@ public final class MemoryStore implements BackupStore {
   public List<String> list() throws IOException {
     check();
     listings++;
-    return List.copyOf(objects.keySet());
+    return objects.keySet().stream().filter(unlisted.negate()).toList();
   }
 
   @Override

@@ -28,7 +28,7 @@ final class ArchivedCluster implements AutoCloseable {
 
   static final String SETTINGS = "raft-actors.log-archive.";
 
-  private static final Ledger.Observer UNOBSERVED =
+  static final Ledger.Observer UNOBSERVED =
       new Ledger.Observer() {
         @Override
         public void applied(

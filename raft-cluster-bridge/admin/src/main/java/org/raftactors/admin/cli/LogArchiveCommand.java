@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.backup.BackupContents;
-import org.raftactors.backup.BackupLabel;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.archive.ArchiveWatch;
 import org.raftactors.cluster.archive.LogArchive;
+import org.raftactors.cluster.archive.Verification;
 import org.raftactors.cluster.settings.ArchiveSettings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -109,9 +109,11 @@ final class LogArchiveCommand {
       @Option(names = "--at", paramLabel = "INSTANT", required = true) String at,
       @Option(names = "--out", paramLabel = "FILE", required = true) BackupPlace place,
       @Option(names = "--uneven") boolean uneven,
+      @Option(names = "--accept-other-writes") boolean acceptsOtherWrites,
       @Mixin WorkDirectory work)
       throws IOException {
-    Optional<Instant> time = at.equals(LATEST) ? Optional.empty() : Optional.of(instant(at));
+    Optional<Instant> time =
+        at.strip().equalsIgnoreCase(LATEST) ? Optional.empty() : Optional.of(instant(at));
     if (uneven && time.isPresent()) {
       throw new BadArgumentException(
           "--uneven goes beyond the last restore point, so it needs --at latest");
@@ -120,8 +122,12 @@ final class LogArchiveCommand {
         source,
         work,
         (archive, means) -> {
+          Verification verification = new Verification(acceptsOtherWrites);
           BackupContents contents =
-              write(place, means.scratch(), file -> archive.restore(time, uneven, means, file));
+              write(
+                  place,
+                  means.scratch(),
+                  file -> archive.restore(time, uneven, means, file, verification));
           output.print(contents);
           Instant point = contents.label().createdAt();
           output.say(
@@ -145,9 +151,17 @@ final class LogArchiveCommand {
     }
   }
 
-  private static Instant instant(String text) {
+  /** Takes the forms of common programs, but no name of a zone that could mean several offsets. */
+  static Instant instant(String text) {
+    String iso =
+        text.strip()
+            .replaceFirst("\\s+(?=\\d\\d:)", "T")
+            .replace(',', '.')
+            .replaceFirst("(?i)\\s*(?:UTC|GMT)?([+-]\\d\\d):?(\\d\\d)(?: [a-z]{3,5})?$", "$1:$2")
+            .replaceFirst("(?i)\\s*(UTC|GMT|Z)$", "Z")
+            .replaceFirst("\\s+(?=[+-])", "");
     try {
-      return ZonedDateTime.parse(text.strip().replace(' ', 'T')).toInstant();
+      return ZonedDateTime.parse(iso).toInstant();
     } catch (DateTimeException e) {
       throw new BadArgumentException(
           "--at is '%s', but must be latest, or a time with its zone, such as 2026-03-01T14:05:00Z or 2026-03-01T15:05+01:00"
@@ -165,24 +179,36 @@ final class LogArchiveCommand {
     compared.differences().forEach(output::complain);
     output.say(
         compared.replayed() == 0 && compared.differences().isEmpty()
-            ? "nothing was compared with the replicas, because no partition has two bases with all"
+            ? "no bases were compared, because no partition has two bases with all"
                 + " entries between them yet"
             : "replayed %d partitions from their previous base, and compared the writes of %d: %d differ"
                 .formatted(
                     compared.replayed(), compared.withWrites(), compared.differences().size()));
     long began = System.nanoTime();
-    BackupLabel label =
-        archive
-            .restore(Optional.empty(), false, means, means.scratch().resolve("check.backup"))
-            .label();
+    Verification verification = new Verification(false);
+    Path file = means.scratch().resolve("check.backup");
+    BackupContents contents = archive.restore(Optional.empty(), false, means, file, verification);
+    int partitions = contents.parts().size();
+    int damaged = archive.damage().size();
+    boolean isSound = compared.differences().isEmpty() && damaged == 0;
     output.say(
-        "restored and verified the point %s, with %d partitions and %d bytes, in %d s"
+        "%s the point %s, with %d bytes, in %d s. The writes of %d of its %d partitions were compared with the replicas. Older points were not tried"
             .formatted(
-                label.createdAt(),
-                label.partitions(),
-                label.sizeBytes(),
-                Duration.ofNanos(System.nanoTime() - began).toSeconds()));
-    return compared.differences().isEmpty();
+                isSound && verification.verified() == partitions
+                    ? "restored and verified"
+                    : "restored",
+                contents.label().createdAt(),
+                contents.label().sizeBytes(),
+                Duration.ofNanos(System.nanoTime() - began).toSeconds(),
+                verification.verified(),
+                partitions));
+    if (damaged > 0) {
+      output.complain(
+          damaged
+              + " objects are damaged or lost. Copy them again, or delete them and run log-archive"
+              + " point --new-bases");
+    }
+    return isSound;
   }
 
   private boolean replay(Source source, WorkDirectory directory, Replaying work)

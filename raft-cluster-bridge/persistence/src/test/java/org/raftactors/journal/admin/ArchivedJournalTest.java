@@ -83,7 +83,7 @@ class ArchivedJournalTest {
           .contains("the restore point " + before, "pekko-lease");
       String archive = directory.resolve("archive").toString();
       assertThat(journalAdmin(0, List.of("log-archive", "check", "--from", archive)))
-          .contains("nothing was compared", "restored and verified");
+          .contains("no bases were compared", "restored and verified");
       String backup = directory.resolve("backup").toString();
       String data = nodes.directory(1).toString();
       assertThat(journalAdmin(0, List.of("restore", "--from", backup, "--data-dir", data)))

@@ -186,6 +186,8 @@ final class Points implements FaultyStore.Observer {
 
   @Override
   public void deletes(Machine by, String name) {
-    world.count("object of the archive pruned");
+    if (!FaultyStore.isPointer(name)) {
+      world.count("object of the archive pruned");
+    }
   }
 }

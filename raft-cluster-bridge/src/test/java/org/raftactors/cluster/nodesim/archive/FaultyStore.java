@@ -108,7 +108,7 @@ public final class FaultyStore {
     return List.copyOf(lost);
   }
 
-  static boolean isPointer(String object) {
+  public static boolean isPointer(String object) {
     return object.contains("newest");
   }
 

@@ -27,6 +27,7 @@ import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupSnapshots;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.archive.LogArchive;
+import org.raftactors.cluster.archive.Verification;
 import org.raftactors.cluster.nodesim.clients.Backup;
 import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.cluster.nodesim.judges.Applications;
@@ -217,7 +218,15 @@ final class Restores {
   private byte[] restore(LogArchive archive, StoredTable point, Path work) throws IOException {
     Path file = Files.createDirectories(work).resolve("backup");
     var means = new LogArchive.Means(this::application, work);
-    archive.restore(Optional.of(Instant.ofEpochMilli(point.millis())), false, means, file);
+    var verification = new Verification(isBulky() || site.part(Applications.class).haveChanged());
+    archive.restore(
+        Optional.of(Instant.ofEpochMilli(point.millis())), false, means, file, verification);
+    if (site.shape().settings().containsKey(StateDisk.SETTING)) {
+      if (verification.verified() + verification.differing().size() < point.lines().size()) {
+        throw new IOException("the writes of " + point + " were not all compared");
+      }
+      world.count("archive: writes of a point compared");
+    }
     return Files.readAllBytes(file);
   }
 

@@ -143,6 +143,11 @@ public final class Applications {
     site.marks(machine).add(Mark.DIVERGED);
   }
 
+  /** Tells whether any machine has had a changed {@code apply}. */
+  public boolean haveChanged() {
+    return changed != null;
+  }
+
   /** Returns the partitions in which a machine had other writes when it was outvoted. */
   public Set<PartitionId> outvoted() {
     return outvoted;

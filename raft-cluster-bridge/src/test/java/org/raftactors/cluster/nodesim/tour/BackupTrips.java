@@ -113,7 +113,7 @@ final class BackupTrips {
 
   private List<String> stored() {
     try {
-      return share.list().stream().filter(name -> !name.endsWith(".ok")).sorted().toList();
+      return share.list().stream().filter(name -> name.endsWith(".backup")).sorted().toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
