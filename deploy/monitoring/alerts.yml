@@ -170,7 +170,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            The log archive of {{ $labels.job }} gets no new restore points, or a base or its pruning is overdue, so run
+            The log archive of {{ $labels.job }} has no recent point that can be restored, or its upkeep fails, so run
             explain to find the cause.
 
       - alert: RaftLogArchiveGap

@@ -2,13 +2,16 @@ package org.raftactors.archive;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.monitoring.Distribution;
@@ -134,6 +137,15 @@ public final class WriteGate implements Extension {
       release();
     }
     return new Opened(unbroken, ends);
+  }
+
+  /** Returns where the logs of a cluster end now. */
+  public synchronized Map<PartitionId, LogPosition> ends(String cluster) {
+    Map<PartitionId, LogPosition> ends = new HashMap<>();
+    seats.stream()
+        .filter(seat -> seat.replica.clusterId().equals(cluster))
+        .forEach(seat -> ends.put(seat.replica.partition(), seat.end));
+    return ends;
   }
 
   private void release() {

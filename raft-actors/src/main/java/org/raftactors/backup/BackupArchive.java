@@ -145,7 +145,12 @@ public final class BackupArchive {
       refuseOtherCluster(name, list(store));
       upload(store, name.toString(), copy);
     }
-    store.put(name + MARK, InputStream.nullInputStream(), 0);
+    try {
+      store.put(name + MARK, InputStream.nullInputStream(), 0);
+    } catch (IOException | RuntimeException e) {
+      delete(name); // Each retry would leave another whole backup.
+      throw e;
+    }
     try {
       new FixedKey(store, NEWEST).write(name.toString());
     } catch (IOException | RuntimeException e) {
@@ -218,6 +223,19 @@ public final class BackupArchive {
     return true;
   }
 
+  private void delete(BackupName name) {
+    try {
+      store.delete(name + MARK);
+      store.delete(name.toString());
+    } catch (IOException | RuntimeException e) {
+      logger.warn(
+          "The backup {} in {} cannot be deleted, which is tried again after the next one: {}",
+          name,
+          store,
+          e.toString());
+    }
+  }
+
   private void prune(BackupName good) {
     Predicate<BackupName> isOlder =
         name -> name.clusterId().equals(good.clusterId()) && name.compareTo(good) < 0;
@@ -227,8 +245,7 @@ public final class BackupArchive {
           complete(objects).stream().filter(isOlder).limit(keep - 1L).collect(Collectors.toSet());
       for (BackupName name : begun(objects)) {
         if (isOlder.test(name) && !kept.contains(name)) {
-          store.delete(name + MARK);
-          store.delete(name.toString());
+          delete(name);
         }
       }
     } catch (IOException e) {

@@ -7,19 +7,23 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
+import org.raftactors.util.PosixFiles;
 
 /**
- * Objects as files that only their owner may read. A crash during a write leaves a part of the
- * file.
+ * Objects as files that only their owner may read. If the directory is open to its group and closed
+ * to others, the group may read them too. A crash during a write leaves a part of the file.
  */
-record DirectoryStore(Path directory) implements BackupStore {
+record DirectoryStore(Path directory) implements BackupStore, SizedListing {
 
   @Override
   public void put(String name, InputStream content, long size) throws IOException {
@@ -27,7 +31,7 @@ record DirectoryStore(Path directory) implements BackupStore {
         FileChannel.open(
             file(name),
             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-            UnfinishedBackup.ownerOnly())) {
+            isForItsGroup() ? PosixFiles.permissions("rw-r-----") : UnfinishedBackup.ownerOnly())) {
       long written = content.transferTo(Channels.newOutputStream(file));
       if (written != size) {
         throw new IOException("%s got %d bytes instead of %d".formatted(file(name), written, size));
@@ -35,6 +39,32 @@ record DirectoryStore(Path directory) implements BackupStore {
       file.force(true);
     }
     BackupFile.syncDirectory(directory);
+  }
+
+  private boolean isForItsGroup() throws IOException {
+    try {
+      return PosixFilePermissions.toString(Files.getPosixFilePermissions(directory))
+          .matches("...r.x---");
+    } catch (UnsupportedOperationException withoutGroups) {
+      return false;
+    }
+  }
+
+  @Override
+  public void forEachSize(String prefix, String after, ObjLongConsumer<String> action)
+      throws IOException {
+    forEachName(
+        name -> {
+          try {
+            if (name.startsWith(prefix) && name.compareTo(after) > 0) {
+              action.accept(name, Files.size(directory.resolve(name)));
+            }
+          } catch (NoSuchFileException e) {
+            // It was deleted during the listing.
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   @Override

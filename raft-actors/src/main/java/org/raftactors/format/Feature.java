@@ -58,6 +58,9 @@ public enum Feature {
 
   /** The header of a backup records the format level, which keeps earlier releases out. */
   LEVEL_IN_BACKUPS(5, 5),
+
+  /** Operators and stopping nodes ask the archiver for a restore point. */
+  DEMANDED_POINTS(6, 6),
   ;
 
   /** The highest format level that this release reads. */

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.snapshot.SnapshotFiles;
 import org.raftactors.snapshot.SnapshotStore;
+import org.raftactors.util.PosixFiles;
 
 /** The archive and its schedule on a store that fails, crashes and is shared. */
 class BackupArchiveTest {
@@ -68,6 +71,14 @@ class BackupArchiveTest {
     Action interference = () -> {};
     boolean truncates;
     int listed = Integer.MAX_VALUE;
+    Predicate<String> refuses = call -> false;
+
+    private void step(String call) throws IOException {
+      if (refuses.test(call)) {
+        throw new IOException("the store refuses to " + call);
+      }
+      step();
+    }
 
     private void step() throws IOException {
       if (stepsLeft-- == 0) {
@@ -77,7 +88,7 @@ class BackupArchiveTest {
 
     @Override
     public void put(String name, InputStream content, long size) throws IOException {
-      step();
+      step("put " + name);
       byte[] bytes = content.readAllBytes();
       content.close();
       objects.put(name, Arrays.copyOf(bytes, bytes.length / 2));
@@ -102,7 +113,7 @@ class BackupArchiveTest {
 
     @Override
     public void delete(String name) throws IOException {
-      step();
+      step("delete " + name);
       objects.remove(name);
     }
   }
@@ -144,6 +155,36 @@ class BackupArchiveTest {
     BackupName third = archive(2).add(backup("c", 1));
     assertThat(BackupArchive.list(store)).containsExactly(third, second);
     assertThat(store.objects).hasSize(6).containsKey("README");
+  }
+
+  @Test
+  void retention_goesOn_afterABackupThatCannotBeDeleted() throws IOException {
+    archive(2).add(backup("c", 1));
+    BackupName held = archive(2).add(backup("c", 2));
+    store.refuses = call -> call.startsWith("delete " + held);
+    BackupName newest = archive(1).add(backup("c", 3));
+    assertThat(BackupArchive.list(store)).containsExactly(newest, held);
+  }
+
+  @Test
+  void backupWithoutItsMark_leavesNothing() {
+    store.refuses = call -> call.matches("put .*ok");
+    assertThatThrownBy(() -> archive(1).add(backup("c", 1))).hasMessageContaining("refuses");
+    assertThat(store.objects).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rwxrwx---", "rwxr-xr-x", "rwx------"})
+  void group_mayRead_whenTheDirectoryIsSetUpForIt(String mode) throws IOException {
+    Files.setPosixFilePermissions(work, PosixFilePermissions.fromString(mode));
+    BackupStore.inDirectory(work).put("a", InputStream.nullInputStream(), 0);
+    // The umask applies to both files.
+    Path expected =
+        Files.createFile(
+            work.resolve("b"),
+            PosixFiles.permissions(mode.equals("rwxrwx---") ? "rw-r-----" : "rw-------"));
+    assertThat(Files.getPosixFilePermissions(work.resolve("a")))
+        .isEqualTo(Files.getPosixFilePermissions(expected));
   }
 
   @ParameterizedTest

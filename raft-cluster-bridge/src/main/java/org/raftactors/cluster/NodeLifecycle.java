@@ -26,6 +26,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.archive.ArchiveAgent;
+import org.raftactors.cluster.archive.PointRequest;
 import org.raftactors.cluster.archive.Surroundings;
 import org.raftactors.cluster.backup.NodeBackups;
 import org.raftactors.cluster.backup.NodeRestoration;
@@ -89,6 +90,9 @@ final class NodeLifecycle {
 
   /** Between two attempts to open a store that has no room, or is still being closed. */
   private static final Duration OPENING_PAUSE = Duration.ofSeconds(1);
+
+  /** The longest time for a last restore point and the hand-over after it. */
+  private static final Duration LAST_STEPS = Duration.ofSeconds(10);
 
   private static final String PHASES = "pekko.coordinated-shutdown.phases.";
 
@@ -211,7 +215,7 @@ final class NodeLifecycle {
   }
 
   CompletionStage<Done> stop() {
-    return handOver().thenCompose(done -> stopReplicas());
+    return handOver().thenCompose(done -> finishStop(LAST_STEPS, Duration.ZERO));
   }
 
   /** Closes a client when the node stops, at once if it has. */
@@ -444,8 +448,9 @@ final class NodeLifecycle {
       stopAfterTheApplication(shutdown);
       return;
     } else if (settings.formCluster()) {
-      shutdown.addTask(
-          CoordinatedShutdown.PhaseBeforeClusterShutdown(), "raft-stop", this::stopReplicas);
+      String phase = CoordinatedShutdown.PhaseBeforeClusterShutdown();
+      Duration time = Duration.ofNanos(shutdown.timeout(phase).toNanos());
+      shutdown.addTask(phase, "raft-stop", () -> finishStop(time, Duration.ZERO));
       return;
     }
     // A guest serves until shards and singletons have moved, and may have been elected meanwhile.
@@ -453,10 +458,7 @@ final class NodeLifecycle {
     String phase = CoordinatedShutdown.PhaseClusterExitingDone();
     Duration half = Duration.ofNanos(shutdown.timeout(phase).toNanos() / 2);
     Duration within = Collections.min(List.of(half, settings.handOverTimeout()));
-    shutdown.addTask(
-        phase,
-        "raft-stop",
-        () -> HandOver.beforeStop(system, state, within).thenCompose(done -> stopReplicas()));
+    shutdown.addTask(phase, "raft-stop", () -> finishStop(half.multipliedBy(2), within));
   }
 
   /** A node of the journal takes the place of a database, which every phase can use. */
@@ -487,8 +489,7 @@ final class NodeLifecycle {
         () ->
             writes
                 .awaitOthers(sixth.multipliedBy(4))
-                .thenCompose(done -> HandOver.beforeStop(system, state, within))
-                .thenCompose(done -> stopReplicas()));
+                .thenCompose(done -> finishStop(sixth.multipliedBy(2), within)));
   }
 
   /** Gives the phases that certainly run earlier. Pekko ignores the order within depends-on. */
@@ -534,13 +535,42 @@ final class NodeLifecycle {
       if (actor != null && !state.stopped().isDone()) {
         actor.tell(new NodeCommand.StopBegun());
       }
+      // The archiver stays for the last point, because a successor must first read the store.
       handOver =
           balancing
               .stop()
               .thenCompose(
-                  arrived -> HandOver.beforeStop(system, state, settings.handOverTimeout()));
+                  arrived ->
+                      HandOver.beforeStop(
+                          system, state, settings.handOverTimeout(), archive.isOn()));
     }
     return handOver;
+  }
+
+  /**
+   * Stores a last restore point if there is an archive, hands over again, and stops the replicas.
+   *
+   * @param time for all three steps
+   * @param plainHandOver the time for the hand-over without an archive, or zero for none
+   */
+  private CompletionStage<Done> finishStop(Duration time, Duration plainHandOver) {
+    Optional<PointRequest> point = PointRequest.of(system, false);
+    if (point.isEmpty() && plainHandOver.isZero()) {
+      return stopReplicas();
+    }
+    Duration fifth = Collections.min(List.of(time, LAST_STEPS)).dividedBy(5);
+    Duration within =
+        point.isEmpty()
+            ? plainHandOver
+            : Collections.min(List.of(fifth, settings.handOverTimeout()));
+    CompletionStage<?> stored =
+        point.isEmpty()
+            ? CompletableFuture.completedStage(false)
+            : point.get().beforeStop(fifth.multipliedBy(3));
+    return stored
+        .thenCompose(any -> HandOver.beforeStop(system, state, within, false))
+        .exceptionally(systemHasEnded -> Done.getInstance())
+        .thenCompose(done -> stopReplicas());
   }
 
   private synchronized CompletionStage<Done> stopReplicas() {

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -22,6 +23,7 @@ import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +33,7 @@ import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.archive.NewestPoint;
 import org.raftactors.examples.embedding.Counters;
 import org.raftactors.examples.process.FreePorts;
 import org.raftactors.journal.RaftPersistence;
@@ -87,6 +90,29 @@ class OperatedJournalTest {
 
     admin("restore", "--from", backup, "--data-dir", directory.resolve("second"));
     assertThat(add(startNode(mode, "second"), "lime")).isEqualTo("apple fig lime");
+  }
+
+  @Test
+  void restorePoint_isStored_onDemandAndAtTheStop() throws Exception {
+    Path archive = Files.createDirectories(directory.resolve("archive"));
+    Files.createDirectories(directory.resolve("backups"));
+    ActorSystem<Void> node =
+        systems.start(
+            settings("alone", "first")
+                + "raft-actors.log-archive { directory = \"%s\", every = 5s }".formatted(archive));
+    awaitAnswer(ofNode, "GET /health/ready", "200");
+    String cluster = RaftNode.get(node).cluster().id().orElseThrow();
+
+    assertThat(admin("log-archive", "point", "--new-bases")).contains("stored the restore point");
+    assertThat(archive).isDirectoryContaining("glob:**.base.1.*");
+    assertThat(admin("log-archive", "status", "--quick", "--from", archive, "--cluster", cluster))
+        .contains("the newest restore point is");
+
+    Instant before = Instant.now();
+    assertThat(add(node, "apple")).isEqualTo("apple");
+    join(CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.unknownReason()));
+    assertThat(NewestPoint.of(BackupStore.inDirectory(archive), cluster).orElseThrow())
+        .isAfter(before);
   }
 
   private Path awaitBackupAfter(Instant time) {

@@ -89,6 +89,7 @@ class RoutesPageTest {
       GET /raft/storage | | Reports the known damage of this node's data, and the progress of a scrub. | 200; 503 before the node has a store
       POST /raft/scrub | | Starts a scrub, which reads all data of this node to look for damage. | 202; 503 before the node has a store
       POST /raft/snapshot | `partition` | Takes a snapshot of this node's replica. The answer has `taken`, `name`, `index`, `term`, `sizeBytes` and `hash`. | 200; 404 if this node has no replica; 500 if snapshots fail or are not supported; 503 if a retry may help; 504
+      POST /raft/restore-point | [`new-bases`], [`wait`] | Lets the cluster store a [restore point](log-archive.md#store-a-point-now), after new bases if `new-bases=true`. For up to `wait` seconds (60), it streams a line of JSON each second, with `obstacle`. It has succeeded only if the last line has `point`. The status is 503 on a node without a log archive.
       POST /raft/purge | [`grace`] | [Purges](erasure.md) this node, and waits `grace` seconds (60) before it cuts the logs. It streams a line of JSON each second, with `node`, `cluster`, `step`, `lastPlan`, `nodes` and `left`. The last line has an empty `step`. The purge goes on without its caller. | 200, whatever is left; 503 if the node does not run or is being purged
       GET /raft/backup | | Streams a [backup](backup.md) of all partitions as binary data. A later failure is recorded at the end of the stream. | 200; 503 if the backup cannot begin
 

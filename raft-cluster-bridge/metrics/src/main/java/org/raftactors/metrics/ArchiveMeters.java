@@ -17,8 +17,8 @@ final class ArchiveMeters {
         () -> watch.facts().map(NodeFacts.Archive::ageMillis).orElse(0L) / 1000.0);
     meters.flag(
         "raft.archive.behind",
-        "1 if there was no restore point for five minutes, or a base or the pruning is a day"
-            + " overdue",
+        "1 if there was no restore point for five minutes, the newest point cannot be restored, a"
+            + " base is a day overdue, or audits or prunings keep failing",
         () -> watch.facts().filter(facts -> !facts.behind().isEmpty()).isPresent());
     meters.flag(
         "raft.archive.gap",

@@ -9,7 +9,9 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.backup.SizedListing;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -18,7 +20,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * The objects directly below a prefix of a bucket. Objects below a longer prefix belong to another
  * store, like the files of a subdirectory.
  */
-final class S3Store implements BackupStore {
+final class S3Store implements BackupStore, SizedListing {
 
   private final Bucket bucket;
   private final Location location;
@@ -60,16 +62,27 @@ final class S3Store implements BackupStore {
     return names;
   }
 
+  @Override
+  public void forEachName(Consumer<String> action) throws IOException {
+    forEachSize("", "", (name, size) -> action.accept(name));
+  }
+
   /**
    * The SDK's paginator would take a truncated page without a token for the last page. SeaweedFS
    * calls a page with delete markers the last one, so the listing asks again after the highest key.
    */
   @Override
-  public void forEachName(Consumer<String> action) throws IOException {
+  public void forEachSize(String beginning, String before, ObjLongConsumer<String> action)
+      throws IOException {
     String prefix = location.prefix();
     ListObjectsV2Request.Builder next =
         ListObjectsV2Request.builder().bucket(location.bucket()).prefix(prefix).delimiter("/");
-    String highest = "";
+    String highest = before.isEmpty() ? "" : prefix + before;
+    // The directory buckets of Amazon have no order, and refuse requests for a range.
+    boolean isOrdered = !location.bucket().endsWith("--x-s3");
+    if (isOrdered) {
+      next.prefix(prefix + beginning).startAfter(highest.isEmpty() ? null : highest);
+    }
     while (true) {
       ListObjectsV2Request request = next.build();
       ListObjectsV2Response page =
@@ -79,14 +92,17 @@ final class S3Store implements BackupStore {
           page.contents().stream()
               .map(S3Object::key)
               .reduce(highest, BinaryOperator.maxBy(String::compareTo));
-      page.contents().stream()
-          .filter(object -> object.key().compareTo(after) > 0)
-          .map(object -> object.key().substring(prefix.length()))
-          .filter(name -> !name.isEmpty()) // A web console makes such an object for a folder.
-          .forEach(action);
+      for (S3Object object : page.contents()) {
+        // This also leaves out the empty name, which a web console makes for a folder.
+        String name = object.key().substring(prefix.length());
+        if (object.key().compareTo(after) > 0
+            && name.compareTo(before) > 0
+            && name.startsWith(beginning)) {
+          action.accept(name, Objects.requireNonNullElse(object.size(), Long.MAX_VALUE));
+        }
+      }
       if (Boolean.FALSE.equals(page.isTruncated())) {
-        // The directory buckets of Amazon have no order, and refuse the further request.
-        if (highest.equals(after) || location.bucket().endsWith("--x-s3")) {
+        if (highest.equals(after) || !isOrdered) {
           return;
         }
         next.continuationToken(null).startAfter(highest);

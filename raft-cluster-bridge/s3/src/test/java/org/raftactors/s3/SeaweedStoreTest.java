@@ -11,6 +11,8 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -21,6 +23,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.backup.SizedListing;
 import org.raftactors.s3.testing.SdkProperties;
 import org.raftactors.s3.testing.SeaweedFs;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -121,6 +124,13 @@ class SeaweedStoreTest {
 
     assertThat(store.list()).containsExactlyInAnyOrderElementsOf(names);
     assertThat(inner.list()).containsExactly("a");
+    Map<String, Long> sizes = new TreeMap<>();
+    ((SizedListing) store).forEachSize("n", "n0", sizes::put);
+    assertThat(sizes).containsOnlyKeys(names.subList(1, names.size()));
+    sizes.clear();
+    ((SizedListing) store).forEachSize("n10", "n108.", sizes::put);
+    ((SizedListing) inner).forEachSize("a", "", sizes::put);
+    assertThat(sizes).isEqualTo(Map.of("n109", 0L, "a", 1L));
     assertThat(BackupStore.at("s3://" + BUCKET).list()).containsExactly("ready");
   }
 

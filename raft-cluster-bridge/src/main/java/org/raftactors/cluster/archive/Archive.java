@@ -18,10 +18,10 @@ import org.raftactors.snapshot.SnapshotStore;
 /**
  * The objects of one cluster in a store. Their names begin with its id and a dot. All calls block.
  *
- * <p>With the default settings, an archive has about 130,000 objects. A month takes about 520,000
- * uploads, 550,000 reads and 95,000 requests for listings. Each run of the command {@code status}
- * adds 130 requests for its listing, and up to 1,100 reads. A new archiver lists the store and
- * reads up to 360 objects before it stores its first point.
+ * <p>With the default settings, an archive has about 130,000 objects. The manual has the requests
+ * of a month. Each run of the command {@code status} adds 130 requests for its listing, and up to
+ * 1,100 reads. A new archiver lists the store and reads up to 360 objects before it stores its
+ * first point.
  */
 record Archive(BackupStore store, String cluster) {
 

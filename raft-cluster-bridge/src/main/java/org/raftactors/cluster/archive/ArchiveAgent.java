@@ -66,6 +66,8 @@ public final class ArchiveAgent {
       resume(resume);
     } else if (message instanceof ArchiveMessage.News news) {
       ArchiveWatch.get(system).heard(news);
+    } else if (duties != null && message instanceof ArchiveMessage.Demand demand) {
+      duties.answer(demand);
     } else if (duties != null) {
       duties.tick();
     }
@@ -76,6 +78,7 @@ public final class ArchiveAgent {
     WriteGate.Opened opened = gate.open(state.clusterId(), resume.number());
     // After a standstill, another process may have acknowledged writes with this node's disk.
     boolean unbroken = opened.unbroken() && state.standstill().isRuledOut();
+    ArchiveWatch.get(system).paused(unbroken ? opened.ends() : List.of());
     ArchiveMessage.Ends ends = ArchiveMessage.Ends.of(unbroken, opened.ends());
     long bytes = (long) NUMBER_BYTES * ends.numbers().length;
     LargeMessages.get(system)

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * unshared directory or wrong credentials before this node leads. Every node warns if the restore
  * points stop, because there may be no archiver that could.
  *
- * <p>Belongs to the {@link ArchiveAgent}. Each of the three threads has one task at a time, so a
+ * <p>Belongs to the {@link ArchiveAgent}. Each of the four threads has one task at a time, so a
  * store that hangs piles up nothing.
  */
 final class ArchiveDuties {
@@ -53,6 +53,7 @@ final class ArchiveDuties {
   private final Executor threads;
   private CompletableFuture<?> rounds = CompletableFuture.completedFuture(true);
   private CompletableFuture<?> bases = CompletableFuture.completedFuture(true);
+  private CompletableFuture<?> audit = CompletableFuture.completedFuture(true);
   private CompletableFuture<Boolean> check = CompletableFuture.completedFuture(false);
   private long checkedAt;
 
@@ -64,7 +65,7 @@ final class ArchiveDuties {
 
   private boolean hasWarned;
   private volatile @Nullable Tenure tenure;
-  private @Nullable Upkeep upkeep;
+  private @Nullable Archiver archiver;
 
   /** Makes the store, without contacting it. It is closed when the node stops. */
   ArchiveDuties(Surroundings node) {
@@ -78,7 +79,7 @@ final class ArchiveDuties {
     this.watch = ArchiveWatch.get(node.system());
     this.checkedAt = process.nanoTime() - CHECK_EVERY.toNanos();
     this.quietSince = process.nanoTime();
-    watch.switchOn();
+    watch.switchOn(node);
     var unused = node.state().stopped().thenRun(this::close);
   }
 
@@ -130,6 +131,18 @@ final class ArchiveDuties {
     check(archive);
   }
 
+  /** A former archiver answers only the demands that it has met. */
+  void answer(ArchiveMessage.Demand demand) {
+    tick(); // This node may just have become the leader.
+    Tenure present = tenure;
+    if (present != null && archiver != null) {
+      ArchiveMessage.Receipt receipt = archiver.demands.answer(demand);
+      if (!present.isOver() || receipt.pointMillis() != 0) {
+        demand.replyTo().tell(receipt);
+      }
+    }
+  }
+
   private void warnIfPointsLack() {
     Duration age =
         Collections.max(List.of(WARN_AFTER, node.settings().every().multipliedBy(MISSED_ROUNDS)));
@@ -154,15 +167,23 @@ final class ArchiveDuties {
     if ((present == null || present.isOver()) && term > 0 && rounds.isDone()) {
       present = new Tenure(process, term, new AtomicBoolean());
       tenure = present;
-      upkeep = new Upkeep(node, archive, present);
-      rounds = begin(present, new Archiver(node, archive, present, upkeep)::run);
+      archiver = new Archiver(node, archive, present);
+      rounds = begin(present, archiver::run);
     }
-    if (present != null && !present.isOver() && upkeep != null && bases.isDone()) {
-      bases = begin(present, upkeep::run);
+    if (present == null || present.isOver() || archiver == null) {
+      return;
+    }
+    if (bases.isDone()) {
+      bases = begin(present, archiver.upkeep::run);
+    }
+    Auditor auditor = archiver.auditor;
+    Table newest = archiver.upkeep.newest().orElse(null);
+    if (newest != null && audit.isDone() && auditor.isDue()) {
+      audit = begin(present, () -> auditor.run(newest));
     }
   }
 
-  /** Whatever ends a loop also ends its tenure. The next tenure begins again from the store. */
+  /** A task that fails ends its tenure. The next tenure begins again from the store. */
   private CompletableFuture<?> begin(Tenure of, Loop loop) {
     return CompletableFuture.runAsync(
         () -> {
@@ -170,11 +191,11 @@ final class ArchiveDuties {
             loop.run();
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            of.end();
           } catch (RuntimeException | Error e) {
             if (!of.isOver()) {
               log.error("the archiver has failed, and begins again", e);
             }
-          } finally {
             of.end();
           }
         },

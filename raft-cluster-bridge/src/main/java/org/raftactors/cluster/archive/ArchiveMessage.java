@@ -36,8 +36,8 @@ public sealed interface ArchiveMessage {
    * @param pointMillis the time of the newest restore point; 0 if there is none
    * @param pointAgeMillis the age of that point by the archiver's clocks
    * @param obstacle why the last round gave no point; empty if it gave one
-   * @param overdue describes a base or a pruning that is a day overdue, or an archive that is ahead
-   *     of the cluster; otherwise empty
+   * @param overdue describes a newest point that is lost, an overdue base, failing audits or
+   *     prunings, or an archive that is ahead of the cluster; otherwise empty
    * @param gap describes a loss within the last day; empty if there was none
    */
   record News(
@@ -49,6 +49,19 @@ public sealed interface ArchiveMessage {
       String overdue,
       String gap)
       implements Request {}
+
+  /**
+   * Asks for a restore point, and is repeated until that is stored. Only an archiver answers.
+   *
+   * @param archiver as in the last receipt, or 0
+   * @param round as in the last receipt
+   */
+  record Demand(long archiver, long round, boolean newBases, ActorRef<Receipt> replyTo)
+      implements Request {}
+
+  /** Names the first round that can meet a demand. The time of its point is 0 until it is met. */
+  record Receipt(long archiver, long round, long pointMillis, String obstacle)
+      implements ArchiveMessage {}
 
   /** The log ends of a node. Each is five numbers, because a node may have 10,000 replicas. */
   @SuppressWarnings("ArrayRecordComponent") // It is never compared.

@@ -2,12 +2,14 @@ package org.raftactors.cluster.archive;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.archive.LogEnd;
 import org.raftactors.cluster.explain.NodeFacts;
 import org.raftactors.cluster.settings.ArchiveSettings;
 import org.raftactors.process.ProcessEnvironment;
@@ -33,7 +35,9 @@ public final class ArchiveWatch implements Extension {
       };
 
   private final ProcessEnvironment process;
-  private boolean isOn;
+  private @Nullable Surroundings node;
+  private List<LogEnd> endsAtPause = List.of();
+  private List<LogEnd> endsAtPoint = List.of();
   private ArchiveMessage.@Nullable News news;
   private long newsAt;
   private long pointMillis;
@@ -52,9 +56,24 @@ public final class ArchiveWatch implements Extension {
     return ID.apply(system);
   }
 
-  synchronized void switchOn() {
-    isOn = true;
+  synchronized void switchOn(Surroundings of) {
+    node = of;
     pointAt = process.nanoTime();
+  }
+
+  /** Returns this node, if it runs and has an archive. */
+  synchronized Optional<Surroundings> node() {
+    return Optional.ofNullable(node)
+        .filter(it -> it.state().started().isDone() && !it.state().stopped().isDone());
+  }
+
+  synchronized void paused(List<LogEnd> ends) {
+    endsAtPause = ends;
+  }
+
+  /** Returns where this node's logs ended at the newest point, as far as that is known. */
+  synchronized List<LogEnd> endsAtPoint() {
+    return endsAtPoint;
   }
 
   synchronized void heard(ArchiveMessage.News latest) {
@@ -65,6 +84,7 @@ public final class ArchiveWatch implements Extension {
     newsAt = process.nanoTime();
     if (latest.pointMillis() != 0 && latest.pointMillis() != pointMillis) {
       pointMillis = latest.pointMillis();
+      endsAtPoint = latest.obstacle().isEmpty() ? endsAtPause : endsAtPoint;
       pointAt = newsAt - TimeUnit.MILLISECONDS.toNanos(latest.pointAgeMillis());
     }
   }
@@ -96,6 +116,7 @@ public final class ArchiveWatch implements Extension {
   public synchronized Optional<NodeFacts.Archive> facts() {
     long now = process.nanoTime();
     ArchiveMessage.News latest = news;
+    boolean isOn = node != null;
     if (!isOn && (latest == null || now - newsAt > BEHIND.toNanos())) {
       return Optional.empty();
     }

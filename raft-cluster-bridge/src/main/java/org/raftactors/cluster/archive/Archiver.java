@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.archive.Page;
@@ -53,7 +54,10 @@ final class Archiver implements LogCopy.Sink {
   /** A segment is in memory twice while it is read back. */
   private static final int PART_OF_HEAP = 16;
 
-  private interface StoreCall {
+  /** The nodes refuse a pause that comes much sooner after the last pause. */
+  private static final Duration SPACING = Duration.ofSeconds(1);
+
+  interface StoreCall {
     void run() throws IOException;
   }
 
@@ -64,7 +68,9 @@ final class Archiver implements LogCopy.Sink {
   private final Monitor monitor;
   private final Archive archive;
   private final Tenure tenure;
-  private final Upkeep upkeep;
+  final Upkeep upkeep;
+  final Auditor auditor;
+  final Demands demands;
   private final List<Page> pages = new ArrayList<>();
   private Lines lines = new Lines(null);
   private ClusterMap map;
@@ -73,6 +79,8 @@ final class Archiver implements LogCopy.Sink {
   private long instantMillis;
   private @Nullable Table stored;
   private OptionalLong fullAt = OptionalLong.empty();
+  private long fullNumber;
+  private boolean isPointLost;
   private long pointMillis;
   private long pointNanos;
   private long resumedAt;
@@ -81,14 +89,16 @@ final class Archiver implements LogCopy.Sink {
   /** Describes how the archive is ahead of this cluster. It lasts for the rest of the tenure. */
   private Optional<String> ahead = Optional.empty();
 
-  Archiver(Surroundings node, Archive archive, Tenure tenure, Upkeep upkeep) {
+  Archiver(Surroundings node, Archive archive, Tenure tenure) {
     this.node = node;
     this.process = node.process();
     this.settings = node.settings();
     this.monitor = Monitor.get(node.system());
     this.archive = archive;
     this.tenure = tenure;
-    this.upkeep = upkeep;
+    this.upkeep = new Upkeep(node, archive, tenure);
+    this.auditor = new Auditor(archive, tenure, settings);
+    this.demands = new Demands(process.secureRandom().nextLong() | 1);
     this.map = node.state().map();
   }
 
@@ -98,7 +108,9 @@ final class Archiver implements LogCopy.Sink {
     while (!tenure.isOver() && ahead.isEmpty()) {
       Layout before = Layout.of(node.state().map());
       Duration limit = settings.pauseLimit(slowRoundsLeft > 0);
-      Pausing.Result paused = node.join(new Pausing(node.system(), limit).run(node.agents()));
+      demands.beginRound();
+      Pausing.Result paused =
+          node.join(new Pausing(node.system(), limit, node.isAnyStopping()).run(node.agents()));
       Optional<String> obstacle = archive(before, paused);
       slowRoundsLeft = Math.max(0, slowRoundsLeft - 1);
       if (obstacle.isPresent() && lines.find(paused.cut()::cameTooLate).isPresent()) {
@@ -114,7 +126,12 @@ final class Archiver implements LogCopy.Sink {
         long took = Math.max(0, process.nanoTime() - paused.nanos());
         monitor.histogram(Distribution.ARCHIVE_ROUND).record(took);
         tell(obstacle.orElse(""));
-        tenure.sleep(settings.every().minusNanos(took));
+        if (obstacle.isEmpty()) {
+          demands.storedPoint(pointMillis, lines.demandedBase().isEmpty());
+        }
+        tenure.sleep(SPACING.minusNanos(took));
+        tenure.sleep(
+            settings.every().minusNanos(Math.max(took, SPACING.toNanos())), demands::isUrgent);
       }
     }
     while (!tenure.isOver()) {
@@ -160,7 +177,7 @@ final class Archiver implements LogCopy.Sink {
       lines.lose(loss, process.currentTimeMillis());
     }
     if (newest != null) {
-      upkeep.audit(inventory, newest);
+      auditor.begin(inventory, newest);
       for (SegmentName each : chain.subList(0, chain.indexOf(newest.name()) + 1)) {
         pointMillis = each.isPoint() ? each.millis() : pointMillis;
       }
@@ -196,7 +213,7 @@ final class Archiver implements LogCopy.Sink {
       return Optional.of("a partition has no running replica with all its archived entries");
     }
     upkeep.mayPrune(true);
-    upkeep.takeAudit().ifPresent(this::apply);
+    auditor.take().ifPresent(this::apply);
     upkeep
         .takeEndedLoss()
         .map(id -> "the store has lost a base that the points before the end of " + id + " need")
@@ -216,16 +233,27 @@ final class Archiver implements LogCopy.Sink {
     if (obstacle.isEmpty() && !tenure.isOver()) {
       pointMillis = paused.millis();
       pointNanos = paused.nanos();
+      isPointLost = false;
+    }
+    if (demands.beginBases()) {
+      lines.demandBases();
     }
     upkeep.want(lines.askForBases(nextStamp(), settings.baseEvery(), instantMillis), stored);
     return obstacle;
   }
 
-  private void apply(Upkeep.Audit audit) {
-    lines.audit(audit.lostBases(), audit.unbrokenFrom(), instantMillis);
-    if (!audit.hasFullSegment()) {
+  private void apply(Auditor.Audit audit) {
+    boolean hasLost = lines.audit(audit.lostBases(), audit.unbrokenFrom(), instantMillis);
+    if (!audit.hasFullSegment() && fullNumber < audit.unbrokenFrom()) {
+      hasLost = true;
       lines.lose("the store has lost one of its latest segments", instantMillis);
       fullAt = OptionalLong.empty();
+    }
+    if (hasLost) {
+      isPointLost = true;
+      log.warn(
+          "the log archive has a gap, and replaces what is lost: {}",
+          lines.recentGap(instantMillis));
     }
   }
 
@@ -256,18 +284,20 @@ final class Archiver implements LogCopy.Sink {
             || fullAt.isEmpty()
             || process.nanoTime() - fullAt.getAsLong() >= settings.upkeepEvery().toNanos()
             || lines.lacksLineOf(previous);
-    retry(
+    Supplier<Segment> fresh =
         () -> {
           int id = process.secureRandom().nextInt();
           int previousId = previous == null ? 0 : previous.name().id();
-          Table table =
-              lines.table(
-                  new SegmentName(nextStamp(), instantMillis, id, previousId, isFull, isPoint),
-                  map);
-          monitor.count(
-              Counter.ARCHIVE_BYTES,
-              archive.write(new Segment(table.changesSince(previous), pages)));
-          stored = table;
+          var name = new SegmentName(nextStamp(), instantMillis, id, previousId, isFull, isPoint);
+          return new Segment(lines.table(name, map).changesSince(previous), pages);
+        };
+    SegmentUpload upload = new SegmentUpload(archive);
+    retry(
+        () -> {
+          SegmentName name =
+              upload.attempt(fresh, bytes -> monitor.count(Counter.ARCHIVE_BYTES, bytes));
+          stored = lines.table(name, map);
+          fullNumber = isFull ? name.number() : fullNumber;
           fullAt = isFull ? OptionalLong.of(process.nanoTime()) : fullAt;
         });
     if (stored != null && !tenure.isOver()) {
@@ -312,10 +342,19 @@ final class Archiver implements LogCopy.Sink {
             TimeUnit.NANOSECONDS.toMillis(process.nanoTime() - pointNanos),
             obstacle,
             ahead
+                .or(
+                    () ->
+                        Optional.of("its newest point cannot be restored, and " + obstacle)
+                            .filter(any -> isPointLost))
+                .or(auditor::overdue)
                 .or(() -> lines.overdueBase(settings.baseEvery(), millis))
                 .or(upkeep::overduePruning)
                 .orElse(""),
             lines.recentGap(millis));
     node.agents().forEach(agent -> agent.tell(news));
+    demands.waitsFor(
+        obstacle.isEmpty()
+            ? lines.demandedBase().orElse("the next round has not ended")
+            : obstacle);
   }
 }

@@ -25,13 +25,25 @@ final class Inventory {
     void visit(Object name) throws IOException;
   }
 
+  /** Lists the names of a store, or some of them. */
+  interface Source {
+    void forEachName(Consumer<String> action) throws IOException;
+  }
+
   final Archive archive;
   final int limit;
+  private Source source;
   private @Nullable List<Object> all;
 
   Inventory(Archive archive, int limit) {
     this.archive = archive;
     this.limit = limit;
+    this.source = archive.store()::forEachName;
+  }
+
+  Inventory listedBy(Source other) {
+    source = other;
+    return this;
   }
 
   static Inventory ofNode(Archive archive, ProcessEnvironment process) {
@@ -68,7 +80,7 @@ final class Inventory {
               kept.add(name);
             }
           };
-      archive.store().forEachName(name -> parse(name).ifPresent(keep.andThen(visit)));
+      source.forEachName(name -> parse(name).ifPresent(keep.andThen(visit)));
       all = kept.size() < limit ? kept : null;
     } catch (UncheckedIOException e) {
       throw e.getCause();

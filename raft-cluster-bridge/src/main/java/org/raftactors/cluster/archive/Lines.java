@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
@@ -31,6 +32,7 @@ final class Lines {
   private final SortedMap<PartitionId, Line> lines = new TreeMap<>();
   private final Map<PartitionId, WantedBase> wanted = new TreeMap<>();
   private final Map<NodeId, Set<PartitionId>> failed = new HashMap<>();
+  private final Set<PartitionId> demanded = new TreeSet<>();
   private long namedBases;
   private String gap = "";
   private long gapMillis;
@@ -69,6 +71,7 @@ final class Lines {
     }
     for (PartitionId partition : ended.keySet()) {
       lines.remove(partition);
+      demanded.remove(partition);
       drop(partition);
     }
   }
@@ -156,15 +159,19 @@ final class Lines {
    * Gives up the bases that the store has lost, or whose later segments it has lost.
    *
    * @param unbrokenFrom the number from which on no segment is missing
+   * @return true if it has given up any base
    */
-  void audit(Set<BaseName> lostBases, long unbrokenFrom, long millis) {
+  boolean audit(Set<BaseName> lostBases, long unbrokenFrom, long millis) {
+    boolean hasLost = false;
     for (Line line : List.copyOf(lines.values())) {
       if (!line.start().isStored(base -> !lostBases.contains(base), unbrokenFrom)) {
         lose("the store has lost a base or a segment that " + line.id() + " needs", millis);
         drop(line.id());
         breakAt(line.id(), line.lastIndex(), line.end());
+        hasLost = true;
       }
     }
+    return hasLost;
   }
 
   /**
@@ -186,7 +193,9 @@ final class Lines {
                 ? base
                 : base.continuedIn(request.log.since(), request.log.sinceMillis());
         start = request.isDoubted ? start.backdated(segment, dueMillis) : start;
-        put(line.with(start, line.start()));
+        // A demand usually follows a change of rules, which no replay can cross.
+        Start previous = demanded.remove(line.id()) ? Start.MISSING : line.start();
+        put(line.with(start, previous));
         namedBases++;
       }
     }
@@ -197,29 +206,44 @@ final class Lines {
    */
   List<WantedBase> askForBases(Stamp next, Duration baseEvery, long millis) {
     for (Line line : lines.values()) {
-      if (line.start().isMissing() || line.start().isOlderThan(baseEvery, millis)) {
-        wanted.computeIfAbsent(line.id(), id -> new WantedBase(id, next, line.lastIndex()))
-                .isMissing =
-            line.start().isMissing();
+      boolean isDemanded = demanded.contains(line.id());
+      if (isDemanded || line.start().isMissing() || line.start().isOlderThan(baseEvery, millis)) {
+        WantedBase request =
+            wanted.computeIfAbsent(line.id(), id -> new WantedBase(id, next, line.lastIndex()));
+        request.isMissing = line.start().isMissing();
+        request.isDemanded = isDemanded;
       }
     }
     return wanted.values().stream().sorted(Comparator.comparing(each -> !each.isMissing)).toList();
   }
 
+  /** Wants a base of each partition from a snapshot that is taken after this call. */
+  void demandBases() {
+    demanded.addAll(lines.keySet());
+    demanded.forEach(this::drop);
+  }
+
+  /** Describes a partition whose demanded base is not named yet, if there is one. */
+  Optional<String> demandedBase() {
+    return describe(
+        line -> demanded.contains(line.id()),
+        demanded.size() + " partitions still need their new base, such as %s");
+  }
+
   /** Describes a partition that cannot be replayed, if there is one. */
   Optional<String> missingBase() {
-    return describe(Start::isMissing, "%s has no base yet");
+    return describe(line -> line.start().isMissing(), "%s has no base yet");
   }
 
   /** Describes a partition whose base is a day overdue, if there is one. */
   Optional<String> overdueBase(Duration baseEvery, long millis) {
     return describe(
-        start -> start.isOlderThan(baseEvery.plus(DAY), millis),
+        line -> line.start().isOlderThan(baseEvery.plus(DAY), millis),
         "the base of %s is more than a day overdue");
   }
 
-  private Optional<String> describe(Predicate<Start> test, String text) {
-    return find(line -> test.test(line.start()))
+  private Optional<String> describe(Predicate<Line> test, String text) {
+    return find(test)
         .map(
             line -> {
               WantedBase request = wanted.get(line.id());

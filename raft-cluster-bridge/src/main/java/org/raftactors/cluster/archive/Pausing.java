@@ -14,8 +14,11 @@ import org.raftactors.process.ProcessEnvironment;
 /**
  * Pauses the nodes for one round trip, and collects their log ends. The moment between the last
  * answer to a pause and the first request to resume is the <i>instant</i> of the round.
+ *
+ * @param isHurried true while nodes stop, so that a last point does not wait for those that are
+ *     gone
  */
-record Pausing(ActorSystem<?> system, Duration maxPause) {
+record Pausing(ActorSystem<?> system, Duration maxPause, boolean isHurried) {
 
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -63,7 +66,10 @@ record Pausing(ActorSystem<?> system, Duration maxPause) {
   private CompletableFuture<WriteGate.Opened> resume(
       ActorRef<ArchiveMessage.Request> node, long number) {
     return DirectAsk.<ArchiveMessage.Request, ArchiveMessage.Ends>stage(
-            node, replyTo -> new ArchiveMessage.Resume(number, replyTo), PATIENCE, system)
+            node,
+            replyTo -> new ArchiveMessage.Resume(number, replyTo),
+            isHurried && number == WriteGate.NO_PAUSE ? maxPause : PATIENCE,
+            system)
         .thenApply(ends -> new WriteGate.Opened(ends.unbroken(), ends.decode()))
         .exceptionally(silent -> new WriteGate.Opened(false, List.of()))
         .toCompletableFuture();

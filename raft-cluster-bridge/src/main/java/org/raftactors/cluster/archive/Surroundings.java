@@ -19,6 +19,7 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.RollCall;
 import org.raftactors.cluster.state.SystemLeadership;
 import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
 import org.raftactors.process.ProcessEnvironment;
@@ -45,6 +46,12 @@ public record Surroundings(
     return RollCall.ofPresent(state, state.map()).nodes().stream()
         .map(node -> addresses.<ArchiveMessage.Request>service(node, ArchiveAgent.NAME))
         .toList();
+  }
+
+  boolean isAnyStopping() {
+    return RollCall.ofPresent(state, state.map()).nodes().stream()
+        .map(MappedNode::id)
+        .anyMatch(state.presence().conditions()::isStopping);
   }
 
   /**

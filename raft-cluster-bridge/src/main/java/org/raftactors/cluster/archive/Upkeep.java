@@ -4,75 +4,40 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.HashSet;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.settings.ArchiveSettings;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotStore;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The archiver's second thread. It stores the bases that the archiver wants, one at a time. Once an
- * hour it lists the store, looks for lost objects, and prunes. Nothing is durable: a base that no
- * line names is pruned later.
+ * hour it lists the store, and prunes. Nothing is durable: a base that no line names is pruned
+ * later.
  */
 final class Upkeep {
 
   private static final Duration IDLE = Duration.ofMillis(500);
-  private static final Duration DAY = Duration.ofDays(1);
+  private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
 
-  /**
-   * What a listing lacks of a table that was stored before the listing.
-   *
-   * @param unbrokenFrom a number from which on no segment is missing. It is the lowest such number
-   *     if the table needs an earlier segment
-   * @param hasFullSegment false if the tables after it cannot be completed any more
-   */
-  record Audit(Set<BaseName> lostBases, long unbrokenFrom, boolean hasFullSegment) {
-
-    static Audit of(Inventory inventory, Table stored) throws IOException {
-      Set<BaseName> lost = new HashSet<>();
-      stored.lines().values().stream()
-          .flatMap(line -> Stream.ofNullable(line.start().base()))
-          .forEach(lost::add);
-      inventory.forEach(lost::remove);
-      // An upload that seemed to fail may be whole. Until the next segment names its predecessor,
-      // the chain may end with that copy, which has the same stamp and the same content.
-      Stamp stamp = stored.name().stamp();
-      Chain chain = new Chain(inventory);
-      SegmentName each = chain.next();
-      while (each != null && stamp.isBefore(each.stamp())) {
-        each = chain.next();
-      }
-      long unbrokenFrom = stamp.number() + 1;
-      each = each != null && each.stamp().equals(stamp) ? each : null;
-      for (; each != null; each = chain.before(each)) {
-        if (each.isFull()) {
-          return new Audit(lost, chain.backTo(each, stored.firstNeeded()).number(), true);
-        }
-        unbrokenFrom = each.number();
-      }
-      return new Audit(lost, unbrokenFrom, false);
-    }
-  }
-
-  private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(Upkeep.class));
+  private final ThrottledLog log = new ThrottledLog(LOG);
   private final Surroundings node;
   private final ProcessEnvironment process;
   private final Archive archive;
   private final Tenure tenure;
-  private final AtomicReference<@Nullable Audit> audit = new AtomicReference<>();
   private final EndedLines ended = new EndedLines();
   private final AtomicReference<@Nullable PartitionId> endedLoss = new AtomicReference<>();
   private volatile List<WantedBase> wanted = List.of();
@@ -80,14 +45,16 @@ final class Upkeep {
   private volatile boolean storeWorks;
   private volatile boolean mayPrune;
   private volatile String pruningProblem = "";
-  private volatile long prunedAt;
+  private volatile int failedPrunings;
+  private long deleted;
+  private long undeleted;
+  private long deletedUpToMillis;
 
   Upkeep(Surroundings node, Archive archive, Tenure tenure) {
     this.node = node;
     this.process = node.process();
     this.archive = archive;
     this.tenure = tenure;
-    this.prunedAt = process.nanoTime();
   }
 
   /** Takes the archiver's requests, and the newest table that it has stored. */
@@ -110,8 +77,8 @@ final class Upkeep {
     mayPrune = may;
   }
 
-  Optional<Audit> takeAudit() {
-    return Optional.ofNullable(audit.getAndSet(null));
+  Optional<Table> newest() {
+    return Optional.ofNullable(newest);
   }
 
   /** Returns a partition that has ended, and whose base the store has lost. */
@@ -121,9 +88,8 @@ final class Upkeep {
 
   /** Deleted data would stay in the archive unnoticed. */
   Optional<String> overduePruning() {
-    return Optional.of(pruningProblem)
-        .filter(problem -> !problem.isEmpty() && process.nanoTime() - prunedAt > DAY.toNanos())
-        .map(problem -> "pruning has failed for more than a day: " + problem);
+    return Optional.of("pruning keeps failing: " + pruningProblem)
+        .filter(any -> failedPrunings > 1);
   }
 
   void run() throws InterruptedException {
@@ -135,7 +101,7 @@ final class Upkeep {
       WantedBase next = wanted.stream().filter(each -> isOpen(each, now)).findFirst().orElse(null);
       if (now - pruneAt >= 0 && mayPrune) {
         prune();
-        pruneAt = now + every;
+        pruneAt = process.nanoTime() + (failedPrunings == 1 ? every / 10 : every);
       } else if (next != null && storeWorks) {
         fetch(next);
       } else {
@@ -149,35 +115,57 @@ final class Upkeep {
   }
 
   private void prune() {
+    int failures = failedPrunings + 1;
+    deleted = 0;
+    undeleted = 0;
     try {
-      Table stored = newest;
       Inventory inventory = Inventory.ofNode(archive, process);
       // This audit comes first, because it must choose its bases before the store is listed.
       ended
           .audit(inventory, node.settings().keep(), process.currentTimeMillis())
           .ifPresent(endedLoss::set);
-      if (stored != null) {
-        audit(inventory, stored);
-      }
       Pruning.forEachUnneeded(
-          inventory,
-          node.settings(),
-          process.currentTimeMillis(),
-          name -> {
-            if (!tenure.isOver()) {
-              archive.delete(name);
-            }
-          });
-      pruningProblem = "";
-      prunedAt = process.nanoTime();
+          inventory, node.settings(), process.currentTimeMillis(), this::delete);
+      failedPrunings = undeleted == 0 ? 0 : failures;
     } catch (IOException | RuntimeException e) {
       pruningProblem = Problems.describe(e);
+      failedPrunings = failures;
+    }
+    if (deleted > 0) {
+      LOG.info(
+          "pruning has deleted {} objects of the log archive in {}{}, because {}.keep is {} s",
+          deleted,
+          archive.store(),
+          deletedUpToMillis == 0
+              ? ""
+              : ", with the restore points up to " + Instant.ofEpochMilli(deletedUpToMillis),
+          ArchiveSettings.PATH,
+          node.settings().keep().toSeconds());
+    }
+    if (failedPrunings > 0) {
       log.warn("the log archive in {} cannot be pruned: {}", archive.store(), pruningProblem);
     }
   }
 
-  void audit(Inventory inventory, Table stored) throws IOException {
-    audit.set(Audit.of(inventory, stored));
+  /** Goes on after an object that cannot be deleted, unless the whole store fails. */
+  private void delete(Object name) throws IOException {
+    try {
+      if (!tenure.isOver()) {
+        archive.delete(name);
+        deleted++;
+        deletedUpToMillis =
+            Math.max(deletedUpToMillis, name instanceof SegmentName it ? it.millis() : 0);
+      }
+    } catch (IOException | RuntimeException e) {
+      pruningProblem =
+          "%d objects cannot be deleted, such as %s: %s"
+              .formatted(++undeleted, name, Problems.describe(e));
+      // Thousands of refusals take their time, and the points must not wait for them.
+      if (!storeWorks
+          || wanted.stream().anyMatch(it -> it.isMissing && isOpen(it, process.nanoTime()))) {
+        throw e;
+      }
+    }
   }
 
   private void fetch(WantedBase request) throws InterruptedException {
@@ -188,15 +176,19 @@ final class Upkeep {
           ForeignSnapshot.open("for the log archive", snapshot).header().base().position().index();
       BaseName name =
           new BaseName(request.partition, request.stamp, index, process.secureRandom().nextInt());
+      request.uploads++;
       upload(name, snapshot, cancelled);
       Monitor.get(node.system()).count(Counter.ARCHIVE_BYTES, snapshot.size());
       request.problem = "";
       request.stored = new Start(name, snapshot.size(), 0, 0);
     } catch (IOException | RuntimeException e) {
-      // Each attempt writes a snapshot, which is worth a quick retry only if the points wait for
-      // it.
-      Duration every = node.settings().every();
-      Duration pause = request.isMissing ? every : node.settings().upkeepEvery();
+      // Each attempt writes a snapshot, which is worth a quick retry only if somebody waits for it.
+      Duration longest = node.settings().upkeepEvery();
+      Duration quick = node.settings().every().multipliedBy(Math.max(1, request.uploads));
+      Duration pause =
+          request.isMissing || request.isDemanded
+              ? Collections.min(List.of(quick, longest))
+              : longest;
       request.notBefore = OptionalLong.of(process.nanoTime() + pause.toNanos());
       request.problem = Problems.describe(e);
       if (!cancelled.getAsBoolean()) {

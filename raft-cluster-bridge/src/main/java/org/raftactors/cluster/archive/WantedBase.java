@@ -22,6 +22,9 @@ final class WantedBase {
   /** The monotonic time before which a failed attempt is not retried. Only for the other thread. */
   OptionalLong notBefore = OptionalLong.empty();
 
+  /** The number of uploads that have begun. Only for the other thread. */
+  int uploads;
+
   /** A replica has failed since the request. Only for the archiver's thread. */
   boolean isDoubted;
 
@@ -29,6 +32,7 @@ final class WantedBase {
   volatile @Nullable Start stored;
 
   volatile boolean isMissing;
+  volatile boolean isDemanded;
   volatile boolean isDropped;
   volatile String problem = "";
 

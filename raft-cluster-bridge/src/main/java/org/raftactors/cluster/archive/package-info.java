@@ -32,8 +32,10 @@
  * before its first snapshot. A base is missing for the child of a split, after a merge, and after a
  * <i>gap</i>, at which no replica had the next entry. The log is copied meanwhile, and a table
  * names a base only once the archived log reaches it. The same thread lists the store once an hour,
- * notices lost objects, and deletes what {@code Pruning} allows. {@code Inventory} bounds the names
- * that it holds in memory.
+ * and deletes what {@code Pruning} allows. {@code Inventory} bounds the names that it holds in
+ * memory. The {@code Auditor} looks every few minutes for lost and damaged objects, whose lines
+ * then get new bases. Operators and stopping nodes ask for an early round with a {@code
+ * PointRequest}.
  *
  * <p>After a pause, each replica holds its log from its end at the pause before, and a read holds
  * it from the entry that was read. Both holds last for 30 seconds, and no plan waits for them.

@@ -110,8 +110,9 @@ enum Code {
    */
   MESSAGES_WAITING,
   /**
-   * The log archive has had no new restore point for five minutes, or a base or its pruning is a
-   * day overdue. The finding names the cause.
+   * The log archive has had no new restore point for five minutes, its newest point cannot be
+   * restored, a base is a day overdue, or its audits or prunings keep failing. The finding names
+   * the cause.
    */
   LOG_ARCHIVE_BEHIND,
   /**

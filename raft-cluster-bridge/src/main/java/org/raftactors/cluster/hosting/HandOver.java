@@ -118,13 +118,17 @@ public final class HandOver {
    * Starts it for a node that stops. The voters of a sleeping partition are equally far, so they
    * take turns as successors.
    *
+   * @param keepsSystem true to go on leading the system partition
    * @return completes when it is done, or the time is over; never fails
    */
   public static CompletionStage<Done> beforeStop(
-      ActorSystem<?> system, NodeState state, Duration within) {
+      ActorSystem<?> system, NodeState state, Duration within, boolean keepsSystem) {
     HandOver handOver = new HandOver(system, within, true);
     for (PartitionStatus leader : leaders(system, state)) {
       PartitionId id = leader.partition();
+      if (keepsSystem && id.equals(ClusterMap.SYSTEM)) {
+        continue;
+      }
       // The leader knows best which voter is furthest, but knows nothing of disks and stops.
       boolean chooses =
           leader.asleep()

@@ -1,16 +1,18 @@
 package org.raftactors.cluster.node;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.bootstrap.NodeIdentity;
 import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.cluster.settings.ArchiveSettings;
 import org.raftactors.process.ProcessEnvironment;
-import org.slf4j.LoggerFactory;
 
 /**
  * Looks for an earlier cluster in the log archive, before a node begins an empty cluster. No
@@ -18,6 +20,8 @@ import org.slf4j.LoggerFactory;
  * finds its own cluster there has lost its disk, and is never just late.
  */
 final class FoundingCheck {
+
+  private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private FoundingCheck() {}
 
@@ -28,20 +32,25 @@ final class FoundingCheck {
       return CompletableFuture.completedFuture("");
     }
     CompletableFuture<String> reason = new CompletableFuture<>();
+    ProcessEnvironment process = ProcessEnvironment.of(system);
+    AtomicReference<String> problem = new AtomicReference<>("it does not answer");
     system
         .dispatchers()
         .lookup(DispatcherSelector.fromConfig(ArchiveSettings.PATH + ".blocking-dispatcher"))
         .execute(
             () -> {
-              try {
-                look(open(system, settings), own, reason::complete);
-              } catch (Exception e) {
-                reason.completeExceptionally(e);
+              while (!reason.isDone() && !Internals.isTerminating(system)) {
+                try {
+                  look(open(system, settings), own, reason::complete);
+                } catch (Exception e) {
+                  problem.set(e.toString());
+                  process.join(process.timer(PAUSE.toNanos()));
+                }
               }
             });
-    return ProcessEnvironment.of(system)
+    return process
         .orTimeout(reason, settings.foundingCheck())
-        .exceptionally(failure -> warn(own, failure));
+        .exceptionally(late -> unread(own, String.valueOf(problem.get())));
   }
 
   private static BackupStore open(ActorSystem<?> system, ArchiveSettings settings) {
@@ -57,7 +66,8 @@ final class FoundingCheck {
     try {
       store.forEachName(
           name -> {
-            if (name.indexOf(".segment.") > 0) {
+            if (Stream.of(".segment.", ".base.", ".newest.")
+                .anyMatch(kind -> name.indexOf(kind) > 0)) {
               answer.accept(refusal(own, store));
             }
           });
@@ -75,15 +85,9 @@ final class FoundingCheck {
         .formatted(own.node(), own.place(), store, ArchiveSettings.PATH);
   }
 
-  private static String warn(NodeIdentity own, Throwable failure) {
-    LoggerFactory.getLogger(FoundingCheck.class)
-        .warn(
-            "node {} has no data, and goes on without knowing whether the log archive holds an"
-                + " earlier cluster: {}",
-            own.node(),
-            failure instanceof TimeoutException
-                ? "the archive was not read within " + ArchiveSettings.PATH + ".founding-check"
-                : failure.toString());
-    return "";
+  /** Whatever has kept the disks from being mounted may also hide the archive. */
+  private static String unread(NodeIdentity own, String problem) {
+    return "node %s has no data in %s and would begin an empty cluster, but the log archive may hold an earlier cluster, and cannot be read (%s): make the archive readable, or set %s.founding-check = 0s if the cluster is surely new"
+        .formatted(own.node(), own.place(), problem, ArchiveSettings.PATH);
   }
 }

@@ -138,17 +138,18 @@ class ChainTest {
     Inventory inventory = new Inventory(history.archive, 4);
     history.store.listings = 0;
 
-    assertThat(Upkeep.Audit.of(inventory, stored)).isEqualTo(new Upkeep.Audit(Set.of(), 3, true));
+    assertThat(Auditor.Audit.of(inventory, stored, any -> {}))
+        .isEqualTo(new Auditor.Audit(Set.of(), 3, true));
     assertThat(history.store.listings).as("one for the bases, and four windows").isEqualTo(5);
 
     history.archive.delete(base);
     history.archive.delete(history.written.get(4));
-    assertThat(Upkeep.Audit.of(inventory, stored))
-        .isEqualTo(new Upkeep.Audit(Set.of(base), 6, true));
+    assertThat(Auditor.Audit.of(inventory, stored, any -> {}))
+        .isEqualTo(new Auditor.Audit(Set.of(base), 6, true));
 
     history.archive.delete(history.written.get(15));
-    assertThat(Upkeep.Audit.of(inventory, stored))
-        .isEqualTo(new Upkeep.Audit(Set.of(base), 17, false));
+    assertThat(Auditor.Audit.of(inventory, stored, any -> {}))
+        .isEqualTo(new Auditor.Audit(Set.of(base), 17, false));
   }
 
   @Test

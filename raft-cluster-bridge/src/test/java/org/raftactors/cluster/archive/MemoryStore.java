@@ -34,6 +34,9 @@ public final class MemoryStore implements BackupStore {
   /** Listings lack the names that pass this test. */
   public Predicate<String> unlisted = any -> false;
 
+  /** Tells which calls fail, by texts such as "get NAME" and "delete NAME". */
+  public Predicate<String> refuses = call -> false;
+
   public int listings;
   public int reads;
 
@@ -58,7 +61,7 @@ public final class MemoryStore implements BackupStore {
 
   @Override
   public synchronized InputStream get(String name) throws IOException {
-    check();
+    check("get " + name);
     reads++;
     byte[] bytes = objects.get(name);
     if (bytes == null) {
@@ -89,8 +92,15 @@ public final class MemoryStore implements BackupStore {
 
   @Override
   public void delete(String name) throws IOException {
-    check();
+    check("delete " + name);
     objects.remove(name);
+  }
+
+  private void check(String call) throws IOException {
+    check();
+    if (refuses.test(call)) {
+      throw new IOException("the bucket refuses to " + call);
+    }
   }
 
   private void check() throws IOException {

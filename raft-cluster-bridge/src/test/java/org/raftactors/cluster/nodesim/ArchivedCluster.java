@@ -17,8 +17,10 @@ import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.archive.LogArchive;
 import org.raftactors.cluster.archive.MemoryStore;
+import org.raftactors.cluster.archive.PointRequest;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.state.SystemLeadership;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
@@ -62,6 +64,23 @@ final class ArchivedCluster implements AutoCloseable {
       long before = storedPoints();
       cluster.until("a restore point", () -> storedPoints() > before);
     }
+  }
+
+  /** Demands a point through a node that is not the archiver, and waits for it. */
+  Instant demandPoint(boolean newBases) {
+    NodeProcess at = otherThanTheArchiver().process();
+    PointRequest request =
+        cluster.call(at, () -> PointRequest.of(at.system(), newBases)).orElseThrow();
+    for (int left = 100; left > 0 && cluster.call(at, request::poll).isEmpty(); left--) {
+      cluster.pass(1);
+    }
+    return cluster
+        .call(at, request::poll)
+        .orElseThrow(() -> new AssertionError(request.obstacle()));
+  }
+
+  List<String> logged(String part) {
+    return cluster.world.trace().lines().stream().filter(line -> line.contains(part)).toList();
   }
 
   long storedPoints() {

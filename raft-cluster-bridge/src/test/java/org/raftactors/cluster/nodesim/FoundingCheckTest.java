@@ -70,7 +70,7 @@ class FoundingCheckTest {
   }
 
   @Test
-  void singleNode_isRefusedUnlessTheArchiveFailsOrHangs() {
+  void singleNode_isRefused_untilTheArchiveIsReadAndEmpty() {
     try (ApplicationCluster cluster = new ApplicationCluster(1, SETTINGS)) {
       FaultyStore store = FaultyStore.addTo(cluster.site);
       noteRefusals(cluster);
@@ -80,11 +80,21 @@ class FoundingCheckTest {
       startWithoutData(cluster, cluster.site.machines());
       assertThat(refusals).singleElement().asString().contains("archive in bucket already holds");
 
-      store.add(new FaultyStore.Trouble(null, 1, 0, Duration.ZERO));
-      cluster.start();
+      var death = new FaultyStore.Trouble(null, 1, 0, Duration.ZERO);
+      for (var trouble :
+          List.of(death, new FaultyStore.Trouble(null, 0, 0, Duration.ofDays(1000)))) {
+        store.add(trouble);
+        startWithoutData(cluster, cluster.site.machines());
+        assertThat(refusals)
+            .singleElement()
+            .asString()
+            .contains("cannot be read", "founding-check = 0s");
+        store.remove(trouble);
+      }
 
-      cluster.node(1).wipe();
-      store.add(new FaultyStore.Trouble(null, 0, 0, Duration.ofDays(1000)));
+      store.intact().objects.clear();
+      store.add(death);
+      cluster.world.after(Duration.ofSeconds(15), () -> store.remove(death));
       cluster.start();
       assertThat(refusals).hasSize(1);
     }

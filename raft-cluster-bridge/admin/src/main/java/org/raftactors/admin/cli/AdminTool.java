@@ -254,7 +254,11 @@ public final class AdminTool {
     all.put("standby", () -> new CommandLine(new StandbyCommand(), mixins));
     all.put(
         "log-archive",
-        () -> new CommandLine(new LogArchiveCommand(applications, defaults.output()), mixins));
+        () ->
+            new CommandLine(new LogArchiveCommand(applications, defaults.output()), mixins)
+                .addSubcommand(
+                    new CommandLine(
+                        CommandLine.getCommandMethods(PointCommand.class, null).get(0), mixins)));
     all.put("recover", () -> RecoverCommand.withSteps(mixins));
     if (get == null) {
       all.remove("get");

@@ -18,9 +18,11 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.backup.StoreProvider;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.archive.ArchiveWatch;
 import org.raftactors.cluster.archive.LogArchive;
+import org.raftactors.cluster.archive.NewestPoint;
 import org.raftactors.cluster.archive.Verification;
 import org.raftactors.cluster.settings.ArchiveSettings;
 import picocli.CommandLine.Command;
@@ -76,8 +78,30 @@ final class LogArchiveCommand {
   }
 
   @Command(name = "status")
-  boolean status(@Mixin Source source) throws IOException {
-    return read(source, this::status);
+  boolean status(@Mixin Source source, @Option(names = "--quick") boolean quick)
+      throws IOException {
+    return quick ? quickStatus(source) : read(source, this::status);
+  }
+
+  private boolean quickStatus(Source source) throws IOException {
+    String cluster = source.cluster;
+    if (cluster == null || !StoreProvider.isName(cluster)) {
+      throw new BadArgumentException("--quick needs --cluster, with an id that status prints");
+    }
+    BackupStore store = open(source);
+    try {
+      Instant point = NewestPoint.of(store, cluster).orElse(Instant.EPOCH);
+      if (Duration.between(point, Instant.now()).abs().compareTo(ArchiveWatch.BEHIND) > 0) {
+        output.complain(
+            "%s names no whole restore point of the cluster %s from the last five minutes. See explain, and status without --quick"
+                .formatted(store, cluster));
+        return false;
+      }
+      output.say("the newest restore point is " + point);
+      return true;
+    } finally {
+      close(store);
+    }
   }
 
   private boolean status(SortedMap<String, LogArchive> archives) throws IOException {
@@ -92,6 +116,7 @@ final class LogArchiveCommand {
         output.say(
             "  from %s to %s, %d restore points".formatted(period.first(), last, period.points()));
       }
+      each.getValue().damage().forEach(output::complain);
       // A scratch cluster, or a cluster that has begun empty by mistake, must not hide a lost one.
       if (Duration.between(last, listedAt).abs().compareTo(ArchiveWatch.BEHIND) > 0) {
         isCurrent = false;

@@ -1,10 +1,13 @@
 package org.raftactors.cluster.nodesim.archive;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.raftactors.cluster.archive.PointRequest;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -22,7 +25,11 @@ enum ArchiveAction implements Action {
   /** All nodes cut their logs, and give the archiver little time to catch up. */
   PURGE,
   /** Remoting to a node is about as slow as a pause is long, and each pause meets requests. */
-  LATE_PAUSES;
+  LATE_PAUSES,
+  /** The operator demands a point, and sometimes new bases. */
+  DEMAND_POINT,
+  /** The operator deletes all objects by mistake. */
+  WIPE_ARCHIVE;
 
   private static final Duration BETWEEN_NODES = Duration.ofMillis(1_500);
   private static final long BURST_NANOS = 200_000_000;
@@ -37,7 +44,46 @@ enum ArchiveAction implements Action {
       case NODE_WITH_OTHER_ARCHIVE -> misplace(on, archives.places, Places.Place.OTHER);
       case PURGE -> purge(on);
       case LATE_PAUSES -> delayPauses(on, archives.pauses);
+      case DEMAND_POINT -> demandPoint(on, archives.points);
+      case WIPE_ARCHIVE -> wipe(on, on.site().part(FaultyStore.class));
     };
+  }
+
+  private static boolean wipe(Occasion on, FaultyStore store) {
+    on.say("wipe the archive");
+    store.intact().named("").forEach(store::lose);
+    return true;
+  }
+
+  private static boolean demandPoint(Occasion on, Points points) {
+    Machine machine = on.target();
+    if (!on.site().serving().contains(machine)) {
+      return false;
+    }
+    boolean newBases = on.random().nextBoolean();
+    on.say("demand a point at " + machine + (newBases ? ", with new bases" : ""));
+    NodeProcess at = machine.process();
+    Consumer<Instant> judge = points.demanded(newBases);
+    at.process()
+        .execute(
+            () ->
+                PointRequest.of(at.system(), newBases)
+                    .ifPresent(request -> poll(at, request, judge, 30)));
+    return true;
+  }
+
+  private static void poll(
+      NodeProcess at, PointRequest request, Consumer<Instant> judge, int left) {
+    if (left > 0) {
+      request
+          .poll()
+          .ifPresentOrElse(
+              judge,
+              () ->
+                  at.process()
+                      .delayed(Duration.ofSeconds(1))
+                      .execute(() -> poll(at, request, judge, left - 1)));
+    }
   }
 
   private static boolean switchOn(Occasion on, Places places) {

@@ -42,7 +42,7 @@ public final class Archives {
   private final World world;
   private final Clusters clusters;
   private final FaultyStore store;
-  private final Points points;
+  final Points points;
   private final Restores restores;
   private final Alarms alarms;
 

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim.archive;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.clients.Clients;
@@ -75,6 +77,28 @@ final class Points implements FaultyStore.Observer {
     } catch (IOException | RuntimeException e) {
       world.unexpected(e);
     }
+  }
+
+  /** Returns the judge of a point that is demanded now. It passes a point in another store. */
+  Consumer<Instant> demanded(boolean newBases) {
+    long asked = world.now();
+    Set<String> old = Set.copyOf(store.intact().objects.keySet());
+    return time ->
+        tables.values().stream()
+            .flatMap(List::stream)
+            .filter(point -> point.isPoint() && point.millis() == time.toEpochMilli())
+            .forEach(
+                point -> {
+                  world.count("archive: demanded point");
+                  if (!hasAClockJumped() && uploads.get(point.name()).instant + MILLI < asked) {
+                    fail(point, "answers a demand that came after its instant");
+                  } else if (newBases
+                      && point.lines().values().stream()
+                          .map(StoredTable.Line::base)
+                          .anyMatch(old::contains)) {
+                    fail(point, "answers a demand for new bases with an old base");
+                  }
+                });
   }
 
   private boolean hasJumped(Machine machine) {

@@ -76,7 +76,12 @@ record StoredTable(
       Line line = readLine(in, part(name, 0));
       lines.put(line.member.partition(), line);
     }
-    in.skipNBytes(Integer.BYTES);
+    // The digests and the check follow the lines.
+    int pagesAt =
+        PREAMBLE_BYTES
+            + ByteBuffer.wrap(bytes).getInt(PREAMBLE_BYTES - Integer.BYTES)
+            + Integer.BYTES;
+    in.skipNBytes(pagesAt - (bytes.length - in.available()));
     return new StoredTable(name, predecessor, initialPartitions, lines, skips(in, before, lines));
   }
 

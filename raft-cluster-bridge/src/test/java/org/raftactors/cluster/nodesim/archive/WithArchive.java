@@ -131,6 +131,16 @@ public final class WithArchive {
       }
       add(round, at, LossFault.LOSE_ALL, Duration.ZERO, 0);
     }
+    for (int round = 0; round < schedule.rounds(); round++) {
+      int kind = random.nextInt(12);
+      if (kind < 5) {
+        add(
+            round,
+            kind == 0 ? ArchiveAction.WIPE_ARCHIVE : ArchiveAction.DEMAND_POINT,
+            Duration.ZERO,
+            0);
+      }
+    }
     return new Schedule(
         schedule.seed(), of(schedule.shape(), settings), schedule.rounds(), List.copyOf(steps));
   }
