@@ -6,7 +6,9 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tasks on one set of workers. If a quarter of them hang, another set takes their place, and
@@ -17,6 +19,7 @@ import java.util.function.Supplier;
 final class SteadyPool extends AbstractExecutorService {
 
   private static final long LOOK_EVERY = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long LOOK_AFTER_RESCUE = TimeUnit.MILLISECONDS.toNanos(2);
   private static final int MOST_SETS = 64;
 
   private final Supplier<Workers> make;
@@ -24,31 +27,45 @@ final class SteadyPool extends AbstractExecutorService {
   /** All but the current ones. */
   private final List<Workers> others = new ArrayList<>();
 
+  /** Quick looks take slow calls for hanging calls, so they end when this set is free again. */
+  private @Nullable Workers firstHung;
+
   private volatile Workers current;
   private volatile boolean shutdown;
 
   SteadyPool(ThreadFactory threads, Supplier<Workers> make) {
-    this.make = make;
-    this.current = make.get();
-    threads.newThread(this::watch).start();
+    this(threads, make, LockSupport::parkNanos);
   }
 
-  private void watch() {
+  SteadyPool(ThreadFactory threads, Supplier<Workers> make, LongConsumer wait) {
+    this.make = make;
+    this.current = make.get();
+    threads.newThread(() -> watch(wait)).start();
+  }
+
+  private void watch(LongConsumer wait) {
+    long pause = LOOK_EVERY;
     while (!shutdown) {
-      LockSupport.parkNanos(LOOK_EVERY);
+      wait.accept(pause);
       boolean unused = Thread.interrupted(); // An interrupted thread would never pause.
-      look();
+      // The calls that have waited may hang as well, and take the next set at once.
+      pause =
+          look(pause == LOOK_EVERY) ? LOOK_AFTER_RESCUE : Math.min(pause + pause / 4, LOOK_EVERY);
     }
   }
 
-  private synchronized void look() {
+  /** Tells whether a set was replaced while the set that began this series still hangs. */
+  private synchronized boolean look(boolean unhurried) {
     if (shutdown) {
-      return;
+      return false;
     }
     Workers free = null;
     List<Workers> stuck = new ArrayList<>();
     for (Workers each : others) {
       int hanging = each.countHanging();
+      if (hanging == 0 && each.equals(firstHung)) {
+        firstHung = null;
+      }
       if (hanging == 0) {
         free = each;
       } else if (hanging >= each.getParallelism()) {
@@ -60,6 +77,7 @@ final class SteadyPool extends AbstractExecutorService {
     if (4 * hanging >= now.getParallelism() && (free != null || others.size() < MOST_SETS - 1)) {
       others.remove(free);
       others.add(now);
+      firstHung = unhurried ? now : firstHung;
       current = free != null ? free : make.get();
       if (hanging >= now.getParallelism()) {
         stuck.add(now);
@@ -67,6 +85,7 @@ final class SteadyPool extends AbstractExecutorService {
     }
     // Again with each look: somebody may have been about to add a task.
     stuck.forEach(each -> each.takeWaiting().forEach(current::execute));
+    return firstHung != null && !now.equals(current);
   }
 
   @Override

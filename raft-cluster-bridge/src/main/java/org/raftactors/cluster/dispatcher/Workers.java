@@ -101,7 +101,7 @@ final class Workers extends ForkJoinPool {
     execute((ForkJoinTask<?>) new Turn(task));
   }
 
-  /** Looks at all threads: to be called by one thread, at even intervals. */
+  /** Looks at all threads: to be called by one thread. */
   int countHanging() {
     int hanging = 0;
     for (Seat seat : seats) {

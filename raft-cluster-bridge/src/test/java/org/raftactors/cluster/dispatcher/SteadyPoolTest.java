@@ -1,10 +1,14 @@
 package org.raftactors.cluster.dispatcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -66,5 +70,42 @@ class SteadyPoolTest {
           });
     }
     assertThat(ran.await(20, TimeUnit.SECONDS)).isTrue();
+  }
+
+  /** Adds up the pauses that the watcher asks for, so the speed of the machine does not count. */
+  @Test
+  void manyHangingTasks_getTheirThreadsWithinASecondOfPauses() throws InterruptedException {
+    int tasks = 32;
+    CountDownLatch begun = new CountDownLatch(tasks);
+    AtomicInteger threads = new AtomicInteger();
+    AtomicLong paused = new AtomicLong();
+    CountDownLatch submitted = new CountDownLatch(1);
+    SteadyPool counted =
+        new SteadyPool(
+            Thread::new,
+            () -> {
+              threads.addAndGet(2);
+              return new Workers(ForkJoinPool.defaultForkJoinWorkerThreadFactory, 2, true, 64);
+            },
+            nanos -> {
+              await()
+                  .atMost(Duration.ofMinutes(1))
+                  .pollInterval(Duration.ofMillis(1))
+                  .until(
+                      () ->
+                          submitted.getCount() == 0
+                              && begun.getCount() <= Math.max(0, tasks - threads.get()));
+              paused.addAndGet(begun.getCount() > 0 ? nanos : 0);
+            });
+    try {
+      for (int i = 0; i < tasks; i++) {
+        counted.execute(() -> hang(begun));
+      }
+      submitted.countDown();
+      assertThat(begun.await(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(paused).hasValueLessThan(TimeUnit.SECONDS.toNanos(1));
+    } finally {
+      counted.shutdown();
+    }
   }
 }
