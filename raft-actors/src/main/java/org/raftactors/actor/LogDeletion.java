@@ -29,6 +29,8 @@ final class LogDeletion {
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private long deletedTo;
   private boolean deleting;
+  private long dueTo;
+  private long dueStatesTo;
   private End end = new End(0, 0);
   private End mark = end;
   private boolean wantsSavedState;
@@ -85,13 +87,19 @@ final class LogDeletion {
     if (base >= mark.index) { // The sparse index would keep up to 64 events more.
       firstNeeded = Math.max(firstNeeded, mark.sequenceNumber + 1);
     }
-    long to = Math.min(firstNeeded, savedAt) - 1;
+    dueTo = Math.min(firstNeeded, savedAt) - 1;
+    dueStatesTo = savedAt - 1;
+    deleteWhatIsDue();
+  }
+
+  private void deleteWhatIsDue() {
+    long to = dueTo;
     if (deleting || to <= deletedTo) {
       return;
     }
     deleting = true;
     context.pipeToSelf(
-        delete(to, savedAt - 1), (done, failure) -> new ShellMessage.Deleted(to, failure));
+        delete(to, dueStatesTo), (done, failure) -> new ShellMessage.Deleted(to, failure));
   }
 
   /** A deletion that cannot even begin has failed like any other: the replica does without. */
@@ -116,6 +124,7 @@ final class LogDeletion {
     if (failure == null) {
       deletedTo = deleted.to();
       monitor.node().count(Counter.COMPACTIONS);
+      deleteWhatIsDue(); // On a full disk, no later state may be saved.
     } else {
       monitor.node().count(Counter.COMPACTIONS_FAILED);
       monitor

@@ -304,6 +304,7 @@ final class RunningReplica<C, Q, R> {
       core.avoidLeading(incarnation.blueprint().environment().lookup().isDrained());
       core.tick(now, clock.wallClockMillis());
       readIntake.readClocks(now);
+      snapshots.makeRoom(durable(), now);
       peers.membersAre(core.members());
       AlarmCounters.get(context.getSystem()).ticked(incarnation.blueprint(), core, now);
     } else if (message instanceof WakeUp wakeUp) {
@@ -443,13 +444,13 @@ final class RunningReplica<C, Q, R> {
 
   private void setTimer(long now) {
     // A deadline that moved away is left to a tick for nothing: cheaper than a timer per message.
-    long deadline = core.nextDeadline();
+    long deadline = Math.min(core.nextDeadline(), snapshots.nextDeadline());
     if (deadline < timerAt) {
       timer.cancel();
       timerAt = deadline;
       Duration delay = TimerLimit.cut(Duration.ofNanos(Math.max(0, deadline - now)));
       timer = context.scheduleOnce(delay, context.getSelf(), ShellMessage.Tick.INSTANCE);
-      snapshots.watchRoom(); // as often as it ticks
+      snapshots.watchRoom(now); // as often as it ticks
     } else if (deadline == NEVER) {
       timer.cancel();
       timerAt = NEVER;

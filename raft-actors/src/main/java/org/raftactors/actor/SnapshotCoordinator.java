@@ -26,8 +26,10 @@ import org.raftactors.core.membership.Fence;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
 import org.raftactors.format.Feature;
+import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.snapshot.SnapshotEvent;
 import org.raftactors.snapshot.SnapshotInfo;
+import org.raftactors.snapshot.SnapshotPolicy;
 import org.raftactors.snapshot.SnapshotSender;
 import org.raftactors.snapshot.Snapshots;
 
@@ -51,10 +53,12 @@ final class SnapshotCoordinator {
   private final Peers peers;
   private final LogReaders readers;
   private final SnapshotReports reports;
+  private final ReplicaMonitor monitor;
   private final ActorRef<HostMessage> host;
   private final Map<Long, TakeSnapshot> asked = new LinkedHashMap<>();
   private SnapshotEvent.@Nullable Receiving progress;
   private @Nullable SnapshotInfo newest;
+  private @Nullable Shortage shortage;
   private long lastAsked;
   private long savedGeneration;
   private volatile boolean leading;
@@ -79,6 +83,7 @@ final class SnapshotCoordinator {
     this.peers = peers;
     this.readers = readers;
     this.host = incarnation.host();
+    this.monitor = incarnation.monitor();
     this.reports = new SnapshotReports(blueprint.label(), incarnation.monitor());
   }
 
@@ -101,10 +106,54 @@ final class SnapshotCoordinator {
     return savedGeneration;
   }
 
-  /** Looks at the room for the log, now and then. */
-  void watchRoom() {
-    if (children != null) {
-      children.hasRoom(blueprint.logStore().hasRoom(context.getSystem()));
+  /** Looks at the room for the log now and then. */
+  void watchRoom(long now) {
+    if (snapshots == null) {
+      return;
+    }
+    boolean hasRoom = blueprint.logStore().hasRoom(context.getSystem());
+    children().hasRoom(hasRoom);
+    if (hasRoom) {
+      endShortage();
+    } else if (shortage == null) {
+      shortage = new Shortage(now, this::notVerified);
+    }
+  }
+
+  private void notVerified(Throwable failure) {
+    monitor
+        .failures()
+        .warn("{} keeps its older snapshots on a full disk", blueprint.label(), failure);
+    children().takeAnyway();
+  }
+
+  /** Returns the time of the next {@link #makeRoom}, which a sleeping replica needs, too. */
+  long nextDeadline() {
+    return shortage == null ? Long.MAX_VALUE : shortage.nextLook();
+  }
+
+  /** Gives up what is optional, if the disk is short of room. */
+  void makeRoom(DurableState durable, long now) {
+    watchRoom(now);
+    if (shortage == null || snapshots == null || !shortage.looks(now)) {
+      return;
+    }
+    SavedSnapshot.Retention usual = blueprint.settings().logRetention();
+    long logBytes =
+        durable.writtenBytes()
+            - durable.sequence().bytesBefore(durable.base().position().index() + 1);
+    if (newest != null
+        && newest.position().index() <= core.appliedIndex()
+        && logBytes + newest.sizeBytes() >= SnapshotPolicy.worthFreeing(usual)
+        && shortage.reliesOn(newest, snapshots, blueprint.limits(context.getSystem()), now)) {
+      compact(shortage.retention(usual, now), newest, newest.position().index(), durable, now);
+    }
+  }
+
+  private void endShortage() {
+    if (shortage != null) {
+      shortage.end();
+      shortage = null;
     }
   }
 
@@ -330,6 +379,7 @@ final class SnapshotCoordinator {
     if (snapshot != null) {
       saved(snapshot, outcome.oldestKept(), durable, now);
     } else if (outcome.newest() != null) {
+      newest = outcome.newest();
       readers.noteSnapshot();
     }
   }
@@ -348,6 +398,7 @@ final class SnapshotCoordinator {
 
   /** The replica has stopped, and so have the children. */
   void close() {
+    endShortage();
     asked
         .values()
         .forEach(

@@ -42,15 +42,20 @@ public record SnapshotPolicy(
    * The policy while the disk fills up: the next snapshot is due as soon as it lets some of the log
    * go. One that is larger than what was applied since the last would only take more room.
    *
-   * @param retention the part of the log that stays behind any snapshot
+   * @param retention the part of the log that usually stays behind a snapshot
    * @return the policy
    */
   public SnapshotPolicy shortOfRoom(SavedSnapshot.Retention retention) {
     return new SnapshotPolicy(
         Math.min(afterEntries, retention.tailEntries()),
-        Math.min(afterBytes, retention.tailBytes()),
-        Math.max(growth, 1),
+        Math.min(afterBytes, worthFreeing(retention)),
+        1,
         Long.MAX_VALUE);
+  }
+
+  /** Returns the fewest bytes for which a replica that is short of room does any work. */
+  public static long worthFreeing(SavedSnapshot.Retention retention) {
+    return Math.min(retention.tailBytes(), 128 << 10);
   }
 
   /**

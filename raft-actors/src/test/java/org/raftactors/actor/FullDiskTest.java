@@ -2,11 +2,15 @@ package org.raftactors.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.List;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.raftactors.LogPage;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
+import org.raftactors.ReadLog;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.core.membership.ReplicaId;
@@ -136,6 +140,26 @@ class FullDiskTest {
       TestPartition.await(() -> partition.describe(id).snapshots().baseIndex() > 0);
     }
     assertThat(partition.crashes()).isEmpty();
+    partition.stopAll();
+  }
+
+  @Test
+  @SuppressWarnings("deprecation") // ReadLog is the simplest reader that holds the log.
+  void holdOfALaggingReader_shrinks_whileTheDiskStaysFull() {
+    TestPartition partition =
+        TestPartition.started(kit, 1, "raft-actors.partition.log-kept-for-readers-bytes = 4 MiB");
+    for (int i = 0; i < 70; i++) {
+      partition.commit(i + "x".repeat(50_000));
+    }
+    ReplicaId only = partition.awaitLeader();
+    TestProbe<LogPage> reader = kit.createTestProbe();
+    partition.ref(only).tell(new ReadLog("slow", 1, 100_000, Duration.ofHours(1), reader.ref()));
+    reader.receiveMessage(TestPartition.CEILING);
+
+    partition.full(only, true);
+
+    TestPartition.await(() -> partition.describe(only).snapshots().baseIndex() > 10);
+    assertThat(partition.describe(only).snapshots().baseIndex()).isLessThan(60);
     partition.stopAll();
   }
 }

@@ -466,6 +466,23 @@ class SnapshotTakerTest {
   }
 
   @Test
+  void olderSnapshots_stay_unlessTheNewestIsSound() throws IOException {
+    SnapshotLimits limits = SnapshotLimits.get(kit.system());
+    SnapshotInfo damaged = Fixtures.write(snapshots, 20, Fixtures.state(20, 1_000));
+    try (var files = Files.walk(root)) {
+      RealDamage.flip(files.filter(Files::isRegularFile).findFirst().orElseThrow(), 400);
+    }
+    SnapshotInfo older = Fixtures.write(snapshots, 10, Fixtures.state(10, 1_000));
+
+    assertThat(OlderSnapshots.delete(snapshots, damaged, limits, () -> true)).failsWithin(CEILING);
+    assertThat(snapshots.list().usable()).containsExactly(older);
+
+    SnapshotInfo sound = Fixtures.write(snapshots, 30, Fixtures.state(30, 1_000));
+    assertThat(OlderSnapshots.delete(snapshots, sound, limits, () -> true)).succeedsWithin(CEILING);
+    assertThat(snapshots.list().usable()).containsExactly(sound);
+  }
+
+  @Test
   void view_isWithdrawn_unlessItWasTaken() {
     Endless endless = new Endless();
     new OfferedView(endless).withdraw();

@@ -147,8 +147,9 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
                           : "its leaders take no writes"));
       disk.freeBytes().ifPresent(free -> full.figure("freeBytes", free));
       full.remedy(
-          "Enlarge the disk or delete other files, never those of the node, until min-free-disk is"
-              + " free. No restart is needed.");
+          "The node gives up its older logs and snapshots by itself. If this lasts for minutes,"
+              + " enlarge the disk or delete other files, never those of the node, until an eighth"
+              + " more than min-free-disk is free. No restart is needed.");
     }
     if (!disk.failure().isEmpty() && !disk.full()) { // A full disk closes the store, too.
       warning(Code.DISK_FAILING, "cannot use its store: " + disk.failure())

@@ -123,4 +123,22 @@ class SegmentKeeperTest {
 
     store.check();
   }
+
+  @Test
+  void purge_givesUpAndTheStoreGoesOn_whileCompactionsHaveNoRoom() throws Exception {
+    store.open(Form.AUTO);
+    store.starved = true;
+    workUntilASegmentIsFreed();
+    long usable = store.files.usableBytes;
+    store.files.usableBytes = 0;
+
+    assertThatThrownBy(() -> store.segments().keeper().moveAll())
+        .hasMessageContaining("too little room");
+
+    work();
+    store.files.usableBytes = usable;
+    store.starved = false;
+    store.segments().keeper().moveAll();
+    assertThat(store.killed().open(Form.AUTO)).isEqualTo(store.acknowledged);
+  }
 }

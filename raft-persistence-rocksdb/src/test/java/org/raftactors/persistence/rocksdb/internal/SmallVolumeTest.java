@@ -25,7 +25,9 @@ import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.TestSystems;
 import org.rocksdb.MutableColumnFamilyOptions;
 
-/** The background work of a real store on a small real volume, at an eighth of the usual sizes. */
+/**
+ * The background work of a real store on a small real volume, at an eighth of the default sizes.
+ */
 @Tag("long")
 class SmallVolumeTest {
 
