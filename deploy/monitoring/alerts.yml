@@ -89,8 +89,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            A state machine on {{ $labels.node }} is {{ $labels.condition }} and applies nothing, and /health/ready
-            there names the partition.
+            A state machine on {{ $labels.node }} is {{ $labels.condition }} and applies nothing, and the command
+            explain names the partition.
 
       - alert: RaftStatesDiffer
         expr: raft_state_differences_total > 0

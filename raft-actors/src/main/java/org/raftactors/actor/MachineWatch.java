@@ -1,5 +1,6 @@
 package org.raftactors.actor;
 
+import org.raftactors.monitoring.StuckReplicas;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -105,16 +106,16 @@ final class MachineWatch {
               : words(missing);
       case INSTALLING -> "its state machine takes over a snapshot of another replica";
       case STALLED ->
-          "its state machine has not returned from a call for "
+          StuckReplicas.HANGS
               + blueprint.settings().core().applyStallTimeout() / 1_000_000
               + " ms or more (raft-actors.partition.apply-stall-timeout)";
       case BLOCKED ->
-          blocked == null ? "its state machine is blocked" : words(blocked, blocked.why());
+          blocked == null ? StuckReplicas.BLOCKED : words(blocked, blocked.why());
     };
   }
 
   private static String words(ShellMessage.MachineBlocked message, String why) {
-    return "its state machine is blocked at entry "
+    return StuckReplicas.BLOCKED + " at entry "
         + message.index()
         + ", which this version of the application cannot apply ("
         + why

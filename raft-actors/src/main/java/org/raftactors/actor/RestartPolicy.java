@@ -1,5 +1,6 @@
 package org.raftactors.actor;
 
+import org.raftactors.monitoring.StuckReplicas;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
 import org.raftactors.actor.machine.LogDamaged;
@@ -45,7 +46,7 @@ final class RestartPolicy {
       } else if (cause instanceof StateDiverged) {
         return "its state is not that of the others: " + cause.getMessage();
       } else if (cause instanceof StateMachineFailure) {
-        return "the state machine failed: " + cause.getMessage();
+        return StuckReplicas.THREW + cause.getMessage();
       } else if (cause instanceof LogDamaged) {
         return DAMAGED.formatted(blueprint.spec().persistenceId(), cause.getMessage());
       } else if (cause instanceof DecodeException || blueprint.logStore().isDamage(cause)) {

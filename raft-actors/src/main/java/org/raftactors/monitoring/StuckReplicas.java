@@ -1,5 +1,7 @@
 package org.raftactors.monitoring;
 
+import org.raftactors.PartitionStatus;
+import java.util.stream.Stream;
 import java.time.Duration;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.MachineCondition;
@@ -11,7 +13,16 @@ public final class StuckReplicas {
   /** Begins the detail of a replica whose earlier state machine has not returned from a call. */
   public static final String WAITS_FOR_A_CALL = "waiting for its state machine, which ";
 
-  /** Time for a replica that has started to hear of a leader. */
+  /** Begins the detail of a replica whose state machine has thrown. Other nodes compare it. */
+public static final String THREW = "the state machine failed: ";
+
+/** Begins the detail of a replica whose state machine hangs. Other nodes compare it. */
+public static final String HANGS = "its state machine has not returned from a call for ";
+
+/** Begins the detail of a replica that cannot read a command. Other nodes compare it. */
+public static final String BLOCKED = "its state machine is blocked";
+
+/** Time for a replica that has started to hear of a leader. */
   private static final Duration LEADER_WITHIN = Duration.ofSeconds(10);
 
   private StuckReplicas() {}
@@ -28,4 +39,9 @@ public final class StuckReplicas {
               || sample.leaderlessNanos() > LEADER_WITHIN.toNanos();
     };
   }
+
+/** Tells whether the state machine of a replica of any release has thrown, hangs or is blocked. */
+public static boolean byItsApplication(PartitionStatus status) {
+return Stream.of(THREW, HANGS, BLOCKED, WAITS_FOR_A_CALL).anyMatch(status.detail()::startsWith);
+}
 }

@@ -124,4 +124,7 @@ public final class SnapshotLimits implements Extension {
   SendRate rate() {
     return rate;
   }
+
+/** {@return whether a snapshot waits for its turn to be written} */
+public boolean areWritesQueued() { return writes.areWanted(); }
 }

@@ -1,5 +1,6 @@
 package org.raftactors.cluster;
 
+import org.raftactors.cluster.status.SharedFailures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,7 @@ record LocalReplicas(
     NodeSettings settings,
     NodeState state,
     NodePlacement placement,
-    NodeLifecycle lifecycle,
+    NodeLifecycle lifecycle, SharedFailures sharedFailures,
     AtomicReference<NodePurge> lastPurge) {
 
   /** See {@link RaftNode#takeSnapshot}. */
@@ -83,13 +84,13 @@ record LocalReplicas(
     if (notRunning.isPresent()) {
       return CompletableFuture.completedStage(notRunning.get());
     }
-    return ReplicaStatuses.forHealth(system, state, settings.describeTimeout())
+    return ReplicaStatuses.forHealth(system, state, settings.describeTimeout()).thenApply(all -> ApplicationHealth.counted(all, state.map(), Monitor.get(system))).thenCompose(sharedFailures::without)
         .handle(
             (statuses, failure) -> {
               List<String> problems =
                   failure == null
                       ? Health.problems(
-                          ApplicationHealth.counted(statuses, state.map(), Monitor.get(system)),
+                          statuses,
                           StartProgress.of(system),
                           lifecycle.partitionSettings().snapshots().directory(),
                           Health.withStateStore(

@@ -1,5 +1,6 @@
 package org.raftactors.cluster;
 
+import org.raftactors.cluster.status.SharedFailures;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.InputStream;
@@ -182,8 +183,9 @@ public final class RaftNode implements Extension {
         new NodeRoutes(settings.self(), state, new ReplicaRefs(settings.self(), addresses, state));
     this.lifecycle =
         new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes, polls);
-    this.local =
-        new LocalReplicas(system, settings, state, placement, lifecycle, new AtomicReference<>());
+    var shared = new SharedFailures(system, state, addresses);
+this.local =
+        new LocalReplicas(system, settings, state, placement, lifecycle, shared, new AtomicReference<>());
     ReplicaFinder replicas = new ReplicaFinder(state, routes, lifecycle::changes);
     NodeHost host = new NodeHost(state, routes.forClients(), replicas, settings, config);
     this.clients = new NodeClients(system, settings, host, lifecycle);
@@ -438,7 +440,7 @@ public final class RaftNode implements Extension {
    * <p>A backup does not delay splits or merges, and contains every key exactly once. It waits
    * while a partition is sealed for a merge, and leaves out a named partition that is created
    * meanwhile. It fails if the cluster reaches format level 5 meanwhile, and at once if no replica
-   * of a partition has the disk space for a snapshot.
+   * of a partition has the disk space for a snapshot. It gives up on a replica whose state machine has failed, or whose snapshot makes no progress for six times {@code apply-stall-timeout}, but at least a minute.
    *
    * @param within longest time for writing the snapshot of one partition; one that is refused, for
    *     want of a leader, is asked for again for a minute at most
@@ -504,7 +506,7 @@ public final class RaftNode implements Extension {
    * Tells whether the node can serve: every replica on it knows a leader, and has applied the
    * commit index of the first leader that it heard after its start. Replicas that start when they
    * are needed count once they have caught up, or failed. The map must have been replayed. A
-   * failure of a named application leaves the node ready.
+   * failure of a named application leaves the node ready. So does a partition in which no majority serves because state machines have thrown, hang or cannot read a command.
    *
    * <p>If the cluster has ever changed its partitions, a starting node is not ready until it has
    * rebuilt the cluster map from the log of the system partition. If that partition has no leader,

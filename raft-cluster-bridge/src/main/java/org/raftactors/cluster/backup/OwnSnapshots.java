@@ -46,7 +46,10 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
       "its state machine has not returned from a call for"
           + " raft-actors.partition.apply-stall-timeout";
 
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+  /** Other nodes recognize this reason, too. It is of no use to ask that replica again. */
+static final String STUCK = "its state machine is stuck: ";
+
+
 
   private final ActorSystem<?> system;
   private final Supplier<PartitionSettings> settings;
@@ -74,46 +77,9 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
       return CompletableFuture.failedStage(new IOException("its replica does not run"));
     }
     Replica replica = found.get();
-    CompletableFuture<SnapshotResult> answer = new CompletableFuture<>();
-    sampleOf(partition)
-        .ifPresent(now -> failIfItHangs(partition, now.status().commitIndex(), answer));
-    if (answer.isDone()) {
-      return CompletableFuture.failedStage(new IOException(STALLED)); // Retries must not queue up.
-    }
-    var unused =
-        DirectAsk.<RaftPartition.Command, SnapshotResult>stage(
-                replica.actor(), TakeSnapshot::upToDate, TimerLimit.cut(within), system)
-            .handleAsync(
-                (result, failure) ->
-                    failure == null
-                        ? answer.complete(result)
-                        : answer.completeExceptionally(failure),
-                Runnable::run);
-    return answer.thenApplyAsync(
-        result -> open(system, settings.get(), replica.spec(), result),
-        SnapshotLimits.get(system).blocking());
-  }
-
-  /**
-   * Lets the caller turn to another replica if the state machine stalls before an index. A later
-   * stall may be the making of the view, for which the caller has allowed its time.
-   */
-  private void failIfItHangs(PartitionId partition, long index, CompletableFuture<?> answer) {
-    ReplicaSample sample = sampleOf(partition).orElse(null);
-    if (answer.isDone() || sample == null || sample.status().appliedIndex() >= index) {
-      return;
-    } else if (sample.vitals().machine() == MachineCondition.STALLED) {
-      answer.completeExceptionally(new IOException(STALLED));
-    } else {
-      ProcessEnvironment.of(system)
-          .delayed(LOOK_EVERY)
-          .execute(() -> failIfItHangs(partition, index, answer));
-    }
-  }
-
-  private Optional<ReplicaSample> sampleOf(PartitionId partition) {
-    return Monitor.get(system).replica(partition);
-  }
+return SnapshotWatch.ask(system, settings.get(), partition, () -> DirectAsk.stage(replica.actor(), TakeSnapshot::upToDate, TimerLimit.cut(within), system))
+.thenApplyAsync(result -> open(system, settings.get(), replica.spec(), result), SnapshotLimits.get(system).blocking());
+}
 
   /**
    * Opens a snapshot that was asked for, on a thread that may block. The replica may delete it at

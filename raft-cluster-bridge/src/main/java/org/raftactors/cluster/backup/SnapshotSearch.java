@@ -38,7 +38,10 @@ final class SnapshotSearch {
   /** Time for which a snapshot is asked for again that is refused; writing one may take longer. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /** Copies that may break off in the middle before the search ends. */
+  /** Time after which a call that stalls all replicas counts as hanging. */
+private static final Duration LONGEST_CALL = Duration.ofMinutes(2);
+
+/** Copies that may break off in the middle before the search ends. */
   private static final int MOST_BROKEN_OFF = 5;
 
   /** Attempts at a node without room. The deletion of an older snapshot may still free some. */
@@ -68,7 +71,7 @@ final class SnapshotSearch {
    * Does not begin yet.
    *
    * @param within longest time for writing the snapshot
-   * @param awaitsLongCalls true to allow that time also while all replicas have a stalled call
+   * @param awaitsLongCalls true to wait longer while all replicas have a stalled call
    * @param holders nodes that have a replica now, the best first
    * @param attempt asks one of them
    * @param cancelled true once nobody needs it any more
@@ -102,7 +105,7 @@ final class SnapshotSearch {
       List<NodeId> all = holders.get();
       List<NodeId> present =
           all.stream()
-              .filter(node -> withoutRoom.getOrDefault(node, 0) < MOST_WITHOUT_ROOM)
+              .filter(node -> withoutRoom.getOrDefault(node, 0) < MOST_WITHOUT_ROOM).filter(node -> !problems.getOrDefault(node, "").contains(OwnSnapshots.STUCK))
               .toList();
       if (present.isEmpty() && !all.isEmpty()) {
         return CompletableFuture.failedStage(new IOException(problem()));
@@ -130,8 +133,9 @@ final class SnapshotSearch {
     }
     String reason = Restoration.reason(cause);
     problems.put(node, reason);
-    if (!asksAll && isOver(since, patience) && !isOver(since, within)) {
-      since = process.nanoTime(); // The best node has used up the time of the other nodes.
+    boolean isLate = !asksAll && isOver(since, patience) && !isOver(since, within);
+if (isLate || reason.contains(OwnSnapshots.STUCK)) {
+      since = process.nanoTime(); // This node may have used up the time of the other nodes.
       asksAll = true;
     }
     if (FullDisk.isNamedIn(reason)) {
@@ -154,7 +158,8 @@ final class SnapshotSearch {
     if (waits) {
       since = process.nanoTime(); // A refusal after the stall gets the whole patience.
     }
-    if (cancelled.getAsBoolean() || (waits ? isOver(began, within) : isOver(since, patience))) {
+    boolean hangs = isOver(began, within) || isOver(began, LONGEST_CALL);
+if (cancelled.getAsBoolean() || (waits ? hangs : isOver(since, patience))) {
       return CompletableFuture.failedStage(new IOException(problem(), cause));
     }
     return CompletableFuture.completedFuture(partition)

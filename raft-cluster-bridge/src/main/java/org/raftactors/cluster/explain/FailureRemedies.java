@@ -19,7 +19,9 @@ final class FailureRemedies {
           + " version of the application, its settings or its libraries. The replica is replaced"
           + " after raft-actors.node.repair-after.";
 
-  private static final String RESHAPE =
+  static final String FIND_THE_COMMAND = " To see the command, run 'inspect DIR --partition PARTITION --entries INDEX --payloads' on a" + " stopped node, and decode the Base64. INDEX is the first number of the entry.";
+
+private static final String RESHAPE =
       "Keep its files. Deploy a state machine whose split and merge succeed, and restart the node."
           + EVERYWHERE;
 
@@ -28,8 +30,7 @@ final class FailureRemedies {
           new Remedy(
               "cannot apply entry",
               "Keep its files. Deploy a state machine that can apply the command, and restart the"
-                  + " node."
-                  + EVERYWHERE),
+                  + " node. No data is lost, and the node's log has the stack trace." + EVERYWHERE + FIND_THE_COMMAND),
           new Remedy(
               "has replayed its log",
               "Keep its files. Start the version of the state machine that ran before, and put"

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.explain;
 
+import org.raftactors.monitoring.StuckReplicas;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -315,7 +316,12 @@ final class Group {
     };
   }
 
-  boolean canVote(Member member) {
+  /** Tells whether corrected state machines would bring the majority back, so that nothing is lost. */
+boolean awaitsAFix() {
+return !isMajority(this::canVote) && isMajority(each -> canVote(each) || each.status().filter(StuckReplicas::byItsApplication).isPresent());
+}
+
+boolean canVote(Member member) {
     return obstacleToVoting(member).isEmpty();
   }
 

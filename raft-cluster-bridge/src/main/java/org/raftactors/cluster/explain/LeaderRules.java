@@ -90,7 +90,7 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
         .remedy(
             upgrading
                 ? "Finish the upgrade."
-                : (mayHaveUnseenLeader()
+                : group.awaitsAFix() ? Hindrance.FIX.strip() : (mayHaveUnseenLeader()
                         ? "Ask the other nodes, too: they may have a leader. "
                         : "")
                     + "Bring these voters back, and delete no data. Only if a majority is lost for"

@@ -19,7 +19,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
     PartitionStatus status = facts.status();
     if (status.state() == PartitionStatus.State.FAILED) {
       // The kind of failure stands before its particulars.
-      found(severity(), Code.REPLICA_FAILED, "has stopped for good: " + status.detail())
+      found(severity(), Code.REPLICA_FAILED, "has stopped, and keeps its files: " + status.detail())
           .cause(status.detail().split("[:(]", 2)[0])
           .remedy(FailureRemedies.of(status.detail(), leaderGoesOn()));
     } else if (status.state() == PartitionStatus.State.RESTARTING) {
@@ -158,7 +158,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
       found(severity(), Code.STATE_MACHINE_BLOCKED, unable)
           .remedy(
               "Deploy a version of the application on this node that can apply the entry: a newer"
-                  + " version, or a version that still reads an old form of the command.");
+                  + " version, or a version that still reads an old form of the command." + FailureRemedies.FIND_THE_COMMAND);
     } else if (facts.machineIs(MachineCondition.MISSING)) {
       found(severity(), Code.STATE_MISSING, unable).remedy(wayToTheState());
     } else if (status.detail().startsWith("the storage of its state machine has failed")) {

@@ -1,5 +1,7 @@
 package org.raftactors.cluster.purge;
 
+import java.util.concurrent.CompletionStage;
+import org.raftactors.cluster.backup.SnapshotWatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -153,7 +155,9 @@ public final class NodePurge {
     retry("looking for other copies", PATIENCE, () -> otherCopies(first));
     var stateStore = StateStorePurges.get(system).beginner().get();
     if (stateStore != null) {
-      retry("compacting the state on disk", LONG_WORK, stateStore.get()::get);
+      // A snapshot that hangs never ends its reading.
+boolean hasAll = saved.size() == replicas.size();
+retry("compacting the state on disk", hasAll ? LONG_WORK : PATIENCE, stateStore.get()::get);
     }
     String path = StorageSettings.storePath(system.settings().config());
     var logs = NodeEnvironment.of(system).stores().cleanup(system, path).purge();
@@ -186,7 +190,7 @@ public final class NodePurge {
     if (!obstacle.isEmpty()) {
       return obstacle;
     }
-    SnapshotResult result = ask(replica, LONG_WORK, TakeSnapshot::asItIs);
+    SnapshotResult result = process.join(SnapshotWatch.ask(system, node.settings(), replica.partition(), () -> ask(replica, LONG_WORK, TakeSnapshot::asItIs)));
     if (result instanceof SnapshotResult.NotTaken no) {
       return no.detail();
     }
@@ -207,14 +211,13 @@ public final class NodePurge {
     NodeState.Replica running = state.replicas().get(replica.partition());
     return running == null || !running.id().equals(replica.self())
         ? "its replica does not run on this node"
-        : ask(replica, PATIENCE, (ActorRef<String> to) -> new PurgeLog(saved.get(replica), to));
+        : process.join(ask(replica, PATIENCE, (ActorRef<String> to) -> new PurgeLog(saved.get(replica), to)));
   }
 
-  private <A> A ask(
+  private <A> CompletionStage<A> ask(
       ReplicaSpec replica, Duration within, Function<ActorRef<A>, RaftPartition.Command> message) {
     var actor = state.replica(replica.partition()).orElseThrow();
-    return process.join(
-        DirectAsk.<RaftPartition.Command, A>stage(actor, message::apply, within, system));
+    return DirectAsk.<RaftPartition.Command, A>stage(actor, message::apply, within, system);
   }
 
   /** Names what no replica of the map owns. Most of it goes by itself after a while. */

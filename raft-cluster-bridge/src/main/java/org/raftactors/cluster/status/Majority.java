@@ -1,5 +1,8 @@
 package org.raftactors.cluster.status;
 
+import org.raftactors.monitoring.StuckReplicas;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,6 +26,9 @@ import org.raftactors.core.membership.ReplicaId;
  * serves, is in the leader's term, and has applied what was committed when the survey began. One
  * that has not been needed yet counts unless a leader finds it behind. A voter whose disk stores no
  * writes does not count.
+ *
+ * <p>The remedy for stuck state machines or full disks often needs a restart. So if they alone
+ * leave no such majority, nodes may stop as long as the partition keeps what it can still do.
  *
  * @param statuses of the replicas that have answered
  * @param committed the highest commit index among their first answers
@@ -89,10 +95,46 @@ record Majority(
         .max(Comparator.comparingLong(PartitionStatus::term));
   }
 
-  /** The reason why the partition has no majority without some nodes; empty if it has one. */
-  Optional<String> problem(Set<NodeId> without) {
-    PartitionStatus leader = leader().orElse(null);
-    if (!statuses.isEmpty() && statuses.values().stream().allMatch(PartitionStatus::deferred)) {
+  /** Tells whether a replica is stuck, and the voters that serve are no majority. */
+boolean isCrippled() {
+return statuses.values().stream().anyMatch(Majority::isStuck)
+ && quorums().anyMatch(voters -> 2 * count(voters, each -> Health.problem(each).isEmpty()) <= voters.size());
+}
+
+private static boolean hasFailed(PartitionStatus status) {
+return status.state() == PartitionStatus.State.FAILED && !status.removed();
+}
+
+private static boolean isStuck(PartitionStatus status) {
+return hasFailed(status) || StuckReplicas.byItsApplication(status);
+}
+
+private long count(List<ReplicaId> replicas, Predicate<PartitionStatus> test) {
+return replicas.stream().map(statuses::get).filter(Objects::nonNull).filter(test).count();
+}
+
+/** Returns the sets of voters that each need a majority. A failed replica does not know them. */
+private Stream<List<ReplicaId>> quorums() {
+return statuses.values().stream()
+ .filter(each -> each.term() > 0 && each.commitIndex() >= partition.settledIndex())
+ .filter(each -> !each.voters().isEmpty())
+ .max(Comparator.comparingLong(PartitionStatus::membersIndex))
+ .map(newest -> Stream.concat(Stream.of(newest.voters()), newest.outgoing().stream()))
+ .orElseGet(() -> Stream.of(plannedVoters()));
+}
+
+/** Tells whether only failed replicas would stop, or the partition is down until a restart. */
+private boolean hasNothingToLose(Set<NodeId> without) {
+List<ReplicaId> leaving = partition.replicas().stream().filter(each -> without.contains(each.node())).map(MappedReplica::id).toList();
+return (!leaving.isEmpty() && count(leaving, Majority::hasFailed) == leaving.size())
+ || quorums().anyMatch(voters -> 2 * count(voters, Majority::hasFailed) >= voters.size())
+ || quorums().allMatch(voters -> count(voters, Majority::isStuck) == voters.size());
+}
+
+/** The reason why the partition cannot do without some nodes; empty if it can. */
+Optional<String> problem(Set<NodeId> without) {
+PartitionStatus leader = leader().orElse(null);
+if (!without.isEmpty() && hasNothingToLose(without)) { return Optional.empty(); } else if (!statuses.isEmpty() && statuses.values().stream().allMatch(PartitionStatus::deferred)) {
       return shortage("voters", plannedVoters(), null, without);
     } else if (leader == null) {
       List<NodeId> silent =
@@ -130,23 +172,37 @@ record Majority(
   private Optional<String> shortage(
       String kind, List<ReplicaId> voters, @Nullable PartitionStatus leader, Set<NodeId> without) {
     List<String> missing = new ArrayList<>();
-    List<NodeId> counted = new ArrayList<>();
-    for (ReplicaId voter : voters) {
-      absence(voter, leader, without)
-          .or(() -> lackOfRoom(nodeOf(voter), without))
-          .ifPresentOrElse(missing::add, () -> counted.add(nodeOf(voter)));
-    }
-    int needed = voters.size() / 2 + 1;
-    int left = counted.size();
-    return left >= needed
-        ? lackOfWriter(counted)
+    List<ReplicaId> counted = new ArrayList<>();
+boolean countsStuck = !without.isEmpty() && 2 * count(voters, Majority::isStuck) >= voters.size();
+boolean ignoresRoom = !without.isEmpty() && haveNoRoom(voters);
+for (ReplicaId voter : voters) {
+absence(voter, leader, without, countsStuck)
+ .or(() -> ignoresRoom && isFull(voter) ? Optional.empty() : lackOfRoom(nodeOf(voter), without))
+ .ifPresentOrElse(missing::add, () -> counted.add(voter));
+}
+int needed = voters.size() / 2 + 1;
+int left = counted.size();
+counted.removeIf(voter -> isStuck(Objects.requireNonNull(statuses.get(voter))));
+if (left >= needed && counted.isEmpty()) {
+return Optional.of(partition.id() + " needs a voter whose state machine works: " + String.join(", ", missing));
+}
+return left >= needed ? lackOfWriter(counted.stream().map(this::nodeOf).toList()).filter(any -> !ignoresRoom)
         : Optional.of(
             "%s needs %d of its %d %s and has %d: %s"
                 .formatted(
                     partition.id(), needed, voters.size(), kind, left, String.join(", ", missing)));
   }
 
-  private NodeId nodeOf(ReplicaId voter) {
+  /** Tells whether the disks of the voters keep the partition from taking writes already. */
+private boolean haveNoRoom(List<ReplicaId> voters) {
+if (voters.stream().anyMatch(each -> partition.replica(each) == null)) { return false; }
+List<NodeId> storing = voters.stream().filter(each -> !isFull(each)).map(this::nodeOf).toList();
+return 2 * storing.size() <= voters.size() || lackOfWriter(storing).isPresent();
+}
+
+private boolean isFull(ReplicaId voter) { return disks.get(nodeOf(voter)) == DiskRoom.NONE; }
+
+private NodeId nodeOf(ReplicaId voter) {
     return Objects.requireNonNull(partition.replica(voter)).node();
   }
 
@@ -175,7 +231,7 @@ record Majority(
 
   /** The reason why a voter does not count; empty if it does. */
   private Optional<String> absence(
-      ReplicaId voter, @Nullable PartitionStatus leader, Set<NodeId> without) {
+      ReplicaId voter, @Nullable PartitionStatus leader, Set<NodeId> without, boolean countsStuck) {
     MappedReplica replica = partition.replica(voter);
     if (replica == null) {
       return Optional.of("the node of replica " + voter + " is not known here");
@@ -197,7 +253,9 @@ record Majority(
                   .noneMatch(
                       peer -> peer.replica().equals(voter) && peer.matchIndex() >= committed);
       return lags ? Optional.of(node + " is catching up") : Optional.empty();
-    } else if (status.state() != PartitionStatus.State.RUNNING) {
+    } else if (countsStuck && isStuck(status) && status.term() == leader.term() && status.leader().isPresent() && status.durableIndex() >= committed) {
+return Optional.empty(); // It applies nothing, but it votes and acknowledges.
+} else if (status.state() != PartitionStatus.State.RUNNING) {
       return Optional.of(node + " is " + status.state());
     } else if (!status.detail().isEmpty()) {
       return Optional.of(node + " does not serve (" + status.detail() + ")");

@@ -179,9 +179,12 @@ final class MajoritySurvey {
     if (resting.isPresent()) {
       return CompletableFuture.completedStage(resting.get());
     }
-    return ask(partition, replica -> state.presence().isPresent(replica.node()))
-        .thenCompose(answers -> lookAgain(Majority.of(partition, answers), LOOKS, now()));
-  }
+    return glance(partition, PATIENCE).thenCompose(seen -> lookAgain(seen, LOOKS, now())); }
+
+/** Asks the replicas of one partition once. */
+CompletionStage<Majority> glance(MappedPartition partition, Duration patience) {
+return ask(partition, patience, replica -> state.presence().isPresent(replica.node())).thenApply(answers -> Majority.of(partition, answers));
+}
 
   private long now() {
     return ProcessEnvironment.of(system).nanoTime();
@@ -199,27 +202,27 @@ final class MajoritySurvey {
     }
     return known
         .thenComposeAsync(
-            last -> ask(last.partition(), replica -> last.statuses().containsKey(replica.id())),
+            last -> ask(last.partition(), PATIENCE, replica -> last.statuses().containsKey(replica.id())),
             later)
         .thenCompose(answers -> lookAgain(seen.with(answers), looks - 1, since));
   }
 
   private CompletionStage<List<PartitionStatus>> ask(
-      MappedPartition partition, Predicate<MappedReplica> mayAnswer) {
+      MappedPartition partition, Duration patience, Predicate<MappedReplica> mayAnswer) {
     return all(partition.replicas().stream()
             .filter(mayAnswer)
-            .map(each -> describe(partition, each)))
+            .map(each -> describe(partition, each, patience)))
         .thenApply(answers -> answers.stream().flatMap(Optional::stream).toList());
   }
 
   private CompletionStage<Optional<PartitionStatus>> describe(
-      MappedPartition partition, MappedReplica replica) {
+      MappedPartition partition, MappedReplica replica, Duration patience) {
     MappedNode node = Objects.requireNonNull(map.node(replica.node()));
     return StatusQuestion.tryAsk(
-        addresses.replica(node, partition, replica.id()), PATIENCE, system);
+        addresses.replica(node, partition, replica.id()), patience, system);
   }
 
-  private static <T> CompletionStage<List<T>> all(Stream<CompletionStage<T>> stages) {
+  static <T> CompletionStage<List<T>> all(Stream<CompletionStage<T>> stages) {
     List<CompletableFuture<T>> begun = stages.map(CompletionStage::toCompletableFuture).toList();
     return CompletableFuture.allOf(begun.toArray(CompletableFuture[]::new))
         .thenApply(done -> begun.stream().map(CompletableFuture::join).toList());

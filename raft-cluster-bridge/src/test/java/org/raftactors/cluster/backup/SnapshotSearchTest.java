@@ -53,13 +53,13 @@ class SnapshotSearchTest {
 
   @Test
   void backup_retriesARefusal_afterALongStall() {
-    assertThat(secondsUntilFailure(true, List.of(N1), (node, second) -> second < 200))
-        .isBetween(259L, 261L);
+    assertThat(secondsUntilFailure(true, List.of(N1), (node, second) -> second < 100))
+        .isBetween(159L, 161L);
   }
 
   @Test
-  void backup_waitsUntilItsTimeout_whileAllReplicasAreStalled() {
-    assertThat(secondsUntilFailure(true, List.of(N1, N2), (node, second) -> true)).isEqualTo(600);
+  void backup_endsAfterTwoMinutes_whileAllReplicasAreStalled() {
+    assertThat(secondsUntilFailure(true, List.of(N1, N2), (node, second) -> true)).isEqualTo(120);
   }
 
   @Test

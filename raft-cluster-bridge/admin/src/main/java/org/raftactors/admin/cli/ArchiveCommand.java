@@ -1,5 +1,6 @@
 package org.raftactors.admin.cli;
 
+import org.raftactors.cluster.backup.NodeBackup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
@@ -66,7 +67,7 @@ final class ArchiveCommand {
         } catch (FileSystemException e) {
           throw e; // here, and so the same with any other node
         } catch (IOException e) {
-          failed(e);
+          failed(e); if (NodeBackup.failsEverywhere(e)) { break; }
         }
       }
       output.complain("no backup was added, and none was deleted");

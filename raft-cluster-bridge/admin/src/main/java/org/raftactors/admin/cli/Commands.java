@@ -1,5 +1,6 @@
 package org.raftactors.admin.cli;
 
+import org.raftactors.cluster.backup.NodeBackup;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -101,7 +102,7 @@ final class Commands {
       } catch (FileSystemException e) {
         throw e; // here, and so the same with any other node
       } catch (IOException e) {
-        output.complain(node, e);
+        output.complain(node, e); if (NodeBackup.failsEverywhere(e)) { break; }
       }
     }
     output.complain("no node has given a whole backup; there is no file " + place);

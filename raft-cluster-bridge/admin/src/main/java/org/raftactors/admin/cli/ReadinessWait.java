@@ -82,7 +82,9 @@ final class ReadinessWait {
     String list = String.join(",", without);
     Round last = repeat(list.isEmpty() ? "" : "?without=" + list, ReadinessWait::problems);
     last.report().filter(any -> json).ifPresent(report -> output.say(report.toString()));
-    return conclude(
+    String remaining = last.report().map(report -> report.at("/remaining/0").asText()).orElse("");
+if (!remaining.isEmpty()) { return conclude(last, "stopping %s makes nothing worse, but %s".formatted(list, remaining)); }
+return conclude(
         last,
         "every partition has a leader and a majority that has caught up"
             + (list.isEmpty() ? "" : ", also without " + list));

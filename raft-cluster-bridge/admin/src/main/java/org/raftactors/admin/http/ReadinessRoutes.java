@@ -1,5 +1,7 @@
 package org.raftactors.admin.http;
 
+import java.util.concurrent.CompletionStage;
+import java.util.Objects;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
@@ -77,22 +79,25 @@ final class ReadinessRoutes {
     return AdminRoutes.withoutServerTimeout(
         () ->
             completeWithFuture(
-                node.cluster()
-                    .readiness(without)
-                    .handle(
-                        (found, failure) -> failure == null ? report(found) : refusal(failure))));
-  }
+                survey(without).exceptionally(ReadinessRoutes::refusal))); }
 
-  private static HttpResponse report(ClusterReadiness readiness) {
+/** The permission to stop a node must not pass for health, so it names the problems that remain. */
+private CompletionStage<HttpResponse> survey(Set<NodeId> without) {
+var asked = node.cluster().readiness(without);
+return asked.thenCombine(without.isEmpty() ? asked : node.cluster().readiness(Set.of()), ReadinessRoutes::report);
+}
+
+  private static HttpResponse report(ClusterReadiness readiness, ClusterReadiness withAll) {
     ObjectNode report = Reports.object().put("ready", readiness.ready());
     readiness.problems().forEach(report.putArray("problems")::add);
-    Map<String, Integer> led = new TreeMap<>();
+    if (readiness.ready() && !withAll.ready()) { withAll.problems().forEach(report.putArray("remaining")::add); }
+Map<String, Integer> led = new TreeMap<>();
     readiness.leaders().values().forEach(leader -> led.merge(leader.value(), 1, Integer::sum));
     led.forEach(report.putObject("leaders")::put);
     return answer(readiness.ready(), report);
   }
 
-  private static HttpResponse refusal(Throwable failure) {
+  private static HttpResponse refusal(Throwable wrapped) { Throwable failure = Objects.requireNonNullElse(wrapped.getCause(), wrapped);
     String message = String.valueOf(failure.getMessage());
     return failure instanceof IllegalArgumentException
         ? bad(message)

@@ -1,5 +1,8 @@
 package org.raftactors.cluster.nodesim.machine;
 
+import org.raftactors.Codecs;
+import org.raftactors.Codec;
+import org.raftactors.PartitionId;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -31,7 +34,10 @@ public final class Application {
   /** Only a machine whose settings have this path can get a defect, and is watched. */
   public static final String SETTING = "simulation.defects";
 
-  /** As the Javadoc of StateMachine says, an exception from these calls stops the replica. */
+  /** Only a machine whose settings have this path can get a codec that refuses commands. */
+public static final String CODEC_SETTING = "simulation.older-codec";
+
+/** As the Javadoc of StateMachine says, an exception from these calls stops the replica. */
   private static final Set<String> VITAL_CALLS =
       Set.of("apply", "endBatch", "split", "merge", "restore", "create", "discard");
 
@@ -74,6 +80,8 @@ public final class Application {
   private final Map<String, Long> appliedAt = new HashMap<>();
   private final List<CompletableFuture<Void>> hanging = new ArrayList<>();
   private @Nullable Defect defect;
+private @Nullable PartitionId onlyIn;
+private @Nullable String unreadableKey;
   private long wrongAt = -1;
   private long restoredAt = -1;
 
@@ -89,9 +97,28 @@ public final class Application {
     defect = with;
   }
 
-  /** Takes the defect away, and lets the hanging calls return. */
+  /** Spares the replicas of all other partitions from defects. */
+public void confineTo(PartitionId partition) { onlyIn = partition; }
+
+/** Lets the codec refuse the commands of a key, as an older build refuses a new command. */
+public void cannotRead(String key) { unreadableKey = key; }
+
+Codecs<String, String, String> codecs() {
+Codec<String> text = Ledger.CODECS.command();
+Codec<String> commands = new Codec<>() {
+@Override public byte[] encode(String command) { return text.encode(command); }
+
+@Override public String decode(byte[] bytes, int offset, int length) {
+String command = text.decode(bytes, offset, length);
+if (command.split(" ", 2)[0].equals(unreadableKey)) { throw new Bug("decode"); }
+return command; }
+};
+return machine.settings().containsKey(CODEC_SETTING) ? new Codecs<>(commands, text, text) : Ledger.CODECS;
+}
+
+/** Takes the defect away, and lets the hanging calls return. */
   public void correct() {
-    defect = null;
+    defect = null; unreadableKey = null;
     List<CompletableFuture<Void>> calls = List.copyOf(hanging);
     hanging.clear();
     calls.forEach(call -> call.complete(null));
@@ -206,7 +233,7 @@ public final class Application {
     private void strike(String call, @Nullable ReplicaSpec of) {
       if (defect == null || (defect.onlyNamed() && !named) || !defect.strikes().test(call)) {
         return;
-      } else if (defect.symptom() == Symptom.THROWS) {
+      } else if (onlyIn != null && (of == null || !of.partition().equals(onlyIn))) { return; } else if (defect.symptom() == Symptom.THROWS) {
         Bug bug = new Bug(call);
         machine.world().count("application throws in " + call);
         note(bug.stopsItsReplica() ? of : null, Symptom.THROWS);

@@ -93,7 +93,7 @@ public final class NodeProcess implements Caller {
     this.process = new SimulatedProcess(network.world(), name, machine.clock(), files);
     this.stores = machine.device().newProcess(process);
     this.endpoint = network.listen(process, machine.name(), address);
-    this.application = RaftApplication.of(Ledger.CODECS, ledgers(false));
+    this.application = RaftApplication.of(machine.application().codecs(), ledgers(false));
     this.second =
         NamedApplication.of(
             SecondLedger.NAME,
