@@ -1,6 +1,5 @@
 package org.raftactors.actor;
 
-import org.raftactors.monitoring.StuckReplicas;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -13,6 +12,7 @@ import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.actor.machine.UnansweredRequests;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
+import org.raftactors.monitoring.StuckReplicas;
 import org.raftactors.monitoring.ThrottledLog;
 
 /**
@@ -109,13 +109,13 @@ final class MachineWatch {
           StuckReplicas.HANGS
               + blueprint.settings().core().applyStallTimeout() / 1_000_000
               + " ms or more (raft-actors.partition.apply-stall-timeout)";
-      case BLOCKED ->
-          blocked == null ? StuckReplicas.BLOCKED : words(blocked, blocked.why());
+      case BLOCKED -> blocked == null ? StuckReplicas.BLOCKED : words(blocked, blocked.why());
     };
   }
 
   private static String words(ShellMessage.MachineBlocked message, String why) {
-    return StuckReplicas.BLOCKED + " at entry "
+    return StuckReplicas.BLOCKED
+        + " at entry "
         + message.index()
         + ", which this version of the application cannot apply ("
         + why

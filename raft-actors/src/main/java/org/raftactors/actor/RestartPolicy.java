@@ -1,6 +1,5 @@
 package org.raftactors.actor;
 
-import org.raftactors.monitoring.StuckReplicas;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
 import org.raftactors.actor.machine.LogDamaged;
@@ -9,6 +8,7 @@ import org.raftactors.actor.machine.StateDiverged;
 import org.raftactors.actor.machine.StateMachineFailure;
 import org.raftactors.codec.DecodeException;
 import org.raftactors.core.invariant.InvariantViolation;
+import org.raftactors.monitoring.StuckReplicas;
 
 /** Tells crashes that a fresh start cures from those that it would only repeat, or hide. */
 final class RestartPolicy {

@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.raftactors.PartitionId;
+import org.raftactors.monitoring.LogText;
 
 /**
  * The partitions in a backup of a cluster that has split, merged or created some. Each key belongs
@@ -65,7 +66,7 @@ public record BackupLayout(int initialPartitions, long lastPartition, List<Membe
 
     /** {@return its range or its name, for people} */
     public String describe() {
-      return hasRange() ? "%016x-%016x".formatted(first, last) : "'" + name + "'";
+      return hasRange() ? "%016x-%016x".formatted(first, last) : LogText.key(name);
     }
   }
 }

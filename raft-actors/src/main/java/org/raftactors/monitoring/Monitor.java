@@ -236,10 +236,12 @@ public final class Monitor implements Extension {
     return Optional.ofNullable(replicas.get(partition)).map(ReplicaMonitor::snapshotEffort);
   }
 
-/** {@return the number of parts of snapshots that all replicas have written or read} */
-public long snapshotParts() {
-return replicas.values().stream().mapToLong(each -> each.snapshotEffort().sample().parts()).sum();
-}
+  /** {@return the number of parts of snapshots that all replicas have written or read} */
+  public long snapshotParts() {
+    return replicas.values().stream()
+        .mapToLong(each -> each.snapshotEffort().sample().parts())
+        .sum();
+  }
 
   /**
    * Tells what a replica cannot do, although it serves.

@@ -1,9 +1,9 @@
 package org.raftactors.monitoring;
 
-import org.raftactors.PartitionStatus;
-import java.util.stream.Stream;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.PartitionStatus;
 import org.raftactors.core.MachineCondition;
 
 /** Tells the replicas that will catch up by themselves from those that nobody should wait for. */
@@ -14,15 +14,15 @@ public final class StuckReplicas {
   public static final String WAITS_FOR_A_CALL = "waiting for its state machine, which ";
 
   /** Begins the detail of a replica whose state machine has thrown. Other nodes compare it. */
-public static final String THREW = "the state machine failed: ";
+  public static final String THREW = "the state machine failed: ";
 
-/** Begins the detail of a replica whose state machine hangs. Other nodes compare it. */
-public static final String HANGS = "its state machine has not returned from a call for ";
+  /** Begins the detail of a replica whose state machine hangs. Other nodes compare it. */
+  public static final String HANGS = "its state machine has not returned from a call for ";
 
-/** Begins the detail of a replica that cannot read a command. Other nodes compare it. */
-public static final String BLOCKED = "its state machine is blocked";
+  /** Begins the detail of a replica that cannot read a command. Other nodes compare it. */
+  public static final String BLOCKED = "its state machine is blocked";
 
-/** Time for a replica that has started to hear of a leader. */
+  /** Time for a replica that has started to hear of a leader. */
   private static final Duration LEADER_WITHIN = Duration.ofSeconds(10);
 
   private StuckReplicas() {}
@@ -40,8 +40,10 @@ public static final String BLOCKED = "its state machine is blocked";
     };
   }
 
-/** Tells whether the state machine of a replica of any release has thrown, hangs or is blocked. */
-public static boolean byItsApplication(PartitionStatus status) {
-return Stream.of(THREW, HANGS, BLOCKED, WAITS_FOR_A_CALL).anyMatch(status.detail()::startsWith);
-}
+  /**
+   * Tells whether the state machine of a replica of any release has thrown, hangs or is blocked.
+   */
+  public static boolean byItsApplication(PartitionStatus status) {
+    return Stream.of(THREW, HANGS, BLOCKED, WAITS_FOR_A_CALL).anyMatch(status.detail()::startsWith);
+  }
 }

@@ -125,6 +125,8 @@ public final class SnapshotLimits implements Extension {
     return rate;
   }
 
-/** {@return whether a snapshot waits for its turn to be written} */
-public boolean areWritesQueued() { return writes.areWanted(); }
+  /** {@return whether a snapshot waits for its turn to be written} */
+  public boolean areWritesQueued() {
+    return writes.areWanted();
+  }
 }

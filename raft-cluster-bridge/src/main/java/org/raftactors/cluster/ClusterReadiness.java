@@ -28,7 +28,8 @@ public record ClusterReadiness(List<String> problems, Map<PartitionId, NodeId> l
   }
 
   /**
-   * Tells whether every partition has a leader and a majority that has caught up, or is no worse off without the nodes that are to stop.
+   * Tells whether every partition has a leader and a majority that has caught up, or is no worse
+   * off without the nodes that are to stop.
    *
    * @return true if there are no problems
    */

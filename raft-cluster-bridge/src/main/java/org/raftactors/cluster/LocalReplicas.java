@@ -1,6 +1,5 @@
 package org.raftactors.cluster;
 
-import org.raftactors.cluster.status.SharedFailures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +21,7 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.status.ApplicationHealth;
 import org.raftactors.cluster.status.Health;
 import org.raftactors.cluster.status.ReplicaStatuses;
+import org.raftactors.cluster.status.SharedFailures;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.ScrubReport;
@@ -33,7 +33,8 @@ record LocalReplicas(
     NodeSettings settings,
     NodeState state,
     NodePlacement placement,
-    NodeLifecycle lifecycle, SharedFailures sharedFailures,
+    NodeLifecycle lifecycle,
+    SharedFailures sharedFailures,
     AtomicReference<NodePurge> lastPurge) {
 
   /** See {@link RaftNode#takeSnapshot}. */
@@ -84,7 +85,9 @@ record LocalReplicas(
     if (notRunning.isPresent()) {
       return CompletableFuture.completedStage(notRunning.get());
     }
-    return ReplicaStatuses.forHealth(system, state, settings.describeTimeout()).thenApply(all -> ApplicationHealth.counted(all, state.map(), Monitor.get(system))).thenCompose(sharedFailures::without)
+    return ReplicaStatuses.forHealth(system, state, settings.describeTimeout())
+        .thenApply(all -> ApplicationHealth.counted(all, state.map(), Monitor.get(system)))
+        .thenCompose(sharedFailures::without)
         .handle(
             (statuses, failure) -> {
               List<String> problems =

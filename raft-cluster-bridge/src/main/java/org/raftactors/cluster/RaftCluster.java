@@ -279,7 +279,8 @@ public final class RaftCluster {
    * must have {@code min-free-disk} free, so that it can lead. A partition with only one or two
    * voters cannot do without any of them.
    *
-   * <p>If nodes are named, a partition that has lost this majority to stuck state machines or full disks is a problem only if their stop would make it worse.
+   * <p>If nodes are named, a partition that has lost this majority to stuck state machines or full
+   * disks is a problem only if their stop would make it worse.
    *
    * <p>A deferred replica counts although its data has not been checked yet, unless its leader
    * knows that it lags, or its store may have lost its last write. Each check asks all replicas in

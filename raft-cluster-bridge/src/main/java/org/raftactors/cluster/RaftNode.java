@@ -1,6 +1,5 @@
 package org.raftactors.cluster;
 
-import org.raftactors.cluster.status.SharedFailures;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.InputStream;
@@ -41,6 +40,8 @@ import org.raftactors.cluster.state.ReplicaFinder;
 import org.raftactors.cluster.state.ReplicaRefs;
 import org.raftactors.cluster.status.ClusterReports;
 import org.raftactors.cluster.status.ReplicaStatuses;
+import org.raftactors.cluster.status.SharedFailures;
+import org.raftactors.cluster.storage.DoubtfulSettings;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
@@ -50,7 +51,6 @@ import org.raftactors.monitoring.Monitor;
 import org.raftactors.pekko.Versions;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.settings.SettingNames;
 
 /**
  * This process as a node of a cluster: it holds the replicas that the cluster's map gives to it. An
@@ -174,9 +174,9 @@ public final class RaftNode implements Extension {
     Config bound = HostCluster.withChosenPort(config, system.address().getPort());
     this.settings = ProcessEnvironment.of(system).call(() -> NodeSettings.read(bound));
     PartitionSettings partitionSettings = StorageSettings.partitionSettings(config);
-    SettingNames.warn(config);
     this.addresses = new Addresses(system, settings.roster());
     this.state = new NodeState(settings, ProcessEnvironment.of(system));
+    state.doubtfulSettings().addAll(DoubtfulSettings.warn(config, ProcessEnvironment.of(system)));
     NodePlacement placement = new NodePlacement(settings, state, ProcessEnvironment.of(system));
     ReportPolls polls = new ReportPolls(system, state, addresses, placement);
     NodeRoutes routes =
@@ -184,8 +184,9 @@ public final class RaftNode implements Extension {
     this.lifecycle =
         new NodeLifecycle(system, settings, partitionSettings, addresses, state, routes, polls);
     var shared = new SharedFailures(system, state, addresses);
-this.local =
-        new LocalReplicas(system, settings, state, placement, lifecycle, shared, new AtomicReference<>());
+    this.local =
+        new LocalReplicas(
+            system, settings, state, placement, lifecycle, shared, new AtomicReference<>());
     ReplicaFinder replicas = new ReplicaFinder(state, routes, lifecycle::changes);
     NodeHost host = new NodeHost(state, routes.forClients(), replicas, settings, config);
     this.clients = new NodeClients(system, settings, host, lifecycle);
@@ -440,7 +441,9 @@ this.local =
    * <p>A backup does not delay splits or merges, and contains every key exactly once. It waits
    * while a partition is sealed for a merge, and leaves out a named partition that is created
    * meanwhile. It fails if the cluster reaches format level 5 meanwhile, and at once if no replica
-   * of a partition has the disk space for a snapshot. It gives up on a replica whose state machine has failed, or whose snapshot makes no progress for six times {@code apply-stall-timeout}, but at least a minute.
+   * of a partition has the disk space for a snapshot. It gives up on a replica whose state machine
+   * has failed, or whose snapshot makes no progress for six times {@code apply-stall-timeout}, but
+   * at least a minute.
    *
    * @param within longest time for writing the snapshot of one partition; one that is refused, for
    *     want of a leader, is asked for again for a minute at most
@@ -506,7 +509,8 @@ this.local =
    * Tells whether the node can serve: every replica on it knows a leader, and has applied the
    * commit index of the first leader that it heard after its start. Replicas that start when they
    * are needed count once they have caught up, or failed. The map must have been replayed. A
-   * failure of a named application leaves the node ready. So does a partition in which no majority serves because state machines have thrown, hang or cannot read a command.
+   * failure of a named application leaves the node ready. So does a partition in which no majority
+   * serves because state machines have thrown, hang or cannot read a command.
    *
    * <p>If the cluster has ever changed its partitions, a starting node is not ready until it has
    * rebuilt the cluster map from the log of the system partition. If that partition has no leader,

@@ -26,9 +26,9 @@ import org.raftactors.cluster.remote.RemoteCluster;
 import org.raftactors.cluster.remote.RemoteHost;
 import org.raftactors.cluster.settings.RemoteSettings;
 import org.raftactors.cluster.state.NodeApplications;
+import org.raftactors.cluster.storage.DoubtfulSettings;
 import org.raftactors.pekko.Versions;
 import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.settings.SettingNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -116,7 +116,7 @@ public final class RaftRemote implements Extension {
     this.system = system;
     RemotePreconditions.check(system);
     this.settings = ProcessEnvironment.of(system).call(() -> RemoteSettings.read(config));
-    SettingNames.warn(config);
+    DoubtfulSettings.warn(config, ProcessEnvironment.of(system));
     this.cluster = new RemoteCluster(system, settings);
     this.host = new RemoteHost(cluster, settings.client().deadline(), "");
     if (system.classicSystem().settings().HasCluster()) {

@@ -87,11 +87,13 @@ class DeploymentsTest {
     assertThat(
             Programs.run(
                 fake("kubectl", kubectl), KUBERNETES.resolve("rolling-restart").toString()))
-        .isEqualTo(new Programs.Result(1, "deleted pod/kv-2\ndeleted pod/kv-0\n")); }
+        .isEqualTo(new Programs.Result(1, "deleted pod/kv-2\ndeleted pod/kv-0\n"));
+  }
 
-@Test
-void rollingRestart_returnsToAPod_afterAnotherPodHasTheFix() throws Exception {
-String kubectl = """
+  @Test
+  void rollingRestart_returnsToAPod_afterAnotherPodHasTheFix() throws Exception {
+    String kubectl =
+        """
         case "$*" in
           get*) echo 3 ;;
           *'pod/'*'-0 '*'ready --without'*) touch "$0.fixed" ;;
@@ -100,9 +102,12 @@ String kubectl = """
           wait*-1*Ready*) rm "$0.fixed" ;;
         esac\
         """;
-for (Path folder : List.of(KUBERNETES, Path.of("../deploy/kubernetes"))) {
-assertThat(Programs.run(fake("kubectl", kubectl), folder.resolve("rolling-restart").toString())).isEqualTo(new Programs.Result(0, "0\n2\n1\n"));
-}}
+    for (Path folder : List.of(KUBERNETES, Path.of("../deploy/kubernetes"))) {
+      assertThat(
+              Programs.run(fake("kubectl", kubectl), folder.resolve("rolling-restart").toString()))
+          .isEqualTo(new Programs.Result(0, "0\n2\n1\n"));
+    }
+  }
 
   @Test
   void unit_startsAnInitialNodeOrOneThatJoins() throws Exception {

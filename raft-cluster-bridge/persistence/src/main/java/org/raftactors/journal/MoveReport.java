@@ -3,6 +3,7 @@ package org.raftactors.journal;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.persistence.query.Offset;
+import org.raftactors.monitoring.LogText;
 
 /**
  * What an import or an export has copied and compared, so far or in the end. The <em>source</em> is
@@ -126,7 +127,8 @@ public record MoveReport(
     text.append("\nIn the target: ").append(inTarget).append(checksum(targetChecksum));
     List<Problem> printed = problems.subList(0, Math.min(PRINTED_PROBLEMS, problems.size()));
     for (Problem problem : printed) {
-      text.append("\n%s '%s': %s".formatted(problem.kind(), problem.id(), problem.detail()));
+      text.append(
+          "\n%s %s: %s".formatted(problem.kind(), LogText.key(problem.id()), problem.detail()));
     }
     if (problemCount > printed.size()) {
       text.append("\n%d more ids have a problem.".formatted(problemCount - printed.size()));

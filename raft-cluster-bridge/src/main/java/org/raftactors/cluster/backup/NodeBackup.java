@@ -51,7 +51,7 @@ public final class NodeBackup implements BackupSelection {
   private static final int MOST_IN_VAIN = 100;
 
   private static final String HOPELESS = "most of its state machines do not work; see 'explain': ";
-private static final String OVERTAKEN = "the cluster's format level has risen";
+  private static final String OVERTAKEN = "the cluster's format level has risen";
 
   /**
    * The cluster around the node.
@@ -312,11 +312,14 @@ private static final String OVERTAKEN = "the cluster's format level has risen";
 
   private static CompletionStage<Optional<Taken>> failed(MappedPartition partition, String reason) {
     int stuck = reason.split(OwnSnapshots.STUCK + "|" + OwnSnapshots.STALLED, -1).length - 1;
-String verdict = 2 * stuck > partition.replicas().size() ? HOPELESS : "";
-return CompletableFuture.failedStage(new IOException(partition.id() + ": " + verdict + reason)); }
+    String verdict = 2 * stuck > partition.replicas().size() ? HOPELESS : "";
+    return CompletableFuture.failedStage(new IOException(partition.id() + ": " + verdict + reason));
+  }
 
-/** Tells whether a backup has failed for a reason that every other node would meet as well. */
-public static boolean failsEverywhere(Exception failure) { return String.valueOf(failure.getMessage()).contains(HOPELESS); }
+  /** Tells whether a backup has failed for a reason that every other node would meet as well. */
+  public static boolean failsEverywhere(Exception failure) {
+    return String.valueOf(failure.getMessage()).contains(HOPELESS);
+  }
 
   private CompletionStage<SnapshotStore.Content> search(MappedPartition partition) {
     return snapshots.search(partition.id(), () -> closed, () -> hasChanged(partition));

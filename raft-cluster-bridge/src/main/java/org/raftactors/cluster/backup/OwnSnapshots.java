@@ -17,10 +17,6 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.client.DirectAsk;
-import org.raftactors.core.MachineCondition;
-import org.raftactors.monitoring.Monitor;
-import org.raftactors.monitoring.ReplicaSample;
-import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.Snapshots;
@@ -47,9 +43,7 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
           + " raft-actors.partition.apply-stall-timeout";
 
   /** Other nodes recognize this reason, too. It is of no use to ask that replica again. */
-static final String STUCK = "its state machine is stuck: ";
-
-
+  static final String STUCK = "its state machine is stuck: ";
 
   private final ActorSystem<?> system;
   private final Supplier<PartitionSettings> settings;
@@ -77,9 +71,17 @@ static final String STUCK = "its state machine is stuck: ";
       return CompletableFuture.failedStage(new IOException("its replica does not run"));
     }
     Replica replica = found.get();
-return SnapshotWatch.ask(system, settings.get(), partition, () -> DirectAsk.stage(replica.actor(), TakeSnapshot::upToDate, TimerLimit.cut(within), system))
-.thenApplyAsync(result -> open(system, settings.get(), replica.spec(), result), SnapshotLimits.get(system).blocking());
-}
+    return SnapshotWatch.ask(
+            system,
+            settings.get(),
+            partition,
+            () ->
+                DirectAsk.stage(
+                    replica.actor(), TakeSnapshot::upToDate, TimerLimit.cut(within), system))
+        .thenApplyAsync(
+            result -> open(system, settings.get(), replica.spec(), result),
+            SnapshotLimits.get(system).blocking());
+  }
 
   /**
    * Opens a snapshot that was asked for, on a thread that may block. The replica may delete it at

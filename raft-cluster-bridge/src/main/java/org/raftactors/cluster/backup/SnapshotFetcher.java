@@ -17,8 +17,8 @@ import org.raftactors.snapshot.SnapshotStore;
  * @param settings of the snapshots on this node
  * @param own snapshots of the replicas on this node
  * @param within longest time for writing a snapshot
- * @param awaitsLongCalls true to wait longer while all replicas have a stalled call. The
- *     log archive does not wait, because it has other partitions to serve.
+ * @param awaitsLongCalls true to wait longer while all replicas have a stalled call. The log
+ *     archive does not wait, because it has other partitions to serve.
  */
 public record SnapshotFetcher(
     ActorSystem<?> system,

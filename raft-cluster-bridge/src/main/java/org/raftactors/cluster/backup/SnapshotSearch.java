@@ -39,9 +39,9 @@ final class SnapshotSearch {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   /** Time after which a call that stalls all replicas counts as hanging. */
-private static final Duration LONGEST_CALL = Duration.ofMinutes(2);
+  private static final Duration LONGEST_CALL = Duration.ofMinutes(2);
 
-/** Copies that may break off in the middle before the search ends. */
+  /** Copies that may break off in the middle before the search ends. */
   private static final int MOST_BROKEN_OFF = 5;
 
   /** Attempts at a node without room. The deletion of an older snapshot may still free some. */
@@ -105,7 +105,8 @@ private static final Duration LONGEST_CALL = Duration.ofMinutes(2);
       List<NodeId> all = holders.get();
       List<NodeId> present =
           all.stream()
-              .filter(node -> withoutRoom.getOrDefault(node, 0) < MOST_WITHOUT_ROOM).filter(node -> !problems.getOrDefault(node, "").contains(OwnSnapshots.STUCK))
+              .filter(node -> withoutRoom.getOrDefault(node, 0) < MOST_WITHOUT_ROOM)
+              .filter(node -> !problems.getOrDefault(node, "").contains(OwnSnapshots.STUCK))
               .toList();
       if (present.isEmpty() && !all.isEmpty()) {
         return CompletableFuture.failedStage(new IOException(problem()));
@@ -134,7 +135,7 @@ private static final Duration LONGEST_CALL = Duration.ofMinutes(2);
     String reason = Restoration.reason(cause);
     problems.put(node, reason);
     boolean isLate = !asksAll && isOver(since, patience) && !isOver(since, within);
-if (isLate || reason.contains(OwnSnapshots.STUCK)) {
+    if (isLate || reason.contains(OwnSnapshots.STUCK)) {
       since = process.nanoTime(); // This node may have used up the time of the other nodes.
       asksAll = true;
     }
@@ -159,7 +160,7 @@ if (isLate || reason.contains(OwnSnapshots.STUCK)) {
       since = process.nanoTime(); // A refusal after the stall gets the whole patience.
     }
     boolean hangs = isOver(began, within) || isOver(began, LONGEST_CALL);
-if (cancelled.getAsBoolean() || (waits ? hangs : isOver(since, patience))) {
+    if (cancelled.getAsBoolean() || (waits ? hangs : isOver(since, patience))) {
       return CompletableFuture.failedStage(new IOException(problem(), cause));
     }
     return CompletableFuture.completedFuture(partition)

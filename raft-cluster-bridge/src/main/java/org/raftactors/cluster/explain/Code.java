@@ -141,6 +141,11 @@ enum Code {
    * election timeout or {@code hello-interval}.
    */
   SETTINGS_DIFFER,
+  /**
+   * A setting of the node is probably a slip: a very short retention, a tiny reserve, a missing
+   * unit, an unknown name, or a place for backups that overlaps with another place.
+   */
+  SETTING_DOUBTFUL,
   /** A replica has stopped and does not restart by itself. The finding gives the cause. */
   REPLICA_FAILED,
   /**

@@ -19,9 +19,11 @@ final class FailureRemedies {
           + " version of the application, its settings or its libraries. The replica is replaced"
           + " after raft-actors.node.repair-after.";
 
-  static final String FIND_THE_COMMAND = " To see the command, run 'inspect DIR --partition PARTITION --entries INDEX --payloads' on a" + " stopped node, and decode the Base64. INDEX is the first number of the entry.";
+  static final String FIND_THE_COMMAND =
+      " To see the command, run 'inspect DIR --partition PARTITION --entries INDEX --payloads' on a"
+          + " stopped node, and decode the Base64. INDEX is the first number of the entry.";
 
-private static final String RESHAPE =
+  private static final String RESHAPE =
       "Keep its files. Deploy a state machine whose split and merge succeed, and restart the node."
           + EVERYWHERE;
 
@@ -30,7 +32,9 @@ private static final String RESHAPE =
           new Remedy(
               "cannot apply entry",
               "Keep its files. Deploy a state machine that can apply the command, and restart the"
-                  + " node. No data is lost, and the node's log has the stack trace." + EVERYWHERE + FIND_THE_COMMAND),
+                  + " node. No data is lost, and the node's log has the stack trace."
+                  + EVERYWHERE
+                  + FIND_THE_COMMAND),
           new Remedy(
               "has replayed its log",
               "Keep its files. Start the version of the state machine that ran before, and put"

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.explain;
 
-import org.raftactors.monitoring.StuckReplicas;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import org.raftactors.core.MachineCondition;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Setbacks;
+import org.raftactors.monitoring.StuckReplicas;
 
 /** The replicas of one partition, as the map wants them and as they have answered. */
 final class Group {
@@ -316,12 +316,17 @@ final class Group {
     };
   }
 
-  /** Tells whether corrected state machines would bring the majority back, so that nothing is lost. */
-boolean awaitsAFix() {
-return !isMajority(this::canVote) && isMajority(each -> canVote(each) || each.status().filter(StuckReplicas::byItsApplication).isPresent());
-}
+  /**
+   * Tells whether corrected state machines would bring the majority back, so that nothing is lost.
+   */
+  boolean awaitsAFix() {
+    return !isMajority(this::canVote)
+        && isMajority(
+            each ->
+                canVote(each) || each.status().filter(StuckReplicas::byItsApplication).isPresent());
+  }
 
-boolean canVote(Member member) {
+  boolean canVote(Member member) {
     return obstacleToVoting(member).isEmpty();
   }
 

@@ -17,8 +17,9 @@ import org.raftactors.cluster.system.ReplicaRole;
  * @param waysOut sentences that each begin with a space; may be empty
  */
 record Hindrance(String cause, String waysOut) {
-static final String FIX = " Its state machines have failed, but its log is intact. Follow the finding replica-failed," + " one node at a time, and delete no data.";
-
+  static final String FIX =
+      " Its state machines have failed, but its log is intact. Follow the finding replica-failed,"
+          + " one node at a time, and delete no data.";
 
   /** Finds a plan's partition without a leader. A recovery can lose writes, so it comes last. */
   static Optional<Hindrance> withoutLeader(Group group, String cause) {
@@ -30,7 +31,10 @@ static final String FIX = " Its state machines have failed, but its log is intac
   }
 
   /** Names the way out for a partition whose majority does not come back. */
-  static String afterALoss(Group group) { if (group.awaitsAFix()) { return FIX; }
+  static String afterALoss(Group group) {
+    if (group.awaitsAFix()) {
+      return FIX;
+    }
     return " If a majority is gone for good, "
         + group
             .mapped()

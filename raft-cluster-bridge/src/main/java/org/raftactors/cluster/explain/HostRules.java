@@ -34,6 +34,11 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
       answer.facts().disk().ifPresent(this::disk);
       answer.facts().stateStore().ifPresent(new StateStoreRules(node.id(), findings)::apply);
       tls(answer.facts().tls());
+      for (String doubt :
+          answer.facts().settings().flatMap(SettingFacts::doubts).orElse(List.of())) {
+        warning(Code.SETTING_DOUBTFUL, "has a doubtful setting: " + doubt)
+            .remedy("Unless you mean it, correct the setting and restart the node.");
+      }
       answer.facts().formation().ifPresent(this::formation);
       clock(answer.clockAheadMillis());
     }

@@ -90,11 +90,13 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
         .remedy(
             upgrading
                 ? "Finish the upgrade."
-                : group.awaitsAFix() ? Hindrance.FIX.strip() : (mayHaveUnseenLeader()
-                        ? "Ask the other nodes, too: they may have a leader. "
-                        : "")
-                    + "Bring these voters back, and delete no data. Only if a majority is lost for"
-                    + " good, use the command `recover` or restore a backup.");
+                : group.awaitsAFix()
+                    ? Hindrance.FIX.strip()
+                    : (mayHaveUnseenLeader()
+                            ? "Ask the other nodes, too: they may have a leader. "
+                            : "")
+                        + "Bring these voters back, and delete no data. Only if a majority is lost"
+                        + " for good, use the command `recover` or restore a backup.");
   }
 
   private boolean isOlder(Member member) {

@@ -158,7 +158,8 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
       found(severity(), Code.STATE_MACHINE_BLOCKED, unable)
           .remedy(
               "Deploy a version of the application on this node that can apply the entry: a newer"
-                  + " version, or a version that still reads an old form of the command." + FailureRemedies.FIND_THE_COMMAND);
+                  + " version, or a version that still reads an old form of the command."
+                  + FailureRemedies.FIND_THE_COMMAND);
     } else if (facts.machineIs(MachineCondition.MISSING)) {
       found(severity(), Code.STATE_MISSING, unable).remedy(wayToTheState());
     } else if (status.detail().startsWith("the storage of its state machine has failed")) {

@@ -3,6 +3,7 @@ package org.raftactors.cluster.explain;
 import com.typesafe.config.Config;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -11,8 +12,10 @@ import java.util.TreeMap;
  * @param helloMillis the node's hello interval, which is the precision of the silences that it
  *     reports
  * @param values by the path of the setting, in a form that does not depend on the spelling
+ * @param doubts the warnings about any of its settings; empty from releases before 0.5.0
  */
-public record SettingFacts(long helloMillis, Map<String, String> values) {
+public record SettingFacts(
+    long helloMillis, Map<String, String> values, Optional<List<String>> doubts) {
 
   private static final String ROOT = "raft-actors.";
 
@@ -34,13 +37,14 @@ public record SettingFacts(long helloMillis, Map<String, String> values) {
           "reshaping.automatic.cool-down");
 
   /** Reads the settings of a node, which has checked them already. */
-  public static SettingFacts of(Config config) {
+  public static SettingFacts of(Config config, List<String> doubts) {
     Map<String, String> values = new TreeMap<>();
     TIMES.forEach(key -> values.put(ROOT + key, config.getDuration(ROOT + key).toMillis() + " ms"));
     String entry = ROOT + "partition.max-entry-bytes";
     values.put(entry, config.getBytes(entry) + " bytes");
     String comparison = ROOT + "partition.compare-state-every";
     values.put(comparison, String.valueOf(config.getLong(comparison)));
-    return new SettingFacts(config.getDuration(ROOT + "node.hello-interval").toMillis(), values);
+    return new SettingFacts(
+        config.getDuration(ROOT + "node.hello-interval").toMillis(), values, Optional.of(doubts));
   }
 }

@@ -1,7 +1,5 @@
 package org.raftactors.cluster.purge;
 
-import java.util.concurrent.CompletionStage;
-import org.raftactors.cluster.backup.SnapshotWatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -21,6 +20,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.backup.SnapshotWatch;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.hosting.HostingRules;
@@ -156,8 +156,8 @@ public final class NodePurge {
     var stateStore = StateStorePurges.get(system).beginner().get();
     if (stateStore != null) {
       // A snapshot that hangs never ends its reading.
-boolean hasAll = saved.size() == replicas.size();
-retry("compacting the state on disk", hasAll ? LONG_WORK : PATIENCE, stateStore.get()::get);
+      boolean hasAll = saved.size() == replicas.size();
+      retry("compacting the state on disk", hasAll ? LONG_WORK : PATIENCE, stateStore.get()::get);
     }
     String path = StorageSettings.storePath(system.settings().config());
     var logs = NodeEnvironment.of(system).stores().cleanup(system, path).purge();
@@ -190,7 +190,13 @@ retry("compacting the state on disk", hasAll ? LONG_WORK : PATIENCE, stateStore.
     if (!obstacle.isEmpty()) {
       return obstacle;
     }
-    SnapshotResult result = process.join(SnapshotWatch.ask(system, node.settings(), replica.partition(), () -> ask(replica, LONG_WORK, TakeSnapshot::asItIs)));
+    SnapshotResult result =
+        process.join(
+            SnapshotWatch.ask(
+                system,
+                node.settings(),
+                replica.partition(),
+                () -> ask(replica, LONG_WORK, TakeSnapshot::asItIs)));
     if (result instanceof SnapshotResult.NotTaken no) {
       return no.detail();
     }
@@ -211,7 +217,8 @@ retry("compacting the state on disk", hasAll ? LONG_WORK : PATIENCE, stateStore.
     NodeState.Replica running = state.replicas().get(replica.partition());
     return running == null || !running.id().equals(replica.self())
         ? "its replica does not run on this node"
-        : process.join(ask(replica, PATIENCE, (ActorRef<String> to) -> new PurgeLog(saved.get(replica), to)));
+        : process.join(
+            ask(replica, PATIENCE, (ActorRef<String> to) -> new PurgeLog(saved.get(replica), to)));
   }
 
   private <A> CompletionStage<A> ask(

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -67,6 +68,7 @@ public final class NodeState {
 
   private static final int MOST_NAMED = 32;
 
+  private final List<String> doubtfulSettings = new CopyOnWriteArrayList<>();
   private volatile Known known;
 
   /** The newest map as it was given, without the places that {@link Whereabouts} put into it. */
@@ -502,5 +504,10 @@ public final class NodeState {
     // Map.copyOf probes linearly: two runs of consecutive ids cost thousands of steps per lookup.
     replicas = Collections.unmodifiableMap(new HashMap<>(running));
     partitions = Collections.unmodifiableMap(others);
+  }
+
+  /** The warnings about the settings that the node has logged at its start. */
+  public List<String> doubtfulSettings() {
+    return doubtfulSettings;
   }
 }

@@ -1,8 +1,5 @@
 package org.raftactors.cluster.status;
 
-import org.raftactors.monitoring.StuckReplicas;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,6 +8,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
@@ -20,6 +19,7 @@ import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.StuckReplicas;
 
 /**
  * The majority of one partition, judged by the statuses of its replicas. A voter counts if it
@@ -96,45 +96,55 @@ record Majority(
   }
 
   /** Tells whether a replica is stuck, and the voters that serve are no majority. */
-boolean isCrippled() {
-return statuses.values().stream().anyMatch(Majority::isStuck)
- && quorums().anyMatch(voters -> 2 * count(voters, each -> Health.problem(each).isEmpty()) <= voters.size());
-}
+  boolean isCrippled() {
+    return statuses.values().stream().anyMatch(Majority::isStuck)
+        && quorums()
+            .anyMatch(
+                voters ->
+                    2 * count(voters, each -> Health.problem(each).isEmpty()) <= voters.size());
+  }
 
-private static boolean hasFailed(PartitionStatus status) {
-return status.state() == PartitionStatus.State.FAILED && !status.removed();
-}
+  private static boolean hasFailed(PartitionStatus status) {
+    return status.state() == PartitionStatus.State.FAILED && !status.removed();
+  }
 
-private static boolean isStuck(PartitionStatus status) {
-return hasFailed(status) || StuckReplicas.byItsApplication(status);
-}
+  private static boolean isStuck(PartitionStatus status) {
+    return hasFailed(status) || StuckReplicas.byItsApplication(status);
+  }
 
-private long count(List<ReplicaId> replicas, Predicate<PartitionStatus> test) {
-return replicas.stream().map(statuses::get).filter(Objects::nonNull).filter(test).count();
-}
+  private long count(List<ReplicaId> replicas, Predicate<PartitionStatus> test) {
+    return replicas.stream().map(statuses::get).filter(Objects::nonNull).filter(test).count();
+  }
 
-/** Returns the sets of voters that each need a majority. A failed replica does not know them. */
-private Stream<List<ReplicaId>> quorums() {
-return statuses.values().stream()
- .filter(each -> each.term() > 0 && each.commitIndex() >= partition.settledIndex())
- .filter(each -> !each.voters().isEmpty())
- .max(Comparator.comparingLong(PartitionStatus::membersIndex))
- .map(newest -> Stream.concat(Stream.of(newest.voters()), newest.outgoing().stream()))
- .orElseGet(() -> Stream.of(plannedVoters()));
-}
+  /** Returns the sets of voters that each need a majority. A failed replica does not know them. */
+  private Stream<List<ReplicaId>> quorums() {
+    return statuses.values().stream()
+        .filter(each -> each.term() > 0 && each.commitIndex() >= partition.settledIndex())
+        .filter(each -> !each.voters().isEmpty())
+        .max(Comparator.comparingLong(PartitionStatus::membersIndex))
+        .map(newest -> Stream.concat(Stream.of(newest.voters()), newest.outgoing().stream()))
+        .orElseGet(() -> Stream.of(plannedVoters()));
+  }
 
-/** Tells whether only failed replicas would stop, or the partition is down until a restart. */
-private boolean hasNothingToLose(Set<NodeId> without) {
-List<ReplicaId> leaving = partition.replicas().stream().filter(each -> without.contains(each.node())).map(MappedReplica::id).toList();
-return (!leaving.isEmpty() && count(leaving, Majority::hasFailed) == leaving.size())
- || quorums().anyMatch(voters -> 2 * count(voters, Majority::hasFailed) >= voters.size())
- || quorums().allMatch(voters -> count(voters, Majority::isStuck) == voters.size());
-}
+  /** Tells whether only failed replicas would stop, or the partition is down until a restart. */
+  private boolean hasNothingToLose(Set<NodeId> without) {
+    List<ReplicaId> leaving =
+        partition.replicas().stream()
+            .filter(each -> without.contains(each.node()))
+            .map(MappedReplica::id)
+            .toList();
+    return (!leaving.isEmpty() && count(leaving, Majority::hasFailed) == leaving.size())
+        || quorums().anyMatch(voters -> 2 * count(voters, Majority::hasFailed) >= voters.size())
+        || quorums().allMatch(voters -> count(voters, Majority::isStuck) == voters.size());
+  }
 
-/** The reason why the partition cannot do without some nodes; empty if it can. */
-Optional<String> problem(Set<NodeId> without) {
-PartitionStatus leader = leader().orElse(null);
-if (!without.isEmpty() && hasNothingToLose(without)) { return Optional.empty(); } else if (!statuses.isEmpty() && statuses.values().stream().allMatch(PartitionStatus::deferred)) {
+  /** The reason why the partition cannot do without some nodes; empty if it can. */
+  Optional<String> problem(Set<NodeId> without) {
+    PartitionStatus leader = leader().orElse(null);
+    if (!without.isEmpty() && hasNothingToLose(without)) {
+      return Optional.empty();
+    } else if (!statuses.isEmpty()
+        && statuses.values().stream().allMatch(PartitionStatus::deferred)) {
       return shortage("voters", plannedVoters(), null, without);
     } else if (leader == null) {
       List<NodeId> silent =
@@ -173,20 +183,29 @@ if (!without.isEmpty() && hasNothingToLose(without)) { return Optional.empty(); 
       String kind, List<ReplicaId> voters, @Nullable PartitionStatus leader, Set<NodeId> without) {
     List<String> missing = new ArrayList<>();
     List<ReplicaId> counted = new ArrayList<>();
-boolean countsStuck = !without.isEmpty() && 2 * count(voters, Majority::isStuck) >= voters.size();
-boolean ignoresRoom = !without.isEmpty() && haveNoRoom(voters);
-for (ReplicaId voter : voters) {
-absence(voter, leader, without, countsStuck)
- .or(() -> ignoresRoom && isFull(voter) ? Optional.empty() : lackOfRoom(nodeOf(voter), without))
- .ifPresentOrElse(missing::add, () -> counted.add(voter));
-}
-int needed = voters.size() / 2 + 1;
-int left = counted.size();
-counted.removeIf(voter -> isStuck(Objects.requireNonNull(statuses.get(voter))));
-if (left >= needed && counted.isEmpty()) {
-return Optional.of(partition.id() + " needs a voter whose state machine works: " + String.join(", ", missing));
-}
-return left >= needed ? lackOfWriter(counted.stream().map(this::nodeOf).toList()).filter(any -> !ignoresRoom)
+    boolean countsStuck =
+        !without.isEmpty() && 2 * count(voters, Majority::isStuck) >= voters.size();
+    boolean ignoresRoom = !without.isEmpty() && haveNoRoom(voters);
+    for (ReplicaId voter : voters) {
+      absence(voter, leader, without, countsStuck)
+          .or(
+              () ->
+                  ignoresRoom && isFull(voter)
+                      ? Optional.empty()
+                      : lackOfRoom(nodeOf(voter), without))
+          .ifPresentOrElse(missing::add, () -> counted.add(voter));
+    }
+    int needed = voters.size() / 2 + 1;
+    int left = counted.size();
+    counted.removeIf(voter -> isStuck(Objects.requireNonNull(statuses.get(voter))));
+    if (left >= needed && counted.isEmpty()) {
+      return Optional.of(
+          partition.id()
+              + " needs a voter whose state machine works: "
+              + String.join(", ", missing));
+    }
+    return left >= needed
+        ? lackOfWriter(counted.stream().map(this::nodeOf).toList()).filter(any -> !ignoresRoom)
         : Optional.of(
             "%s needs %d of its %d %s and has %d: %s"
                 .formatted(
@@ -194,15 +213,19 @@ return left >= needed ? lackOfWriter(counted.stream().map(this::nodeOf).toList()
   }
 
   /** Tells whether the disks of the voters keep the partition from taking writes already. */
-private boolean haveNoRoom(List<ReplicaId> voters) {
-if (voters.stream().anyMatch(each -> partition.replica(each) == null)) { return false; }
-List<NodeId> storing = voters.stream().filter(each -> !isFull(each)).map(this::nodeOf).toList();
-return 2 * storing.size() <= voters.size() || lackOfWriter(storing).isPresent();
-}
+  private boolean haveNoRoom(List<ReplicaId> voters) {
+    if (voters.stream().anyMatch(each -> partition.replica(each) == null)) {
+      return false;
+    }
+    List<NodeId> storing = voters.stream().filter(each -> !isFull(each)).map(this::nodeOf).toList();
+    return 2 * storing.size() <= voters.size() || lackOfWriter(storing).isPresent();
+  }
 
-private boolean isFull(ReplicaId voter) { return disks.get(nodeOf(voter)) == DiskRoom.NONE; }
+  private boolean isFull(ReplicaId voter) {
+    return disks.get(nodeOf(voter)) == DiskRoom.NONE;
+  }
 
-private NodeId nodeOf(ReplicaId voter) {
+  private NodeId nodeOf(ReplicaId voter) {
     return Objects.requireNonNull(partition.replica(voter)).node();
   }
 
@@ -253,9 +276,13 @@ private NodeId nodeOf(ReplicaId voter) {
                   .noneMatch(
                       peer -> peer.replica().equals(voter) && peer.matchIndex() >= committed);
       return lags ? Optional.of(node + " is catching up") : Optional.empty();
-    } else if (countsStuck && isStuck(status) && status.term() == leader.term() && status.leader().isPresent() && status.durableIndex() >= committed) {
-return Optional.empty(); // It applies nothing, but it votes and acknowledges.
-} else if (status.state() != PartitionStatus.State.RUNNING) {
+    } else if (countsStuck
+        && isStuck(status)
+        && status.term() == leader.term()
+        && status.leader().isPresent()
+        && status.durableIndex() >= committed) {
+      return Optional.empty(); // It applies nothing, but it votes and acknowledges.
+    } else if (status.state() != PartitionStatus.State.RUNNING) {
       return Optional.of(node + " is " + status.state());
     } else if (!status.detail().isEmpty()) {
       return Optional.of(node + " does not serve (" + status.detail() + ")");

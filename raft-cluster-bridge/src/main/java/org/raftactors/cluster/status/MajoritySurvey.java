@@ -179,12 +179,14 @@ final class MajoritySurvey {
     if (resting.isPresent()) {
       return CompletableFuture.completedStage(resting.get());
     }
-    return glance(partition, PATIENCE).thenCompose(seen -> lookAgain(seen, LOOKS, now())); }
+    return glance(partition, PATIENCE).thenCompose(seen -> lookAgain(seen, LOOKS, now()));
+  }
 
-/** Asks the replicas of one partition once. */
-CompletionStage<Majority> glance(MappedPartition partition, Duration patience) {
-return ask(partition, patience, replica -> state.presence().isPresent(replica.node())).thenApply(answers -> Majority.of(partition, answers));
-}
+  /** Asks the replicas of one partition once. */
+  CompletionStage<Majority> glance(MappedPartition partition, Duration patience) {
+    return ask(partition, patience, replica -> state.presence().isPresent(replica.node()))
+        .thenApply(answers -> Majority.of(partition, answers));
+  }
 
   private long now() {
     return ProcessEnvironment.of(system).nanoTime();
@@ -202,7 +204,11 @@ return ask(partition, patience, replica -> state.presence().isPresent(replica.no
     }
     return known
         .thenComposeAsync(
-            last -> ask(last.partition(), PATIENCE, replica -> last.statuses().containsKey(replica.id())),
+            last ->
+                ask(
+                    last.partition(),
+                    PATIENCE,
+                    replica -> last.statuses().containsKey(replica.id())),
             later)
         .thenCompose(answers -> lookAgain(seen.with(answers), looks - 1, since));
   }

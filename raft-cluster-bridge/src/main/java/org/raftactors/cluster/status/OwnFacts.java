@@ -110,7 +110,8 @@ record OwnFacts(
                             each ->
                                 new NodeFacts.StateStore(
                                     each.directory(), each.condition().name(), each.problem())),
-                    Optional.of(SettingFacts.of(system.settings().config())),
+                    Optional.of(
+                        SettingFacts.of(system.settings().config(), state.doubtfulSettings())),
                     Optional.of(messages()),
                     ArchiveWatch.get(system).facts(),
                     Monitor.get(system).backupFailure()));

@@ -1,24 +1,19 @@
 package org.raftactors.cluster.status;
 
-import java.util.stream.IntStream;
-import java.util.Set;
-import org.raftactors.monitoring.StuckReplicas;
-import org.raftactors.cluster.system.ClusterMap;
-import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.cluster.state.NodeState;
-import org.raftactors.cluster.state.Addresses;
-import org.raftactors.cluster.client.StatusQuestion;
-import org.raftactors.PartitionStatus;
-import org.apache.pekko.actor.typed.ActorSystem;
-import java.util.stream.Stream;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
-import java.util.Optional;
-import java.util.Objects;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.state.Addresses;
+import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.monitoring.StuckReplicas;
 
 /**
  * Keeps a partition that its state machines have crippled from making its nodes unready, which
@@ -26,29 +21,43 @@ import java.time.Duration;
  * still makes its node unready, so that a bad deployment ends at its first node.
  */
 public record SharedFailures(ActorSystem<?> system, NodeState state, Addresses addresses) {
-private static final Duration PATIENCE = Duration.ofSeconds(1);
-private static final int BATCH = 128;
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final int BATCH = 128;
 
-/** Matches the failures of an application that cannot start, whatever its commands are. */
-private static final Pattern MISTAKEN_SETUP = Pattern.compile("make (its|a new) state machine|cannot change its kind");
+  /** Matches the failures of an application that cannot start, whatever its commands are. */
+  private static final Pattern MISTAKEN_SETUP =
+      Pattern.compile("make (its|a new) state machine|cannot change its kind");
 
-/** Leaves out such replicas. It asks other nodes only until a replica is found that counts. */
-public CompletionStage<List<PartitionStatus>> without(List<PartitionStatus> own) {
-List<PartitionStatus> batch = own.stream().filter(SharedFailures::maySuffer).limit(BATCH).toList();
-return MajoritySurvey.all(batch.stream().map(this::isShared)).thenCompose(shared -> {
- List<PartitionStatus> rest = new ArrayList<>(own);
- IntStream.range(0, batch.size()).filter(shared::get).mapToObj(batch::get).forEach(rest::remove);
- return own.size() - rest.size() == BATCH ? without(rest) : CompletableFuture.completedStage(rest);
-});
-}
+  /** Leaves out such replicas. It asks other nodes only until a replica is found that counts. */
+  public CompletionStage<List<PartitionStatus>> without(List<PartitionStatus> own) {
+    List<PartitionStatus> batch =
+        own.stream().filter(SharedFailures::maySuffer).limit(BATCH).toList();
+    return MajoritySurvey.all(batch.stream().map(this::isShared))
+        .thenCompose(
+            shared -> {
+              List<PartitionStatus> rest = new ArrayList<>(own);
+              IntStream.range(0, batch.size())
+                  .filter(shared::get)
+                  .mapToObj(batch::get)
+                  .forEach(rest::remove);
+              return own.size() - rest.size() == BATCH
+                  ? without(rest)
+                  : CompletableFuture.completedStage(rest);
+            });
+  }
 
-private static boolean maySuffer(PartitionStatus own) {
-return StuckReplicas.byItsApplication(own) ? !MISTAKEN_SETUP.matcher(own.detail()).find() : own.detail().isEmpty() && own.leader().isEmpty();
-}
+  private static boolean maySuffer(PartitionStatus own) {
+    return StuckReplicas.byItsApplication(own)
+        ? !MISTAKEN_SETUP.matcher(own.detail()).find()
+        : own.detail().isEmpty() && own.leader().isEmpty();
+  }
 
-private CompletionStage<Boolean> isShared(PartitionStatus own) {
-MappedPartition partition = state.map().partitions().get(own.partition());
-return partition == null ? CompletableFuture.completedStage(false)
- : new MajoritySurvey(system, state, addresses, Set.of()).glance(partition, PATIENCE).thenApplyAsync(Majority::isCrippled, system.executionContext());
-}
+  private CompletionStage<Boolean> isShared(PartitionStatus own) {
+    MappedPartition partition = state.map().partitions().get(own.partition());
+    return partition == null
+        ? CompletableFuture.completedStage(false)
+        : new MajoritySurvey(system, state, addresses, Set.of())
+            .glance(partition, PATIENCE)
+            .thenApplyAsync(Majority::isCrippled, system.executionContext());
+  }
 }

@@ -237,33 +237,37 @@ class MajorityTest {
     assertThat(two.problem(without("n3")).orElseThrow()).contains("n2 has not told");
   }
 
-@Test
-void failedReplica_mayStop_evenIfAnotherVoterIsSilent() {
-second.state = State.FAILED;
-assertThat(answering(second, third).problem(without("n2"))).isEmpty();
-assertThat(answering(second, third).problem(without("n3"))).isPresent();
-assertThat(answering(second, third).problem(without())).isPresent();
-}
+  @Test
+  void failedReplica_mayStop_whileAnotherVoterIsSilent() {
+    second.state = State.FAILED;
+    assertThat(answering(second, third).problem(without("n2"))).isEmpty();
+    assertThat(answering(second, third).problem(without("n3"))).isPresent();
+    assertThat(answering(second, third).problem(without())).isPresent();
+  }
 
-@Test
-void blockedVoter_countsForAStop_onlyIfMostAreStuckAndItStoresTheLog() {
-second.detail = "its state machine is blocked at entry 9";
-assertThat(answering(leader, second, third).problem(without("n3"))).isPresent();
-third.detail = second.detail;
-Majority all = answering(leader, second, third);
-assertThat(all.problem(without("n3"))).isEmpty();
-assertThat(all.problem(without("n2", "n3"))).isPresent();
-assertThat(all.problem(without("n1")).orElseThrow()).contains("whose state machine works");
-second.applied = 99;
-assertThat(answering(leader, second, third).problem(without("n3"))).isPresent();
-}
+  @Test
+  void blockedVoter_countsForAStop_ifMostAreStuckAndItStoresTheLog() {
+    second.detail = "its state machine is blocked at entry 9";
+    assertThat(answering(leader, second, third).problem(without("n3"))).isPresent();
+    third.detail = second.detail;
+    Majority all = answering(leader, second, third);
+    assertThat(all.problem(without("n3"))).isEmpty();
+    assertThat(all.problem(without("n2", "n3"))).isPresent();
+    assertThat(all.problem(without("n1")).orElseThrow()).contains("whose state machine works");
+    second.applied = 99;
+    assertThat(answering(leader, second, third).problem(without("n3"))).isPresent();
+  }
 
-@Test
-void oneVoter_mayStop_whenNoDiskHasRoom() {
-for (DiskRoom room : List.of(DiskRoom.LOW, DiskRoom.NONE)) {
-Majority all = answering(leader, second, third).withDisks(Map.of(new NodeId("n1"), room, new NodeId("n2"), room, new NodeId("n3"), room));
-assertThat(all.problem(without())).isPresent();
-assertThat(all.problem(without("n1"))).isEmpty();
-assertThat(all.problem(without("n1", "n2"))).isPresent();
-}}
+  @Test
+  void oneVoter_mayStop_whenNoDiskHasRoom() {
+    for (DiskRoom room : List.of(DiskRoom.LOW, DiskRoom.NONE)) {
+      Majority all =
+          answering(leader, second, third)
+              .withDisks(
+                  Map.of(new NodeId("n1"), room, new NodeId("n2"), room, new NodeId("n3"), room));
+      assertThat(all.problem(without())).isPresent();
+      assertThat(all.problem(without("n1"))).isEmpty();
+      assertThat(all.problem(without("n1", "n2"))).isPresent();
+    }
+  }
 }

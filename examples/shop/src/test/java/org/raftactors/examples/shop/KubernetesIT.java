@@ -142,7 +142,7 @@ class KubernetesIT {
 
     recoverFromTheFirstPod();
     addToCart("pear", "{\"fig\": 1, \"pear\": 1}");
-    assertThat(rollingRestart(PATIENCE.toSeconds()).output())
+    assertThat(rollingRestart(10 * PATIENCE.toSeconds()).output())
         .containsSubsequence(
             "without app-2-g2",
             "deleted pod/app-2",

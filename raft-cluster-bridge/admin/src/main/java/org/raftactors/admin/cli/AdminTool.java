@@ -189,7 +189,7 @@ public final class AdminTool {
                 .replace("{nodes}", nodes.isBlank() ? "none" : nodes));
         return DONE;
       }
-      return run(command, rest) ? DONE : FAILED;
+      return run(command, rest, output) ? DONE : FAILED;
     } catch (BadArgumentException e) {
       output.complain(
           e.getMessage() + " (see '" + command.getCommandSpec().qualifiedName() + " --help')");
@@ -202,7 +202,7 @@ public final class AdminTool {
     }
   }
 
-  private static boolean run(CommandLine command, List<String> arguments)
+  private static boolean run(CommandLine command, List<String> arguments, TextOutput output)
       throws IOException, InterruptedException {
     CommandSpec spec = command.getCommandSpec();
     String first = arguments.isEmpty() ? "" : arguments.get(0);
@@ -210,13 +210,11 @@ public final class AdminTool {
       throw new BadArgumentException("'" + first + "' is not a command of " + spec.qualifiedName());
     }
     try {
-      new CommandLine.RunLast()
-          .execute(
-              CommandLines.parse(
-                  command,
-                  spec.name().equals("verify")
-                      ? VerifyCommand.withFileAsPath(arguments)
-                      : arguments));
+      var parsed =
+          CommandLines.parse(
+              command,
+              spec.name().equals("verify") ? VerifyCommand.withFileAsPath(arguments) : arguments);
+      new CommandLine.RunLast().execute(DoubtfulArguments.check(parsed, output));
       return command.<Boolean>getExecutionResult();
     } catch (CommandLine.ExecutionException e) {
       if (e.getCause() instanceof IOException failure) {

@@ -1,6 +1,5 @@
 package org.raftactors.admin.cli;
 
-import org.raftactors.cluster.backup.NodeBackup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.FileSystemException;
@@ -13,6 +12,8 @@ import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupRefusedException;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.PeriodicBackups;
+import org.raftactors.cluster.backup.NodeBackup;
+import org.raftactors.cluster.storage.DoubtfulSettings;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,6 +34,11 @@ final class ArchiveCommand {
     if (keep < 1 || keep > Integer.MAX_VALUE) {
       throw new BadArgumentException(
           "--keep is '" + keep + "', but must be from 1 to " + Integer.MAX_VALUE);
+    }
+    if (every.isPresent() && DoubtfulSettings.keepsUnderAnHour(keep, every.get())) {
+      target
+          .output()
+          .complain("--keep and --every delete each backup within an hour; m means minutes");
     }
     BackupArchive archive = new BackupArchive(store, (int) keep, work.path());
     Attempts attempts = new Attempts(target.nodes(), target.output());
@@ -67,7 +73,10 @@ final class ArchiveCommand {
         } catch (FileSystemException e) {
           throw e; // here, and so the same with any other node
         } catch (IOException e) {
-          failed(e); if (NodeBackup.failsEverywhere(e)) { break; }
+          failed(e);
+          if (NodeBackup.failsEverywhere(e)) {
+            break;
+          }
         }
       }
       output.complain("no backup was added, and none was deleted");

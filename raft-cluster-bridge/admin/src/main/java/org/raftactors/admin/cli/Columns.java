@@ -2,6 +2,7 @@ package org.raftactors.admin.cli;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import org.raftactors.monitoring.LogText;
 
 /** Lays out tables for the terminal. */
 final class Columns {
@@ -26,5 +27,10 @@ final class Columns {
               return line.toString().stripTrailing();
             })
         .toList();
+  }
+
+  /** Returns the cell for a key or a name, which has quotation marks only if it needs them. */
+  static String key(String key) {
+    return key.matches("[!-~\\xc0-\\xff&&[^'\\\\]]+") ? key : LogText.key(key);
   }
 }

@@ -1,6 +1,5 @@
 package org.raftactors.admin.cli;
 
-import org.raftactors.cluster.backup.NodeBackup;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -10,6 +9,7 @@ import java.util.List;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.cluster.Restore;
+import org.raftactors.cluster.backup.NodeBackup;
 import org.raftactors.cluster.storage.RestoreMark;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -102,7 +102,10 @@ final class Commands {
       } catch (FileSystemException e) {
         throw e; // here, and so the same with any other node
       } catch (IOException e) {
-        output.complain(node, e); if (NodeBackup.failsEverywhere(e)) { break; }
+        output.complain(node, e);
+        if (NodeBackup.failsEverywhere(e)) {
+          break;
+        }
       }
     }
     output.complain("no node has given a whole backup; there is no file " + place);

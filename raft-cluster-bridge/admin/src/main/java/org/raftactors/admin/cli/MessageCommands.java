@@ -1,10 +1,14 @@
 package org.raftactors.admin.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.raftactors.PartitionId;
+import org.raftactors.monitoring.LogText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,7 +33,14 @@ final class MessageCommands {
     List<List<String>> rows = new ArrayList<>();
     rows.add(COLUMNS.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
     for (JsonNode pair : answer.path("pairs")) {
-      rows.add(COLUMNS.stream().map(name -> pair.path(name).asText("-")).toList());
+      rows.add(
+          COLUMNS.stream()
+              .map(
+                  name ->
+                      name.matches("from|to")
+                          ? Columns.key(pair.path(name).asText())
+                          : LogText.escape(pair.path(name).asText("-")))
+              .toList());
     }
     return rows.size() == 1 ? List.of("No pair is stalled.") : Columns.aligned(rows, 4, 7);
   }
@@ -79,7 +90,7 @@ final class MessageCommands {
 
   private static String pair(PartitionId partition, String from, String to) {
     return "?partition=%d&from=%s&to=%s"
-        .formatted(partition.value(), Conversation.encode(from), Conversation.encode(to));
+        .formatted(partition.value(), URLEncoder.encode(from, UTF_8), URLEncoder.encode(to, UTF_8));
   }
 
   private static boolean post(Target.Json target, String path, String done)

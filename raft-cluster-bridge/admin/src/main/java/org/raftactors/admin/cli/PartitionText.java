@@ -46,7 +46,7 @@ final class PartitionText {
     String last = partition.path("last").asText();
     return List.of(
         "p" + partition.path("id").asText(),
-        partition.path("name").asText(first + ".." + last),
+        Columns.key(partition.path("name").asText(first + ".." + last)),
         first.isEmpty() ? "-" : share(first, last),
         partition.has("bytes") ? size(partition.path("bytes").asLong()) : "?",
         partition.path("requestsPerSecond").asText("?"),

@@ -83,8 +83,10 @@ final class ReadinessWait {
     Round last = repeat(list.isEmpty() ? "" : "?without=" + list, ReadinessWait::problems);
     last.report().filter(any -> json).ifPresent(report -> output.say(report.toString()));
     String remaining = last.report().map(report -> report.at("/remaining/0").asText()).orElse("");
-if (!remaining.isEmpty()) { return conclude(last, "stopping %s makes nothing worse, but %s".formatted(list, remaining)); }
-return conclude(
+    if (!remaining.isEmpty()) {
+      return conclude(last, "nothing gets worse without %s, but %s".formatted(list, remaining));
+    }
+    return conclude(
         last,
         "every partition has a leader and a majority that has caught up"
             + (list.isEmpty() ? "" : ", also without " + list));

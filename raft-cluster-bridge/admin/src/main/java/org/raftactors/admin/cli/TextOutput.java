@@ -1,5 +1,7 @@
 package org.raftactors.admin.cli;
 
+import static java.util.stream.Collectors.joining;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -33,8 +35,15 @@ final class TextOutput {
     this.err = err;
   }
 
+  /** Without UTF-8, Java would print different characters alike. The escapes are valid in JSON. */
   void say(String line) {
-    out.println(line);
+    boolean isLossy = out == System.out && !"UTF-8".equals(System.getProperty("native.encoding"));
+    out.println(
+        isLossy
+            ? line.chars()
+                .mapToObj(c -> (c > '~' ? "\\u%04x" : "%c").formatted(c))
+                .collect(joining())
+            : line);
   }
 
   /** Tells whether results still arrive: the reader of a pipe may have ended. */

@@ -95,13 +95,14 @@ public final class CommandLines {
       } else if (option != null && !left.hasNext()) {
         throw new BadArgumentException(option.longestName() + " needs a value");
       } else if (option != null) {
-        words.add(option.longestName() + "=" + withoutLineEnd(left.next()));
+        words.add(option.longestName() + "=" + asMeant(option, left.next()));
       } else if (word.stripTrailing().equals("--") && left.hasNext()) {
         operands.add(left.next());
       } else if (!word.startsWith("-") && !spec.positionalParameters().isEmpty()) {
-        operands.add(word);
+        boolean isNode = spec.positionalParameters().get(0).paramLabel().equals("NODE");
+        operands.add(isNode ? word.strip() : word);
       } else if (takesValue(spec.optionsMap().get(word.split("=", 2)[0]))) {
-        words.add(withoutLineEnd(word));
+        words.add(asMeant(spec.findOption(word.split("=", 2)[0]), word));
       } else {
         throw new BadArgumentException("'" + word + "' is not an argument of " + name(spec));
       }
@@ -138,6 +139,11 @@ public final class CommandLines {
     return value.endsWith("\r") && !new File(value).exists()
         ? value.substring(0, value.length() - 1)
         : value;
+  }
+
+  /** Every character of a key counts, because the key without it may exist, too. */
+  private static String asMeant(OptionSpec option, String value) {
+    return option.paramLabel().equals("KEY") ? value : withoutLineEnd(value);
   }
 
   private static boolean takesValue(@Nullable OptionSpec option) {

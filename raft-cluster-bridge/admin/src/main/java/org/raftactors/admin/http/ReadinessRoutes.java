@@ -1,7 +1,5 @@
 package org.raftactors.admin.http;
 
-import java.util.concurrent.CompletionStage;
-import java.util.Objects;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
@@ -15,9 +13,11 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -77,27 +77,32 @@ final class ReadinessRoutes {
       return complete(bad("parameter without: " + e.getMessage()));
     }
     return AdminRoutes.withoutServerTimeout(
-        () ->
-            completeWithFuture(
-                survey(without).exceptionally(ReadinessRoutes::refusal))); }
+        () -> completeWithFuture(survey(without).exceptionally(ReadinessRoutes::refusal)));
+  }
 
-/** The permission to stop a node must not pass for health, so it names the problems that remain. */
-private CompletionStage<HttpResponse> survey(Set<NodeId> without) {
-var asked = node.cluster().readiness(without);
-return asked.thenCombine(without.isEmpty() ? asked : node.cluster().readiness(Set.of()), ReadinessRoutes::report);
-}
+  /**
+   * The permission to stop a node must not pass for health, so it names the problems that remain.
+   */
+  private CompletionStage<HttpResponse> survey(Set<NodeId> without) {
+    var asked = node.cluster().readiness(without);
+    return asked.thenCombine(
+        without.isEmpty() ? asked : node.cluster().readiness(Set.of()), ReadinessRoutes::report);
+  }
 
   private static HttpResponse report(ClusterReadiness readiness, ClusterReadiness withAll) {
     ObjectNode report = Reports.object().put("ready", readiness.ready());
     readiness.problems().forEach(report.putArray("problems")::add);
-    if (readiness.ready() && !withAll.ready()) { withAll.problems().forEach(report.putArray("remaining")::add); }
-Map<String, Integer> led = new TreeMap<>();
+    if (readiness.ready() && !withAll.ready()) {
+      withAll.problems().forEach(report.putArray("remaining")::add);
+    }
+    Map<String, Integer> led = new TreeMap<>();
     readiness.leaders().values().forEach(leader -> led.merge(leader.value(), 1, Integer::sum));
     led.forEach(report.putObject("leaders")::put);
     return answer(readiness.ready(), report);
   }
 
-  private static HttpResponse refusal(Throwable wrapped) { Throwable failure = Objects.requireNonNullElse(wrapped.getCause(), wrapped);
+  private static HttpResponse refusal(Throwable wrapped) {
+    Throwable failure = Objects.requireNonNullElse(wrapped.getCause(), wrapped);
     String message = String.valueOf(failure.getMessage());
     return failure instanceof IllegalArgumentException
         ? bad(message)

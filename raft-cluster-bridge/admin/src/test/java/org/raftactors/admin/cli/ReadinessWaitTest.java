@@ -83,9 +83,10 @@ class ReadinessWaitTest {
     assertThat(run("ready --without ")).endsWith("2");
   }
 
-@Test
-void ready_claimsNoHealth_whenAStopOnlyMakesNothingWorse() throws Exception {
-String answer = "200 {'problems':[],'remaining':['p1 has no leader'],'leaders':{}}";
-assertThat(run("ready --without n2", answer)).containsExactly("stopping n2 makes nothing worse, but p1 has no leader", "0");
-}
+  @Test
+  void ready_claimsNoHealth_whenAStopOnlyMakesNothingWorse() throws Exception {
+    String answer = "200 {'problems':[],'remaining':['p1 has no leader'],'leaders':{}}";
+    assertThat(run("ready --without n2", answer))
+        .containsExactly("nothing gets worse without n2, but p1 has no leader", "0");
+  }
 }

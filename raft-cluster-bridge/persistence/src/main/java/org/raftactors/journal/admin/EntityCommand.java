@@ -12,6 +12,7 @@ import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.event.Logging;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalSettings;
+import org.raftactors.monitoring.LogText;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -155,7 +156,7 @@ abstract class EntityCommand implements Callable<Boolean> {
   /** Complains that the journal has nothing of a kind under the id. */
   boolean failAsUnknown(String what) {
     return fail(
-        "the journal has no %s of '%s'. The persistence id of a typed entity is written as 'TYPE|ID'"
-            .formatted(what, id));
+        "the journal has no %s of %s. The persistence id of a typed entity is written as 'TYPE|ID'"
+            .formatted(what, LogText.key(id)));
   }
 }

@@ -2,6 +2,7 @@ package org.raftactors.journal.admin;
 
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.plugin.Deletions;
+import org.raftactors.monitoring.LogText;
 import picocli.CommandLine.Command;
 
 /** Erases an entity. */
@@ -23,7 +24,9 @@ final class EraseCommand extends EntityCommand {
     if (!new Deletions(journal).erase(id).toCompletableFuture().join()) {
       return failAsUnknown("events, snapshots or state");
     }
-    tool.out().printf("'%s' is erased. Run purge to remove it from the files of the nodes%n", id);
+    tool.out()
+        .printf(
+            "%s is erased. Run purge to remove it from the files of the nodes%n", LogText.key(id));
     return true;
   }
 }

@@ -5,6 +5,7 @@ import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.machine.Stored;
+import org.raftactors.monitoring.LogText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -41,7 +42,8 @@ final class EventsCommand extends EntityCommand {
       if (page.highest() == 0) {
         return failAsUnknown("events");
       } else if (page.deletedTo() >= next) {
-        tool.remark("the events of '%s' up to %d are deleted".formatted(id, page.deletedTo()));
+        tool.remark(
+            "the events of %s up to %d are deleted".formatted(LogText.key(id), page.deletedTo()));
       }
       last = Math.min(last, page.highest()); // A busy entity must not keep the command running.
       for (Stored event : page.events()) {

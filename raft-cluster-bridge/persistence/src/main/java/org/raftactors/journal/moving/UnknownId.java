@@ -2,6 +2,7 @@ package org.raftactors.journal.moving;
 
 import java.util.Optional;
 import org.raftactors.journal.MoveReport.Problem;
+import org.raftactors.monitoring.LogText;
 
 /**
  * Reports an id of which the source has no trace. Two empty sides are equal, but such an id usually
@@ -13,18 +14,10 @@ final class UnknownId {
 
   static Optional<Problem> problem(String id, Side source, String lacking) {
     String text =
-        "%s has no %s for the id <%s>. Check the id for blanks, quotation marks and invisible"
+        "%s has no %s for the id %s. Check the id for blanks, quotation marks and invisible"
             + " characters, and check the plugins and their database. If the entity has stored"
             + " nothing, leave its id out";
     return Optional.of(
-        new Problem(id, Problem.Kind.FAILED, text.formatted(source, lacking, visible(id))));
-  }
-
-  private static String visible(String id) {
-    StringBuilder text = new StringBuilder();
-    id.chars()
-        .forEach(
-            c -> text.append(c > ' ' && c <= '~' ? Character.toString(c) : "\\u%04x".formatted(c)));
-    return text.toString();
+        new Problem(id, Problem.Kind.FAILED, text.formatted(source, lacking, LogText.key(id))));
   }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.MoveReport;
 import org.raftactors.journal.MoveReport.Problem;
+import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,7 +82,7 @@ final class Workers {
       } catch (Exception e) { // Code written in Scala throws checked exceptions, too.
         failed(job.id(), e);
       } catch (Error e) {
-        giveUp("at '" + job.id() + "'", e);
+        giveUp("at " + LogText.key(job.id()), e);
         throw e;
       }
     }
@@ -107,7 +108,9 @@ final class Workers {
   private synchronized void failed(String id, Exception failure) {
     tally.done(Optional.of(new Problem(id, Problem.Kind.FAILED, messageOf(failure))));
     if (++failuresInARow == FAILURES_IN_A_ROW) {
-      giveUp("after %d ids in a row have failed, at '%s'".formatted(failuresInARow, id), failure);
+      giveUp(
+          "after %d ids in a row have failed, at %s".formatted(failuresInARow, LogText.key(id)),
+          failure);
     }
   }
 

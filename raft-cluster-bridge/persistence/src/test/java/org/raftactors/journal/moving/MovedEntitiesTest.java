@@ -127,7 +127,7 @@ class MovedEntitiesTest {
             .stateIds(Source.single("'price'"))
             .inSystem(otherCluster);
 
-    assertProblem(importOf(marked), "no event and no snapshot for the id <\\ufeffcart\\u0020>");
+    assertProblem(importOf(marked), "no event and no snapshot for the id $'\\ufeffcart '");
     assertProblem(importOf(states, "'price'").stateTagger(id -> ""), "no durable state for the id");
   }
 

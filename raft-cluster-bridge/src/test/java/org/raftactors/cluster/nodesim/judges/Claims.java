@@ -15,6 +15,7 @@ import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.mail.WithOutbox;
@@ -112,6 +113,10 @@ final class Claims {
     refute(
         "settings-differ preferred-zone-differs",
         (claims, finding) -> claims.agreeOn(finding.text().split(" ", -1)[0]));
+    refute(
+        "setting-doubtful",
+        (claims, of) ->
+            claims.isAbout(of, at -> claims.hasTheDefault(at, of.text().split(" ", -1)[5])));
     refute("preferred-zone-unknown", Claims::hasTheZone);
 
     PlanClaims.CODES.forEach(code -> refute(code, Claims::fitsNoMap));
@@ -297,6 +302,13 @@ final class Claims {
         && running().map(each -> configOf(each).hasPath(SecondLedger.SETTING)).distinct().count()
             == 1
         && running().noneMatch(each -> sets(each, SecondLedger.COUNT_SETTING));
+  }
+
+  private boolean hasTheDefault(Machine machine, String path) {
+    Object usual = NodeConfiguration.with(Map.of()).getAnyRef(path);
+    return witnesses.keySet().stream()
+        .filter(each -> witnesses.get(each) == machine)
+        .allMatch(each -> each.system().settings().config().getAnyRef(path).equals(usual));
   }
 
   private boolean agreeOn(String path) {

@@ -22,6 +22,7 @@ import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.operator.Advice;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
@@ -186,28 +187,42 @@ public final class Explanations {
     world.count("readiness says " + (isReady ? "yes" : "no"));
     if (isReady) {
       world.trace().add("readiness", "stop " + stopping);
-List<ClusterPartition> down = before.partitions().stream().filter(each -> awaitsARemedy(each, before)).toList();
+      List<ClusterPartition> down =
+          before.partitions().stream().filter(each -> awaitsARemedy(each, before)).toList();
       stopping.removeIf(each -> !each.isWanted());
       stopping.forEach(Machine::stop);
       world.runUntil(() -> stopping.stream().allMatch(each -> each.process() == null), ANSWER);
       progress.demandThroughAnyNode(
           "readiness has allowed to stop " + stopping,
-          key -> before.ownerOf(key).filter(down::contains).isPresent() || hasMovedTo(without, staying, key, before));
+          key ->
+              before.ownerOf(key).filter(down::contains).isPresent()
+                  || hasMovedTo(without, staying, key, before));
       stopping.forEach(Machine::start);
     }
   }
 
   /** Tells whether failed replicas or full disks keep a partition from taking writes already. */
-private boolean awaitsARemedy(ClusterPartition partition, Majorities.View view) {
-Majorities majorities = new Majorities(site, view);
-List<Machine> voters = majorities.voters(partition.id());
-List<Machine> storing = voters.stream().filter(each -> each.room().isEnoughForTheStore() || each.room().isBelowTheReserve()).toList();
-boolean hasNoRoom = 2 * storing.size() <= voters.size() || storing.stream().allMatch(each -> each.room().isBelowTheReserve());
-boolean hasABadReplica = voters.stream().anyMatch(each -> Applications.isFaulty(site, each) || site.marks(each).contains(Mark.LOST_REPLICA));
-return (hasNoRoom && !voters.isEmpty()) || (hasABadReplica && majorities.ableToServe(partition).isEmpty());
-}
+  private boolean awaitsARemedy(ClusterPartition partition, Majorities.View view) {
+    Majorities majorities = new Majorities(site, view);
+    List<Machine> voters = majorities.voters(partition.id());
+    List<Machine> storing =
+        voters.stream()
+            .filter(each -> each.room().ofTheStore().getUsableSpace() >= Room.RESERVE / 2)
+            .toList();
+    boolean hasNoRoom =
+        2 * storing.size() <= voters.size()
+            || storing.stream().allMatch(each -> !each.room().isEnoughForTheStore());
+    boolean hasABadReplica =
+        voters.stream()
+            .anyMatch(
+                each ->
+                    Applications.isFaulty(site, each)
+                        || site.marks(each).contains(Mark.LOST_REPLICA));
+    return (hasNoRoom && !voters.isEmpty())
+        || (hasABadReplica && majorities.ableToServe(partition).isEmpty());
+  }
 
-/** known-limits.md: the check cannot know of a move that begins later. */
+  /** known-limits.md: the check cannot know of a move that begins later. */
   private boolean hasMovedTo(
       Set<NodeId> nodes, List<Machine> staying, String key, Majorities.View before) {
     Majorities.View now = Majorities.View.newest(site).orElse(before);

@@ -1,8 +1,5 @@
 package org.raftactors.cluster.nodesim.machine;
 
-import org.raftactors.Codecs;
-import org.raftactors.Codec;
-import org.raftactors.PartitionId;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -19,6 +16,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.Codec;
+import org.raftactors.Codecs;
+import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
@@ -35,9 +35,9 @@ public final class Application {
   public static final String SETTING = "simulation.defects";
 
   /** Only a machine whose settings have this path can get a codec that refuses commands. */
-public static final String CODEC_SETTING = "simulation.older-codec";
+  public static final String CODEC_SETTING = "simulation.older-codec";
 
-/** As the Javadoc of StateMachine says, an exception from these calls stops the replica. */
+  /** As the Javadoc of StateMachine says, an exception from these calls stops the replica. */
   private static final Set<String> VITAL_CALLS =
       Set.of("apply", "endBatch", "split", "merge", "restore", "create", "discard");
 
@@ -80,8 +80,8 @@ public static final String CODEC_SETTING = "simulation.older-codec";
   private final Map<String, Long> appliedAt = new HashMap<>();
   private final List<CompletableFuture<Void>> hanging = new ArrayList<>();
   private @Nullable Defect defect;
-private @Nullable PartitionId onlyIn;
-private @Nullable String unreadableKey;
+  private @Nullable PartitionId onlyIn;
+  private @Nullable String unreadableKey;
   private long wrongAt = -1;
   private long restoredAt = -1;
 
@@ -98,27 +98,49 @@ private @Nullable String unreadableKey;
   }
 
   /** Spares the replicas of all other partitions from defects. */
-public void confineTo(PartitionId partition) { onlyIn = partition; }
+  public void confineTo(PartitionId partition) {
+    onlyIn = partition;
+  }
 
-/** Lets the codec refuse the commands of a key, as an older build refuses a new command. */
-public void cannotRead(String key) { unreadableKey = key; }
+  /** Lets the codec refuse the commands of a key, as an older build refuses a new command. */
+  public void cannotRead(String key) {
+    unreadableKey = key;
+  }
 
-Codecs<String, String, String> codecs() {
-Codec<String> text = Ledger.CODECS.command();
-Codec<String> commands = new Codec<>() {
-@Override public byte[] encode(String command) { return text.encode(command); }
+  Codecs<String, String, String> codecs() {
+    Codec<String> text = Ledger.CODECS.command();
+    Codec<String> commands =
+        new Codec<>() {
+          @Override
+          public byte[] encode(String command) {
+            return text.encode(command);
+          }
 
-@Override public String decode(byte[] bytes, int offset, int length) {
-String command = text.decode(bytes, offset, length);
-if (command.split(" ", 2)[0].equals(unreadableKey)) { throw new Bug("decode"); }
-return command; }
-};
-return machine.settings().containsKey(CODEC_SETTING) ? new Codecs<>(commands, text, text) : Ledger.CODECS;
-}
+          @Override
+          public String decode(byte[] bytes, int offset, int length) {
+            String command = text.decode(bytes, offset, length);
+            if (command.split(" ", 2)[0].equals(unreadableKey) && isInAReplica()) {
+              throw new Bug("decode");
+            }
+            return command;
+          }
+        };
+    return machine.settings().containsKey(CODEC_SETTING)
+        ? new Codecs<>(commands, text, text)
+        : Ledger.CODECS;
+  }
 
-/** Takes the defect away, and lets the hanging calls return. */
+  /** The clients' streams share the codec, and their judge demands every command. */
+  private static boolean isInAReplica() {
+    return StackWalker.getInstance()
+        .walk(
+            frames -> frames.anyMatch(it -> it.getClassName().startsWith("org.raftactors.actor.")));
+  }
+
+  /** Takes the defect away, and lets the hanging calls return. */
   public void correct() {
-    defect = null; unreadableKey = null;
+    defect = null;
+    unreadableKey = null;
     List<CompletableFuture<Void>> calls = List.copyOf(hanging);
     hanging.clear();
     calls.forEach(call -> call.complete(null));
@@ -233,7 +255,9 @@ return machine.settings().containsKey(CODEC_SETTING) ? new Codecs<>(commands, te
     private void strike(String call, @Nullable ReplicaSpec of) {
       if (defect == null || (defect.onlyNamed() && !named) || !defect.strikes().test(call)) {
         return;
-      } else if (onlyIn != null && (of == null || !of.partition().equals(onlyIn))) { return; } else if (defect.symptom() == Symptom.THROWS) {
+      } else if (onlyIn != null && (of == null || !of.partition().equals(onlyIn))) {
+        return;
+      } else if (defect.symptom() == Symptom.THROWS) {
         Bug bug = new Bug(call);
         machine.world().count("application throws in " + call);
         note(bug.stopsItsReplica() ? of : null, Symptom.THROWS);

@@ -118,6 +118,9 @@ final class CheckedConfig {
   long bytes(String key, long min, long max) {
     String rule = "a size from " + min + " to " + max + " bytes" + SIZE_UNITS;
     long value = read(key, rule, () -> config.getBytes(key));
+    if (!key.contains("bytes")) {
+      warnIf(key, "[1-9][0-9]{0,5}", "has no unit, so it means bytes: add KiB, MiB or GiB");
+    }
     return within(key, value, value >= min && value <= max, rule);
   }
 

@@ -1,0 +1,22 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class SlipsTest {
+  @Test
+  void slipOnAnotherNode_isLoggedAndExplained() {
+    try (var cluster = new SteeredCluster(3, Map.of())) {
+      cluster.node(2).settings().put("raft-actors.log-archive.keep", "3m");
+      cluster.start();
+
+      assertThat(cluster.warnings("log-archive.keep = 3m")).isOne();
+      assertThat(cluster.explain().findings())
+          .singleElement()
+          .asString()
+          .contains("setting-doubtful", "n2 has", "keep = 3m", "m means minutes");
+    }
+  }
+}
