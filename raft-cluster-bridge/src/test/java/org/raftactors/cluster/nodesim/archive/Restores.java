@@ -218,7 +218,9 @@ final class Restores {
   private byte[] restore(LogArchive archive, StoredTable point, Path work) throws IOException {
     Path file = Files.createDirectories(work).resolve("backup");
     var means = new LogArchive.Means(this::application, work);
-    var verification = new Verification(isBulky() || site.part(Applications.class).haveChanged());
+    Applications applications = site.part(Applications.class);
+    boolean mayDiffer = isBulky() || (applications != null && applications.haveChanged());
+    var verification = new Verification(mayDiffer);
     archive.restore(
         Optional.of(Instant.ofEpochMilli(point.millis())), false, means, file, verification);
     if (site.shape().settings().containsKey(StateDisk.SETTING)) {
