@@ -37,7 +37,7 @@ public enum Feature {
           + " service, every `Idempotency-Key` is a request id."),
   NAMED_APPLICATIONS(4, 5, "The last node is started with a [named application](applications.md)."),
 
-  /** Entries that only advance the time of a quiet partition. */
+  /** One entry can advance the clock of a quiet partition by a long time. */
   QUIET_TIME(4, 5),
 
   /** Replicas compare what their state machines write. */

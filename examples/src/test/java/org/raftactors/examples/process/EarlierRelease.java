@@ -1,7 +1,6 @@
 package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -26,7 +25,10 @@ enum EarlierRelease {
   SECOND("c94e696", 3),
 
   /** Release 0.3.0. */
-  THIRD("51f82619", 4);
+  THIRD("51f82619", 4),
+
+  /** Release 0.4.0. */
+  FOURTH("64026246", 5);
 
   private static final List<String> MODULES =
       List.of(
@@ -63,7 +65,7 @@ enum EarlierRelease {
     return root().resolve("examples/target/lib");
   }
 
-  /** Returns its {@code kv-node}; skips the test if the history lacks the release. */
+  /** Returns its {@code kv-node}. A history without the release counts as a missing program. */
   Path script() throws IOException, InterruptedException {
     Path built = root().resolve("built-against");
     List<Path> libraries = libraries();
@@ -77,7 +79,7 @@ enum EarlierRelease {
           build(module, lib().resolve(module.replace('/', '-') + "-" + commit + ".jar"));
         }
       }
-      build("examples", lib().resolveSibling("raft-actors-examples-" + commit + ".jar"));
+      build("examples", examples());
       Files.writeString(built, libraries.toString());
     }
     return root().resolve("examples/bin/kv-node");
@@ -87,6 +89,11 @@ enum EarlierRelease {
   String classPath() throws IOException, InterruptedException {
     script();
     return lib() + "/*";
+  }
+
+  /** Returns the jar of its key-value service. */
+  Path examples() {
+    return lib().resolveSibling("raft-actors-examples-" + commit + ".jar");
   }
 
   private List<Path> libraries() throws IOException {
@@ -99,7 +106,7 @@ enum EarlierRelease {
     Programs.require("git");
     Programs.require("tar");
     Programs.Result found = Programs.run("git", "cat-file", "-e", commit + "^{commit}");
-    assumeTrue(
+    Programs.require(
         found.status() == 0,
         "the history of this copy lacks commit " + commit + ": " + found.output());
     TestCluster.delete(root());

@@ -24,7 +24,11 @@ public final class Programs {
     boolean found =
         Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
             .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
-    String missing = program + " is not on the PATH";
+    require(found, program + " is not on the PATH");
+  }
+
+  /** Does the same for anything else that the machine may lack. */
+  static void require(boolean found, String missing) {
     if ("1".equals(System.getenv("RAFT_REQUIRE_TOOLS"))) {
       assertThat(found).as(missing).isTrue();
     }

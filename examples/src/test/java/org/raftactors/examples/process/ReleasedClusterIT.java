@@ -42,7 +42,7 @@ class ReleasedClusterIT {
   private final HttpClient http = HttpClient.newHttpClient();
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.2.0", "0.3.0"})
+  @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0"})
   void cluster_hasAllKeysAndRequestIds_withTheDataOfARelease(String release) throws Exception {
     Programs.require("tar");
     Path data = Files.createDirectories(cluster.file("data"));
@@ -52,7 +52,7 @@ class ReleasedClusterIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.2.0", "0.3.0"})
+  @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0"})
   void newCluster_hasAllKeysAndRequestIds_withTheBackupOfARelease(String release) throws Exception {
     Path data = cluster.file("data");
     Restore.restore(RELEASED.resolve("kv-backup-" + release), data.resolve("n1"));

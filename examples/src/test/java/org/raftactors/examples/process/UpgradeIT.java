@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,26 +22,34 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.examples.kv.CountingClient;
+import org.raftactors.examples.released.Released;
 
 /**
  * A cluster of each earlier release is upgraded under load, as the manual says, and a node is taken
  * back. With {@code -Dupgrade.orders=all}, each node is upgraded and taken back beside every
- * combination of releases on the other two.
+ * combination of releases on the other two, and releases 0.3.0 and 0.4.0 run with every kind of
+ * state.
  */
 @Tag("long")
 class UpgradeIT {
 
   private static final Path NEW = Path.of("bin", "kv-node");
-  private static final int NEW_LEVEL = 5;
+  private static final int NEW_LEVEL = 6;
+  private static final boolean ALL_ORDERS = "all".equals(System.getProperty("upgrade.orders"));
+
+  /** A node goes back before the last upgrade, because the level may rise after that. */
+  private static final List<Integer> BACK_BEFORE_THE_LAST = List.of(1, 2, 1, 3, 1);
 
   /** Between two writes through a node. The test is long, and each write is read back. */
   private static final Duration PAUSE = Duration.ofMillis(150);
@@ -50,7 +59,7 @@ class UpgradeIT {
   private final Set<NodeProcess> upgraded = new HashSet<>();
   private final Set<String> excusedErrors = new HashSet<>();
   private int adds;
-  private boolean isOnDisk;
+  private boolean forgetsResults;
 
   @Test
   @DisplayName("L-10: nodes of the first release work beside new ones")
@@ -64,21 +73,107 @@ class UpgradeIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "disk"})
+  @MethodSource("kinds")
   void clusterOfTheThirdRelease_losesNoWriteAndNoRequestId_whileItIsUpgraded(String kind)
       throws Exception {
     cluster.nodes().forEach(node -> node.javaOptions("-Draft-actors.node.cluster-kind=" + kind));
-    isOnDisk = !kind.isEmpty();
+    forgetsResults = !kind.isEmpty();
     upgradeFrom(EarlierRelease.THIRD);
   }
 
-  /**
-   * A member goes back before the last upgrade, because a deletion may raise the level after it.
-   */
-  @Test
-  void journalOfTheThirdRelease_losesNoEvent_whileItIsUpgraded() throws Exception {
-    Path old = shopScript("old", "target/test-classes:" + EarlierRelease.THIRD.classPath());
-    Path current = shopScript("current", System.getProperty("java.class.path"));
+  static List<String> kinds() {
+    return ALL_ORDERS ? List.of("", "disk") : List.of("disk");
+  }
+
+  @ParameterizedTest
+  @MethodSource("kinds")
+  void clusterOfTheFourthRelease_keepsItsClientAndItsArchive_upToTheNewLevel(String kind)
+      throws Exception {
+    EarlierRelease release = EarlierRelease.FOURTH;
+    Path archive = Files.createDirectories(cluster.file("archive")).toAbsolutePath();
+    for (NodeProcess node : cluster.nodes()) {
+      node.install(release.script());
+      node.javaOptions(
+          "-Draft-actors.node.cluster-kind=" + kind,
+          "-Draft-actors.log-archive.directory=" + archive,
+          "-Draft-actors.log-archive.every=2s");
+    }
+    cluster.startAll();
+    NodeProcess client = startClient(release);
+    List<Attempt> attempts;
+    try (Workload load = new Workload(cluster.nodes(), 1, PAUSE)) {
+      for (int number : BACK_BEFORE_THE_LAST) {
+        awaitProgress(client, archive);
+        assertThat(ask(client, "/raise/" + NEW_LEVEL)).isEqualTo("false");
+        step(number, release, load);
+      }
+      awaiting("the new level").until(() -> ask(client, "/raise/" + NEW_LEVEL).equals("true"));
+      awaiting("the new level in the table")
+          .until(() -> admin(0, "nodes").contains("level of the cluster: " + NEW_LEVEL));
+      assertAddsApplyOnce();
+      awaitProgress(client, archive);
+      load.awaitProgress(cluster.nodes(), 10);
+      attempts = load.stop();
+    }
+    assertNoLossAndNoError(attempts, adds + Integer.parseInt(ask(client, "/stop")));
+    Programs.Result check =
+        Programs.run("bin/kv-admin", "log-archive", "check", "--from", archive.toString());
+    assertThat(check.status()).as(check.output()).isZero();
+  }
+
+  @ParameterizedTest
+  @MethodSource("kinds")
+  @EnabledIfSystemProperty(named = "upgrade.orders", matches = "all")
+  void clusterOfTheFourthRelease_losesNoWrite_inAnyOrderOfUpgrades(String kind) throws Exception {
+    cluster.nodes().forEach(node -> node.javaOptions("-Draft-actors.node.cluster-kind=" + kind));
+    upgradeFrom(EarlierRelease.FOURTH);
+  }
+
+  private NodeProcess startClient(EarlierRelease release) throws Exception {
+    int http = FreePorts.find(1).get(0);
+    List<String> arguments = new ArrayList<>(List.of("" + http));
+    for (int number = 1; number <= 3; number++) {
+      arguments.add("n%d@%s:%d".formatted(number, TestCluster.HOST, cluster.port(number)));
+    }
+    NodeProcess client = cluster.process("client", TestCluster.HOST, http, arguments, "client");
+    String classPath = "target/test-classes:" + release.classPath() + ":" + release.examples();
+    client.install(script("client", classPath, CountingClient.class));
+    client.start();
+    return client;
+  }
+
+  private String ask(NodeProcess client, String path) {
+    return awaiting("the client's answer to " + path)
+        .until(() -> cluster.client.get(client, path), reply -> reply.status() == 200)
+        .body();
+  }
+
+  /** Waits for further increments of the client, and for a new restore point. */
+  private void awaitProgress(NodeProcess client, Path archive) {
+    Instant now = Instant.now();
+    int before = Integer.parseInt(ask(client, "/count"));
+    awaiting("further increments")
+        .until(() -> Integer.parseInt(ask(client, "/count")) > before + 1);
+    awaiting("a restore point after " + now)
+        .untilAsserted(
+            () ->
+                assertThat(
+                        Released.endsOfPeriods(
+                            admin(0, "log-archive", "status", "--from", archive.toString())))
+                    .anyMatch(now::isBefore));
+  }
+
+  static List<EarlierRelease> journals() {
+    return ALL_ORDERS
+        ? List.of(EarlierRelease.THIRD, EarlierRelease.FOURTH)
+        : List.of(EarlierRelease.FOURTH);
+  }
+
+  @ParameterizedTest
+  @MethodSource("journals")
+  void journal_losesNoEvent_whileItIsUpgraded(EarlierRelease release) throws Exception {
+    Path old = script("old", "target/test-classes:" + release.classPath(), ShopMember.class);
+    Path current = script("current", System.getProperty("java.class.path"), ShopMember.class);
     List<NodeProcess> members = Stream.of(1, 2, 3).map(this::shopMember).toList();
     for (NodeProcess member : members) {
       member.install(old);
@@ -87,7 +182,7 @@ class UpgradeIT {
     members.forEach(cluster::awaitReady);
     try (CartLoad load = new CartLoad(members)) {
       load.awaitProgress(members);
-      for (int number : List.of(1, 2, 1, 3, 1)) {
+      for (int number : BACK_BEFORE_THE_LAST) {
         NodeProcess member = members.get(number - 1);
         member.terminate();
         load.awaitProgress(members.stream().filter(NodeProcess::isAlive).toList());
@@ -153,7 +248,7 @@ class UpgradeIT {
     return cluster.process("n" + number, TestCluster.HOST, http, arguments, "shop-" + number);
   }
 
-  private Path shopScript(String name, String classPath) throws IOException {
+  private Path script(String name, String classPath, Class<?> main) throws IOException {
     Path script = Files.createDirectories(cluster.file("bin")).resolve(name);
     Files.writeString(
         script,
@@ -161,7 +256,7 @@ class UpgradeIT {
         #!/bin/sh
         exec "$JAVA_HOME/bin/java" $JAVA_OPTS -Dpekko.logger-startup-timeout=2m -cp '%s' %s "$@"
         """
-            .formatted(classPath, ShopMember.class.getName()));
+            .formatted(classPath, main.getName()));
     return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
   }
 
@@ -217,15 +312,7 @@ class UpgradeIT {
     try (Workload load = new Workload(cluster.nodes(), 1, PAUSE)) {
       load.awaitProgress(cluster.nodes(), 10);
       for (int number : steps()) {
-        // A request id raises the level once all nodes are upgraded, which ends the way back.
-        if (release != EarlierRelease.FIRST && upgraded.size() < 3) {
-          assertAddsApplyOnce();
-        }
-        exchange(number, release, load);
-        assertLevels(release);
-        if (!upgraded.contains(cluster.node(number))) {
-          excuseMessagesForTheFormerProcess(cluster.node(number), release, load);
-        }
+        step(number, release, load);
       }
       if (release != EarlierRelease.FIRST) {
         assertAddsApplyOnce();
@@ -236,7 +323,23 @@ class UpgradeIT {
       load.awaitProgress(cluster.nodes(), 10);
       attempts = load.stop();
     }
-    System.err.println("UpgradeIT: " + Verdict.check(cluster, attempts, adds));
+    assertNoLossAndNoError(attempts, adds);
+  }
+
+  private void step(int number, EarlierRelease release, Workload load) throws Exception {
+    // A request id raises the level once all nodes are upgraded, which ends the way back.
+    if (release != EarlierRelease.FIRST && upgraded.size() < 3) {
+      assertAddsApplyOnce();
+    }
+    exchange(number, release, load);
+    assertLevels(release);
+    if (!upgraded.contains(cluster.node(number))) {
+      excuseMessagesForTheFormerProcess(cluster.node(number), release, load);
+    }
+  }
+
+  private void assertNoLossAndNoError(List<Attempt> attempts, int otherWrites) throws IOException {
+    System.err.println("UpgradeIT: " + Verdict.check(cluster, attempts, otherWrites));
     for (NodeProcess node : cluster.nodes()) {
       assertThat(node.output().lines().filter(line -> line.contains(" ERROR ")))
           .as("the errors of %s", node)
@@ -270,7 +373,7 @@ class UpgradeIT {
 
   /** The nodes that change to the other release, in order. All are new in the end. */
   private static List<Integer> steps() {
-    if (!"all".equals(System.getProperty("upgrade.orders"))) {
+    if (!ALL_ORDERS) {
       return List.of(1, 2, 3, 1, 1);
     }
     List<Integer> steps = new ArrayList<>();
@@ -331,7 +434,7 @@ class UpgradeIT {
                     each -> each.status() == 200 || each.status() == 410);
         // On disk, release 0.3.0 forgets results at a restart. The next sum still shows a doubled
         // add.
-        if (!isOnDisk || reply.status() == 200) {
+        if (!forgetsResults || reply.status() == 200) {
           assertThat(reply.body()).as("%s through %s", id, node).contains("\"value\":" + i + ",");
         }
       }

@@ -48,18 +48,39 @@ public final class ReferencePage {
    * @param text the whole page, as the sources give it today
    */
   public static void check(Path file, Class<?> test, String text) throws IOException {
+    compare(file, test, "%s\n\n%s".formatted(text.stripTrailing(), note("page", test)));
+  }
+
+  /** Does the same for one table of a page, which is found by its first line. */
+  static void checkTable(String name, Class<?> test, String table) throws IOException {
+    Path file = Path.of(MANUAL, name);
+    String page = Files.readString(project().resolve(file));
+    String head = table.lines().findFirst().orElseThrow();
+    String note = note("table", test);
+    assertThat(page).containsSubsequence(head, note);
+    compare(
+        file,
+        test,
+        page.substring(0, page.indexOf(head)) + table + "\n" + page.substring(page.indexOf(note)));
+  }
+
+  private static String note(String part, Class<?> test) {
+    return "<!-- This %s is generated. Edit its sources, and then run: %s -->\n"
+        .formatted(part, command(test));
+  }
+
+  private static String command(Class<?> test) {
+    return "mvn test -Dtest=%s -Dsurefire.failIfNoSpecifiedTests=false -D%s=true"
+        .formatted(test.getSimpleName(), UPDATE);
+  }
+
+  private static void compare(Path file, Class<?> test, String expected) throws IOException {
     Path page = project().resolve(file);
-    String command =
-        "mvn test -Dtest=%s -Dsurefire.failIfNoSpecifiedTests=false -D%s=true"
-            .formatted(test.getSimpleName(), UPDATE);
-    String expected =
-        "%s\n\n<!-- This page is generated. Edit its sources, and then run: %s -->\n"
-            .formatted(text.stripTrailing(), command);
     if (Boolean.getBoolean(UPDATE)) {
       Files.writeString(page, expected);
     }
     assertThat(page)
-        .as("%s must match its sources. To rewrite it, run: %s", file, command)
+        .as("%s must match its sources. To rewrite it, run: %s", file, command(test))
         .usingCharset(StandardCharsets.UTF_8)
         .hasContent(expected);
   }

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /** Files that describe a release. Lines that begin with # are comments. */
 public final class Released {
@@ -46,7 +48,7 @@ public final class Released {
    */
   public static List<String> ofAllReleases(String list) throws IOException {
     List<String> all = new ArrayList<>();
-    for (String release : List.of("0.1.0", "0.2.0", "0.3.0")) {
+    for (String release : List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0")) {
       all.addAll(lines(list + "-" + release + ".txt"));
     }
     return all;
@@ -60,5 +62,14 @@ public final class Released {
    */
   public static List<String> lines(String file) throws IOException {
     return text(file).lines().filter(line -> !line.isBlank() && !line.startsWith("#")).toList();
+  }
+
+  /** Returns the last restore point of each period, from what {@code log-archive status} prints. */
+  public static List<Instant> endsOfPeriods(String status) {
+    return Pattern.compile(" to (\\S+Z), \\d+ restore point")
+        .matcher(status)
+        .results()
+        .map(each -> Instant.parse(each.group(1)))
+        .toList();
   }
 }
