@@ -87,7 +87,7 @@ class UpgradeIT {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void clusterOfTheFourthRelease_keepsItsClientAndItsArchive_upToTheNewLevel(String kind)
+  void clusterOfTheFourthRelease_keepsItsClientAndItsArchive_whileItIsUpgraded(String kind)
       throws Exception {
     EarlierRelease release = EarlierRelease.FOURTH;
     Path archive = Files.createDirectories(cluster.file("archive")).toAbsolutePath();
