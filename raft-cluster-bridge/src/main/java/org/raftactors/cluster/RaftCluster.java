@@ -346,7 +346,8 @@ public final class RaftCluster {
   /**
    * Lets a node go for good: its replicas move to others, then it stops. One node leaves at a time.
    * Refused if partitions would have fewer replicas than the replication factor says, or if the
-   * node runs and no majority of the other nodes does.
+   * node runs and no majority of the other nodes does. Also refused if the node may run release
+   * 0.1.0.
    *
    * @param node any node of the cluster
    * @return the decision
@@ -359,8 +360,14 @@ public final class RaftCluster {
   private CompletionStage<ClusterChange> ifMayLeave(
       NodeId node, Supplier<CompletionStage<ClusterChange>> leave) {
     Optional<String> objection = placement.objections(state.map()).toLeaving(node);
+    Optional<String> unknown =
+        state.isMapped() ? state.releases().objectionToLeave(state.map(), node) : Optional.empty();
     return ifUpgraded(
-        () -> objection.map(text -> refused(ClusterChange.Reason.NEEDED, text)).orElseGet(leave));
+        () ->
+            objection
+                .map(text -> refused(ClusterChange.Reason.NEEDED, text))
+                .or(() -> unknown.map(text -> refused(ClusterChange.Reason.OLDER_RELEASE, text)))
+                .orElseGet(leave));
   }
 
   /**

@@ -79,6 +79,17 @@ class RollingRestartTest {
                       .asString()
                       .contains("OLDER_RELEASE", "node n3"));
       assertThat(operator.level()).isZero();
+
+      // After a restart, n1 has not heard n3, and must not take it for upgraded.
+      cluster.down("n1");
+      RaftCluster restarted = cluster.up("n1").node().cluster();
+      done(cluster.get("n1").started());
+      assertThat(List.of(restarted.leaveAnyway(THIRD), restarted.leave(THIRD)))
+          .allSatisfy(
+              change ->
+                  assertThat(done(change).toString())
+                      .contains("OLDER_RELEASE", "node n3", "replaces"));
+      assertThat(restarted.level()).isZero();
     }
   }
 

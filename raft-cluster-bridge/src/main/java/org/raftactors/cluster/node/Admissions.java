@@ -101,12 +101,6 @@ final class Admissions {
       keepOut(request, JoinRefusal.OLDER_RELEASE, older.get());
     } else if (!present.isEmpty()) {
       keepOut(request, null, present);
-    } else if (awaitsAnAddress(setup.state().map(), request)) {
-      keepOut(
-          request,
-          null,
-          "the cluster map does not have the address of node %s yet, which is to be replaced"
-              .formatted(request.replaces()));
     } else if (underWay.add(request.node())) {
       context.pipeToSelf(
           setup.changes().change(map -> next(map, request), PATIENCE),
@@ -123,15 +117,6 @@ final class Admissions {
         ? "node %s, whose place node %s is to take, was heard a moment ago: stop it first, or let this node join without raft-actors.node.replaces and the other one leave"
             .formatted(request.replaces(), request.node())
         : "";
-  }
-
-  /**
-   * The map of a recovered cluster refuses each change of a node until {@link Upkeep} has added its
-   * address.
-   */
-  private static boolean awaitsAnAddress(ClusterMap map, JoinRequest request) {
-    MappedNode old = request.replaces().isEmpty() ? null : map.node(new NodeId(request.replaces()));
-    return old != null && old.standing() != NodeStanding.GONE && old.host().isEmpty();
   }
 
   /** The cluster has decided, or nobody has answered. */
@@ -210,24 +195,22 @@ final class Admissions {
     return true;
   }
 
-  /** The next command on the way of a node into the map; empty if it is there, or must wait. */
+  /** The next command on the way of a node into the map; empty if it is there. */
   static Optional<SystemCommand> next(ClusterMap map, JoinRequest request) {
     NodeId id = new NodeId(request.node());
     MappedNode known = map.node(id);
     if (known != null && known.store().equals(request.store())) {
       return Optional.empty(); // the rest is done by the planner
-    } else if (awaitsAnAddress(map, request)) {
-      return Optional.empty();
     }
     MappedNode replaced =
         request.replaces().isEmpty() ? null : map.node(new NodeId(request.replaces()));
     if (replaced != null
         && replaced.standing() != NodeStanding.GONE
-        && !Feature.MEMBER_CHANGES.isIn(replaced.level())) {
-      // It never runs again, so its release must not hold up its own replacement.
-      MappedNode upgraded =
-          replaced.at(replaced.host(), replaced.port(), Feature.MEMBER_CHANGES.level());
-      return Optional.of(new SystemCommand.PutNode(map.version(), upgraded));
+        && (!Feature.MEMBER_CHANGES.isIn(replaced.level()) || replaced.host().isEmpty())) {
+      // It never runs again, so neither its release nor its address may hold up its replacement.
+      int level = Math.max(replaced.level(), Feature.MEMBER_CHANGES.level());
+      MappedNode completed = replaced.at(replaced.host(), replaced.port(), level).withAnyAddress();
+      return Optional.of(new SystemCommand.PutNode(map.version(), completed));
     } else if (!map.allows(Feature.MEMBER_CHANGES)) {
       return Optional.of(
           new SystemCommand.RaiseLevel(map.version(), Feature.MEMBER_CHANGES.level()));

@@ -20,6 +20,7 @@ import org.raftactors.clientlink.ClientLinks;
 import org.raftactors.cluster.bootstrap.BootstrapOutput;
 import org.raftactors.cluster.bootstrap.BootstrapProtocol;
 import org.raftactors.cluster.bootstrap.ClusterEntry;
+import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RecordActor;
 import org.raftactors.cluster.bootstrap.RecordEvent;
 import org.raftactors.cluster.bootstrap.RecoveryFence;
@@ -211,6 +212,10 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       return recall(rollbackGuard.notWritten());
     }
     loaded = true;
+    found.upgraded().ifPresent(setup.state().releases()::wereUpgraded);
+    RecordEvent.latestRecord(events)
+        .filter(NodeRecord::wasRecovered) // Release 0.1.0 cannot open recovered data.
+        .ifPresent(cluster -> setup.state().releases().wereUpgraded(cluster.stores().keySet()));
     Behavior<NodeCommand> next = recall(rollbackGuard.loaded(found, now()));
     rollbackGuard.holdings().whereabouts().ifPresent(setup.state()::follow);
     return next == this ? execute(entering.start(events)) : next;

@@ -306,17 +306,14 @@ final class Upkeep {
   }
 
   /**
-   * The first map of a restored or recovered cluster may have no addresses. The map refuses every
-   * change of a node without an address, so a node that is lost before it has told its address
-   * could neither leave nor be replaced.
+   * The first map of a restored or recovered cluster may have no addresses. Clients and joining
+   * nodes need them, even from a node that cannot write its address itself.
    */
   private Optional<SystemCommand> missingAddress(ClusterMap map) {
     for (MappedNode node : map.nodes()) {
-      if (node.host().isEmpty()
-          && node.standing() != NodeStanding.GONE
-          && !node.id().equals(self)) {
+      if (!node.hasAddress() && node.standing() != NodeStanding.GONE && !node.id().equals(self)) {
         MappedNode located = setup.addresses().withAddress(node);
-        if (!located.host().isEmpty()) {
+        if (located.hasAddress()) {
           return Optional.of(new SystemCommand.PutNode(map.version(), located));
         }
       }

@@ -236,7 +236,8 @@ final class PlanApplication {
         List.of(),
         "",
         Optional.of(begun),
-        Optional.of(Whereabouts.of(map)));
+        Optional.of(Whereabouts.of(map)),
+        Optional.empty());
   }
 
   /** None where ranges have changed: the node then starts its replicas by the recovered map. */

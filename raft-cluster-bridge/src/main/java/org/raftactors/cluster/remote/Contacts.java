@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.MapMessage.Detour;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
@@ -257,7 +258,7 @@ final class Contacts {
   }
 
   private static Place mapped(MappedNode node) {
-    return new Place(node.host(), node.port());
+    return Place.of(Addresses.mapped(node));
   }
 
   private static Stream<MappedNode> members(ClusterMap map) {

@@ -17,6 +17,8 @@ import org.raftactors.cluster.system.Whereabouts;
  * @param laterBegun replicas that have begun here, but for those of the first partitions that the
  *     node's cluster began with
  * @param whereabouts the newest known nodes of the cluster, if its map was ever changed
+ * @param upgraded the nodes whose last hellos came from a release after 0.1.0. Releases before
+ *     0.5.0 ignore and drop this field
  */
 public record NodeNotes(
     int version,
@@ -26,7 +28,8 @@ public record NodeNotes(
     List<Long> notBegun,
     String forgotten,
     Optional<List<StoredReplica>> laterBegun,
-    Optional<Whereabouts> whereabouts) {
+    Optional<Whereabouts> whereabouts,
+    Optional<List<String>> upgraded) {
 
   /** The version that this program writes, and the only one that it reads. */
   public static final int VERSION = 1;
@@ -50,6 +53,7 @@ public record NodeNotes(
         journalsSeen,
         notBegun,
         forgotten,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty());
   }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.bootstrap.NodeIdentity;
@@ -48,6 +49,7 @@ public final class StoreMemory {
   private final Supplier<OptionalLong> synced;
   private final RecentRuns recentRuns;
   private final Map<String, KnownMark> known = new TreeMap<>();
+  private final Set<String> upgraded = new TreeSet<>();
   private final Inquiry inquiry;
   private final TwinReports twinReports;
   private final Map<String, StoreMark> held = new HashMap<>();
@@ -105,6 +107,7 @@ public final class StoreMemory {
     holdings.load(durable);
     holdings.whereabouts().ifPresent(inquiry::among);
     durable.known().forEach(each -> known.put(each.node(), each));
+    durable.upgraded().ifPresent(upgraded::addAll);
     forgotten = durable.forgotten();
     return forgotten.isEmpty() ? taken() : refused(forgotten);
   }
@@ -154,9 +157,11 @@ public final class StoreMemory {
       return taken();
     }
     if (news.isEmpty()) {
+      urgent |= upgraded.remove(from);
       inquiry.count(from); // it remembers nothing, and can commit
       return decided(now);
     }
+    upgraded.add(from); // written at the latest with the start of that node
     StoreNews said = news.get();
     recentRuns.heard(from, new OtherRun(run, said.address()), now);
     said.known().ifPresent(mark -> compare(from, mark));
@@ -425,7 +430,8 @@ public final class StoreMemory {
             holdings.begun().notYet(),
             forgotten,
             holdings.begun().noted(),
-            holdings.whereabouts());
+            holdings.whereabouts(),
+            Optional.of(List.copyOf(upgraded)));
     outputs.add(new MemoryOutput.Write(writing));
   }
 

@@ -85,17 +85,13 @@ public final class Addresses {
         .orElseGet(() -> mapped(node));
   }
 
-  /**
-   * Adds the address to a node that has none in the map, if this node knows it. The first map of a
-   * restored or recovered cluster may have no addresses, and refuses a change of a node without
-   * one.
-   */
+  /** Gives a node without an address the address that this node knows, or else a placeholder. */
   public MappedNode withAddress(MappedNode node) {
-    if (!node.host().isEmpty()) {
+    if (node.hasAddress()) {
       return node;
     }
     RosterNode known = locate(node);
-    return node.at(known.host(), known.port(), node.level());
+    return node.at(known.host(), known.port(), node.level()).withAnyAddress();
   }
 
   /** Returns the address that the settings have for a node. */
@@ -103,9 +99,11 @@ public final class Addresses {
     return configured.node(node.id());
   }
 
-  /** Returns a node at its address in the map. */
+  /** Returns a node at its address in the map. Nobody connects to a placeholder. */
   public static RosterNode mapped(MappedNode node) {
-    return new RosterNode(node.id(), node.host(), node.port());
+    return node.hasAddress()
+        ? new RosterNode(node.id(), node.host(), node.port())
+        : new RosterNode(node.id(), "", 0);
   }
 
   public Sightings sightings() {

@@ -1,8 +1,10 @@
 package org.raftactors.cluster.state;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -60,6 +62,8 @@ public final class Releases {
   /** The rounds for which each node has been heard without writing its level into the map. */
   private final Map<NodeId, Integer> roundsWithoutLevel = new ConcurrentHashMap<>();
 
+  private final Set<String> upgradedEarlier = ConcurrentHashMap.newKeySet();
+
   private final LevelGate gate;
 
   Releases(NodeId self, LongSupplier nanos) {
@@ -72,6 +76,27 @@ public final class Releases {
     heard.put(
         node,
         hello.stores().isEmpty() ? 0 : Math.max(hello.level(), Feature.MEMBER_CHANGES.level()));
+  }
+
+  /** Notes nodes that were known to run a release after 0.1.0 before this process started. */
+  public void wereUpgraded(Collection<String> nodes) {
+    upgradedEarlier.addAll(nodes);
+  }
+
+  /**
+   * Tells why a node cannot leave whose release is unknown. Its leave would raise the format level
+   * for good, although the node may run 0.1.0 and the leave can be cancelled.
+   */
+  public Optional<String> objectionToLeave(ClusterMap map, NodeId id) {
+    boolean isUnknown =
+        !map.allows(Feature.MEMBER_CHANGES)
+            && !upgradedEarlier.contains(id.value())
+            && withoutLevel(map).anyMatch(node -> node.id().equals(id) && level(node) == 0);
+    return isUnknown
+        ? Optional.of(
+            "node %s is not heard and may run release 0.1.0, which cannot read the format level that a leave needs: start it with this release, or replace it with raft-actors.node.replaces if it is gone for good"
+                .formatted(id))
+        : Optional.empty();
   }
 
   /** Tells whether a node ran the first release when it was heard last. */
@@ -107,8 +132,8 @@ public final class Releases {
    * level, but it may have stopped before it could; no other node could join then. A node also
    * counts as silent if it is heard but fails to write its level, as with a broken disk.
    *
-   * <p>A leaving node that was never heard gets the level that its leave needs, as a replaced node
-   * does.
+   * <p>A leaving node that was heard only before this process started gets the level that its leave
+   * needs, unless it ran release 0.1.0 then.
    */
   public Optional<SystemCommand> introductionOfSilent(ClusterMap map, Predicate<NodeId> isPresent) {
     return withoutLevel(map)
@@ -128,6 +153,7 @@ public final class Releases {
   private boolean holdsUpItsOwnLeave(ClusterMap map, MappedNode node) {
     return node.standing() == NodeStanding.LEAVING
         && !wasHeard(node.id())
+        && upgradedEarlier.contains(node.id().value())
         && withoutLevel(map).count() == 1;
   }
 

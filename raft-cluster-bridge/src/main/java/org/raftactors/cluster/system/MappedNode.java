@@ -27,6 +27,9 @@ public record MappedNode(
     NodeStanding standing,
     Optional<NodeId> replaces) {
 
+  /** The top-level domain {@code invalid} is reserved, so no node has this name. */
+  private static final String UNKNOWN_HOST = "unknown.invalid";
+
   /** A node that takes nobody's place. */
   public MappedNode(
       NodeId id,
@@ -64,6 +67,19 @@ public record MappedNode(
   public MappedNode at(String otherHost, int otherPort, int otherLevel) {
     return new MappedNode(
         id, store, otherHost, otherPort, zone, otherLevel, mayLead, standing, replaces);
+  }
+
+  /** False if the map lacks the address, as the first map after a restore or a recovery may. */
+  public boolean hasAddress() {
+    return !host.isEmpty() && !host.equals(UNKNOWN_HOST);
+  }
+
+  /**
+   * The same node with a placeholder if it has no address. The map refuses each change of a node
+   * without a host, and must keep that rule to agree with earlier releases.
+   */
+  public MappedNode withAnyAddress() {
+    return hasAddress() ? this : at(UNKNOWN_HOST, 1, level);
   }
 
   /** The same node in another zone. */

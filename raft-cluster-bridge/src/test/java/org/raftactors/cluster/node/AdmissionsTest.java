@@ -11,6 +11,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.Roster;
+import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
@@ -43,11 +44,14 @@ class AdmissionsTest {
   }
 
   @Test
-  void replacement_waits_whileTheMapLacksTheOldNodesAddress() {
+  void replacement_goesOn_whileTheMapLacksTheOldNodesAddress() {
     ClusterMap map =
         RecoveredMap.assumed(new NodeRecord("c", 2, Map.of("n1", "s1", "n2", "s2"), ""));
 
-    assertThat(Admissions.next(map, REQUEST)).isEmpty();
+    MappedNode old = Planner.after(map, Admissions.next(map, REQUEST).orElseThrow()).nodes().get(1);
+
+    assertThat(old.level()).isEqualTo(Feature.MEMBER_CHANGES.level());
+    assertThat(Addresses.mapped(old).host()).isEmpty();
   }
 
   @Test

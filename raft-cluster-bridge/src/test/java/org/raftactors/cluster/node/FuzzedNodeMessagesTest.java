@@ -201,10 +201,19 @@ class FuzzedNodeMessagesTest {
                 Roster.parse("nodes", List.of("a@a:1"))));
     NodeNotes notes =
         new NodeNotes(
-            1, List.of(), List.of(), false, List.of(), "", Optional.empty(), Optional.of(known));
+            1,
+            List.of(),
+            List.of(),
+            false,
+            List.of(),
+            "",
+            Optional.empty(),
+            Optional.of(known),
+            Optional.empty());
     CBORMapper mapper = new CBORMapper();
     ObjectNode older = (ObjectNode) mapper.readTree(serializer.toBinary(notes));
     assertThat(((ObjectNode) older.get("whereabouts")).remove("inMoves")).isNotNull();
+    assertThat(older.remove("upgraded")).isNotNull();
 
     assertThat(serializer.fromBinary(mapper.writeValueAsBytes(older), serializer.manifest(notes)))
         .isEqualTo(notes);

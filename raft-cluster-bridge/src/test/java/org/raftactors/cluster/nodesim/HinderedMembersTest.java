@@ -22,6 +22,7 @@ import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.Whereabouts;
 
@@ -109,6 +110,28 @@ class HinderedMembersTest {
       for (PartitionId partition : SteeredCluster.PARTITIONS) {
         await(cluster, () -> !nodesOf(cluster, partition).contains("n1"));
       }
+    }
+  }
+
+  @Test
+  void founderThatIsLostAtOnce_canLeave_afterTheOthersHaveRestarted() {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of())) {
+      cluster.site.machines().forEach(Machine::start);
+      await(cluster, () -> cluster.site.serving().size() == 3);
+      cluster.node(3).retire();
+      for (int number = 1; number <= 2; number++) {
+        cluster.node(number).kill();
+        cluster.node(number).start();
+      }
+      cluster.pass(20);
+      var state = cluster.node(1).process().state();
+      assertThat(state.releases().level(state.map().nodes().get(2))).isZero();
+
+      ClusterChange leave =
+          cluster.ask(cluster.node(1), node -> node.cluster().leaveAnyway(new NodeId("n3")));
+
+      assertThat(leave).isEqualTo(new ClusterChange.Accepted());
+      await(cluster, () -> state.map().nodes().get(2).standing() == NodeStanding.GONE);
     }
   }
 

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.judges.Quorums;
@@ -15,6 +18,7 @@ import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.operator.Restoring;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.system.NodeStanding;
 
 /** The first map of a cluster that is restored from a reshaped cluster has no addresses. */
 @Tag("long")
@@ -49,6 +53,44 @@ class RestoredNodesTest {
 
       assertThat(world.runUntil(leave::isDone, PATIENCE)).isTrue();
       assertThat(leave.join()).isInstanceOf(ClusterChange.Accepted.class);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lostNode_leavesOrIsReplaced_ifNobodyKnowsItsAddress(boolean isReplaced) throws IOException {
+    try (World world = new World(1)) {
+      Site site = restored(world);
+      Machine lost = site.machines().get(2);
+      lost.retire();
+      List<Machine> others = List.copyOf(site.machines().subList(0, 2));
+      world.runFor(Duration.ofMillis(300)); // enough to note the map, but not to add an address
+      others.forEach(Machine::kill);
+      for (Machine each : others) {
+        each.settings()
+            .put(
+                "raft-actors.node.initial-nodes",
+                others.stream().map(Machine::rosterEntry).toList());
+        each.start();
+      }
+      world.runFor(PATIENCE);
+      var first = others.get(0).process();
+      assertThat(first.state().map().nodes().get(2).host()).isEmpty();
+
+      if (isReplaced) {
+        NodeCall.join(site, lost);
+      } else {
+        var leave =
+            CountingCluster.in(first, () -> first.node().cluster().leaveAnyway(new NodeId("n3")));
+        world.runUntil(leave::isDone, PATIENCE);
+        assertThat(leave).isCompletedWithValue(new ClusterChange.Accepted());
+      }
+
+      assertThat(
+              world.runUntil(
+                  () -> first.state().map().nodes().get(2).standing() == NodeStanding.GONE,
+                  Duration.ofMinutes(2)))
+          .isTrue();
     }
   }
 

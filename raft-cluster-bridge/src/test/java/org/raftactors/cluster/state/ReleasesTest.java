@@ -81,14 +81,20 @@ class ReleasesTest {
   }
 
   @Test
-  void leavingNode_getsTheLevelForItsLeave_unlessItIsKnownToLackIt() {
+  void leavingNode_getsTheLevelForItsLeave_onlyIfItWasUpgraded() {
     MappedNode n2 = Objects.requireNonNull(map.node(N2)).as(NodeStanding.LEAVING);
     ClusterMap withoutLevels =
         Planner.after(map, new SystemCommand.PutNode(map.version(), n2, Optional.of(1)));
-    assertThat(releases.introductionOfSilent(withoutLevels, N1::equals)).isEmpty();
     MappedNode n1 = Objects.requireNonNull(map.node(N1)).at("a", 1, 1);
     ClusterMap leaving =
         Planner.after(withoutLevels, new SystemCommand.PutNode(withoutLevels.version(), n1));
+    assertThat(releases.objectionToLeave(map, N2)).isPresent();
+    assertThat(releases.introductionOfSilent(leaving, N1::equals)).isEmpty();
+
+    releases.wereUpgraded(List.of("n2"));
+
+    assertThat(releases.objectionToLeave(map, N2)).isEmpty();
+    assertThat(releases.introductionOfSilent(withoutLevels, N1::equals)).isEmpty();
 
     assertThat(releases.introductionOfSilent(leaving, N1::equals))
         .contains(
