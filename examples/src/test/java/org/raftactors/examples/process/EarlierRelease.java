@@ -36,9 +36,9 @@ enum EarlierRelease {
           "raft-persistence-rocksdb",
           "raft-cluster-bridge/state",
           "raft-cluster-bridge",
-          "raft-cluster-bridge/persistence",
           "raft-cluster-bridge/admin",
-          "raft-cluster-bridge/metrics");
+          "raft-cluster-bridge/metrics",
+          "raft-cluster-bridge/persistence");
   private static final Pattern NOT_OF_A_NODE =
       Pattern.compile(
           "/(testkit|benchmark|chaos|simulation|embedding|examples/process|demo|recipes)/"

@@ -81,7 +81,7 @@ class ReleasesTest {
   }
 
   @Test
-  void leavingNode_getsTheLevelForItsLeave_onlyIfItWasUpgraded() {
+  void leavingNode_getsTheLevelForItsLeave_ifItWasUpgraded() {
     MappedNode n2 = Objects.requireNonNull(map.node(N2)).as(NodeStanding.LEAVING);
     ClusterMap withoutLevels =
         Planner.after(map, new SystemCommand.PutNode(map.version(), n2, Optional.of(1)));
