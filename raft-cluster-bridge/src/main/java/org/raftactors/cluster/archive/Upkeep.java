@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class Upkeep {
 
   private static final Duration IDLE = Duration.ofMillis(500);
+  private static final int MANY_REFUSALS = 100;
   private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
 
   private final ThrottledLog log = new ThrottledLog(LOG);
@@ -89,7 +90,7 @@ final class Upkeep {
   /** Deleted data would stay in the archive unnoticed. */
   Optional<String> overduePruning() {
     return Optional.of("pruning keeps failing: " + pruningProblem)
-        .filter(any -> failedPrunings > 1);
+        .filter(any -> failedPrunings > 1 && storeWorks);
   }
 
   void run() throws InterruptedException {
@@ -115,7 +116,8 @@ final class Upkeep {
   }
 
   private void prune() {
-    int failures = failedPrunings + 1;
+    // A store that fails altogether has its own alarm.
+    int failures = storeWorks ? failedPrunings + 1 : 1;
     deleted = 0;
     undeleted = 0;
     try {
@@ -161,8 +163,9 @@ final class Upkeep {
           "%d objects cannot be deleted, such as %s: %s"
               .formatted(++undeleted, name, Problems.describe(e));
       // Thousands of refusals take their time, and the points must not wait for them.
-      if (!storeWorks
-          || wanted.stream().anyMatch(it -> it.isMissing && isOpen(it, process.nanoTime()))) {
+      if (undeleted >= MANY_REFUSALS
+          && (!storeWorks
+              || wanted.stream().anyMatch(it -> it.isMissing && isOpen(it, process.nanoTime())))) {
         throw e;
       }
     }
