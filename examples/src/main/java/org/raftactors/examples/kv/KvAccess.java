@@ -39,7 +39,7 @@ final class KvAccess extends ChannelInboundHandlerAdapter {
     hostNames = !hasTokens && isLoopback ? new BrowserGuard(system) : null;
   }
 
-  private static Access needed(String method, String path) {
+  static Access needed(String method, String path) {
     if (path.startsWith("/kv/") || path.equals("/kv") || path.equals("/kv-digest")) {
       return method.equals("GET") || method.equals("HEAD") ? Access.READ : Access.WRITE;
     }

@@ -3,8 +3,10 @@ package org.raftactors.examples.kv;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundInvoker;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
@@ -29,6 +31,7 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RejectCause;
+import org.raftactors.admin.auth.Access;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,6 +80,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
   private boolean isLast;
   private boolean stopping;
   private boolean inputEnded;
+  private long usedAt = System.nanoTime();
 
   /** True once the client has sent a request before it had the last response. */
   private boolean pipelines;
@@ -92,6 +96,19 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
     this.routes = routes;
     this.responses = responses;
     this.memory = budget.newShare();
+  }
+
+  /** Returns the time since a connection has served a request that is not open to everybody. */
+  static long unusedMillis(Channel channel, long now) {
+    KvConnection own = channel.pipeline().get(KvConnection.class);
+    boolean isBusy = own == null || own.phase == Phase.ANSWERING || own.isInUse();
+    return isBusy ? 0 : (now - own.usedAt) / 1_000_000;
+  }
+
+  private boolean isInUse() {
+    return request.decoderResult().isSuccess()
+        && KvAccess.needed(request.method().name(), request.uri().split("\\?", 2)[0])
+            != Access.PUBLIC;
   }
 
   @Override
@@ -264,6 +281,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   private void responded(ChannelHandlerContext context, @Nullable Throwable failure) {
     memory.hold(0);
+    usedAt = isInUse() ? System.nanoTime() : usedAt;
     request = NO_REQUEST;
     phase = isLast ? Phase.DISCARDING : Phase.IDLE;
     if (failure != null) {
@@ -297,7 +315,7 @@ final class KvConnection extends SimpleChannelInboundHandler<HttpObject> {
     timer.set(context.executor(), millis, () -> close(context));
   }
 
-  private static void close(ChannelHandlerContext context) {
+  static void close(ChannelOutboundInvoker context) {
     var unused = context.close();
   }
 

@@ -25,6 +25,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -200,8 +201,13 @@ final class KvServer {
     return ((InetSocketAddress) socket.localAddress()).getPort();
   }
 
-  /** Accepts no more connections than allowed; further ones wait in the system's queue. */
+  /**
+   * Accepts no more connections than allowed; further ones wait in the system's queue. A full
+   * server closes the connection that has been unused for longest, so that a probe gets its turn.
+   */
   private final class Acceptor extends ChannelInboundHandlerAdapter {
+    private static final long SPARED_MILLIS = 1_000;
+    private final ConnectionTimer timer = new ConnectionTimer();
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
@@ -215,6 +221,20 @@ final class KvServer {
     private void acceptMore(ChannelHandlerContext context) {
       boolean hasRoom = connections.size() < maxConnections;
       context.channel().config().setAutoRead(hasRoom);
+      if (!hasRoom) {
+        timer.set(loop, 0, this::makeRoom);
+      }
+    }
+
+    private void makeRoom() {
+      if (connections.size() >= maxConnections) {
+        timer.set(loop, SPARED_MILLIS / 10, this::makeRoom);
+        long now = System.nanoTime();
+        connections.stream()
+            .max(Comparator.comparingLong(each -> KvConnection.unusedMillis(each, now)))
+            .filter(longest -> KvConnection.unusedMillis(longest, now) >= SPARED_MILLIS)
+            .ifPresent(KvConnection::close);
+      }
     }
   }
 

@@ -300,20 +300,27 @@ class KvServerTest {
   }
 
   @Test
-  void connectionsBeyondTheLimit_waitForOthersToClose() throws Exception {
-    KvServer server = serve(backend, 2);
-    try (Socket first = connect(server);
-        Socket second = connect(server);
-        Socket third = connect(server)) {
-      send(second, put("x"));
-      assertThat(answer(second)).contains("\"index\":1,");
-      send(third, put("x"));
-      for (int i = 2; i < 100; i++) {
-        send(first, put("x"));
-        assertThat(answer(first)).contains("\"index\":" + i + ",");
+  void connectionBeyondTheLimit_displacesIdleConnectionsButNoRequest() throws Exception {
+    CompletableFuture<ProposalResult<KvResult>> outcome = new CompletableFuture<>();
+    backend.nextProposal = outcome;
+    backend.asked = new CompletableFuture<>();
+    backend.adminRoutes = complete("live");
+    KvServer server = serve(backend, 3);
+    try (Socket busy = connect(server)) {
+      send(busy, put("x"));
+      backend.asked.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      try (Socket oldest = connect(server);
+          Socket idle = connect(server);
+          Socket probe = connect(server)) {
+        send(probe, request("GET", "/health/live", "", ""));
+        assertThat(answer(probe)).startsWith("HTTP/1.1 200 OK");
+        assertEnd(oldest);
+        assertEnd(idle);
       }
-      second.shutdownOutput();
-      assertThat(answer(third)).contains("\"index\":100,");
+      outcome.complete(
+          new ProposalResult.Committed<>(
+              new KvResult.Deleted(true), new Token(new PartitionId(1), 1, 5, 9)));
+      assertThat(answer(busy)).startsWith("HTTP/1.1 200 OK");
     }
   }
 

@@ -109,6 +109,16 @@ class LimitsPageTest {
       | Length of a frame | {RemotingGate#LEAST_FRAME_LIMIT bytes}, or the largest frame size that is configured for remoting | {LinkSettings#LEAST_FRAME_LIMIT bytes}, or remoting's `maximum-frame-size` if that is larger |
       | Unfinished frames of all connections | an eighth of the heap, but at least 8 MiB and four frames of the largest configured size | an eighth of the heap, but at least one frame |
 
+      ## The server for operators
+
+      | What | Limit | Beyond the limit |
+      |---|---|---|
+      | Connections | {AdminPort#MAX_CONNECTIONS}, and one for each {AdminPort#HEAP_PER_CONNECTION bytes} of heap | The connection that has waited longest for a request is closed. |
+      | Request target, and each of at most 100 headers | 8 KiB | The request is refused. |
+      | Size of a request | {AdminPort#MAX_HEAD_BYTES bytes} | The connection is closed. |
+      | Time for a request's headers, including the TLS handshake | {AdminPort#HEAD_SECONDS} s | The connection is closed. |
+      | Time without traffic | {AdminPort#IDLE_SECONDS} s | The connection is closed. |
+
       ## The key-value service
 
       [Limits of the HTTP port](../examples/README.md#limits-of-the-http-port) adds the limits on the server's memory and idle connections.
@@ -121,7 +131,7 @@ class LimitsPageTest {
       | Headers | {LimitedHeaders#MAX_FIELDS} fields and {KvServer#MAX_HEADERS_BYTES bytes} | 431 |
       | `Idempotency-Key` | {IdempotencyKey#MAX_LENGTH} characters | 400 |
       | Body of `add` | {AddRequest#MAX_BYTES bytes} | 413 |
-      | Connections | {pekko.http.server.max-connections} (`max-connections`), one for each 192 KiB of heap, and half of the file descriptors | Further clients wait, including health checks. |
+      | Connections | {pekko.http.server.max-connections} (`max-connections`), one for each 192 KiB of heap, and half of the file descriptors | The connection that has been unused for longest is closed, after at least 1 s. Until then, further clients wait. |
       | Time for each MiB of a body | {kv.body-timeout} (`kv.body-timeout`) | 400, or 503 if the body is one of several above 4 KiB |
       | Time for an answer | {kv.request-timeout} (`kv.request-timeout`) | 504 for a write, and 503 for a read |
 

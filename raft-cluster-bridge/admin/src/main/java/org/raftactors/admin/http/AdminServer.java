@@ -8,7 +8,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,13 +18,11 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.ConnectionContext;
 import org.apache.pekko.http.javadsl.Http;
-import org.apache.pekko.http.javadsl.ServerBinding;
-import org.apache.pekko.http.javadsl.ServerBuilder;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.stream.javadsl.Tcp.ServerBinding;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.admin.auth.Access;
 import org.raftactors.admin.auth.BrowserGuard;
@@ -57,7 +54,6 @@ final class AdminServer implements OperatorServer {
   private static final String PLAIN_TEXT = "raft-actors.security.plain-text";
   private static final Pattern HEALTH = Pattern.compile("/health/\\w+");
   private static final Pattern HEALTH_AND_METRICS = Pattern.compile("/health/\\w+|/metrics");
-  private static final Duration LAST_REQUESTS = Duration.ofSeconds(1);
 
   private static final String RESTRICTION =
       "a server beyond loopback serves only health checks and metrics until %s is set"
@@ -67,7 +63,8 @@ final class AdminServer implements OperatorServer {
 
   /**
    * Pekko's own answer to a request that is still under way is 503, which would mean that nothing
-   * was done. Some load balancers send health checks without a Host header.
+   * was done. Some load balancers send health checks without a Host header. The routes read headers
+   * as text, and parsing one can take seconds.
    */
   private static final String HTTP =
       """
@@ -75,7 +72,7 @@ final class AdminServer implements OperatorServer {
         request-timeout = infinite
         termination-deadline-exceeded-response.status = 504
         default-host-header = localhost
-        max-connections = 256
+        parsing { max-uri-length = 8k, max-header-count = 100, modeled-header-parsing = off }
       }
       """;
 
@@ -93,18 +90,15 @@ final class AdminServer implements OperatorServer {
         hasTokens
             ? new TokenGuard(system, Access::ofAdminRoutes).guard(routes)
             : withoutTokens(system, address, routes);
-    ServerBuilder server =
-        Http.get(system).newServerAt(address.getHostAddress(), port).withSettings(settings(config));
     Optional<Supplier<SSLEngine>> https = HttpsSettings.engines(system, SECTION + ".https");
-    if (https.isPresent()) {
-      server = server.enableHttps(ConnectionContext.httpsServer(https.get()::get));
-    } else if (hasTokens || config.getString(PLAIN_TEXT).equals("refused")) {
+    if (https.isEmpty() && (hasTokens || config.getString(PLAIN_TEXT).equals("refused"))) {
       // Without tokens, no data is served beyond loopback, so the usual warning would be untrue.
       Security.get(system).checkPlainText("the server for operators", host);
     }
     PortCheck.require(SECTION + ".port", host, port);
-    ServerBinding binding = await(server.bind(guarded), host, port);
-    var unused = stop.thenRun(() -> terminate(binding));
+    AdminPort server = new AdminPort(system, settings(config), https, guarded);
+    ServerBinding binding = await(server.bind(address.getHostAddress(), port), host, port);
+    var unused = stop.thenRun(() -> server.terminate(binding));
     LOG.info(
         "The server for operators listens at {}://{}:{}{}",
         https.isPresent() ? "https" : "http",
@@ -122,7 +116,7 @@ final class AdminServer implements OperatorServer {
     }
   }
 
-  private static ServerSettings settings(Config application) {
+  static ServerSettings settings(Config application) {
     Config defaults =
         ConfigFactory.parseResources(Http.class.getClassLoader(), "reference.conf")
             .withOnlyPath("pekko.http")
@@ -172,14 +166,10 @@ final class AdminServer implements OperatorServer {
     try {
       return binding.toCompletableFuture().copy().orTimeout(1, TimeUnit.MINUTES).join();
     } catch (CompletionException e) {
-      var unused = binding.thenAccept(AdminServer::terminate);
+      var unused = binding.thenCompose(ServerBinding::unbind);
       throw new IllegalArgumentException(
           "the server for operators cannot listen at %s:%d: %s".formatted(host, port, e.getCause()),
           e);
     }
-  }
-
-  private static void terminate(ServerBinding binding) {
-    var unused = binding.terminate(LAST_REQUESTS);
   }
 }
