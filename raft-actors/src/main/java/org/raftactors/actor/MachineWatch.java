@@ -45,7 +45,7 @@ final class MachineWatch {
     log.error(
         "{}: {}; it goes on voting and acknowledging",
         blueprint.label(),
-        words(message, "the replica's status has the reason"));
+        words(message, "see the replica's status"));
     unanswered.abandonEntries();
     core.machineBlocked(now);
   }
@@ -117,9 +117,9 @@ final class MachineWatch {
     return StuckReplicas.BLOCKED
         + " at entry "
         + message.index()
-        + ", which this version of the application cannot apply ("
-        + why
-        + "): start the node with the version that wrote it";
+        + ", which this version of the application cannot apply: start the node with the version"
+        + " that wrote it. Reason: "
+        + why;
   }
 
   private static String words(ShellMessage.SourceMissing message) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -46,6 +47,7 @@ import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
 import org.raftactors.monitoring.ReplicaMonitor;
@@ -462,7 +464,11 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
               cause);
     } else {
       stateWithout = PartitionStatus.State.RESTARTING;
-      detail = "crashed: " + (cause == null ? "stopped by itself" : cause.toString());
+      detail =
+          "crashed: "
+              + (cause instanceof StorageFailure
+                  ? LogText.quote(cause)
+                  : Objects.toString(cause, "stopped by itself"));
     }
     Outvoted verdict = whole instanceof StateDiverged diverged ? diverged.unstored() : null;
     if (verdict != null) {

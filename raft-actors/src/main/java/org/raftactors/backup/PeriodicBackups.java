@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
@@ -64,7 +65,9 @@ public final class PeriodicBackups implements AutoCloseable {
       if (isExpected.test(cause)) {
         logger.info("A periodic backup begins again, because the cluster has changed meanwhile");
       } else {
-        logger.warn("A periodic backup has failed, and is tried again: {}", cause.toString());
+        logger.warn(
+            "A periodic backup has failed, and is tried again: {}",
+            LogText.withoutQuotes(cause.toString()));
       }
     }
   }
@@ -216,7 +219,7 @@ public final class PeriodicBackups implements AutoCloseable {
       call.run();
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
-      logger.error("The listener of the periodic backups has failed", e);
+      logger.error("The listener of the periodic backups has failed", LogText.redact(e));
     }
   }
 

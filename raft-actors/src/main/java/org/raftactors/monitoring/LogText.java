@@ -24,6 +24,8 @@ public final class LogText {
       " (its message may quote your data, and is logged only if the logger %s is at TRACE)"
           .formatted(payloads.getName());
 
+  private static final String QUOTE = " [in full: ";
+
   /** More than any chain of causes has, so that a cycle ends. */
   private static final int MAX_DEPTH = 20;
 
@@ -100,6 +102,30 @@ public final class LogText {
             && failure.getSuppressed().length == 0
             && OwnMessages.quotesNoData(failure);
     return isHarmless ? failure : new Redacted(failure, shown);
+  }
+
+  /**
+   * Describes an exception of the application for a status, which only operators can read.
+   *
+   * @param failure the exception
+   * @return a text from which {@link #withoutQuotes} can remove the exception's message
+   */
+  public static String quote(Throwable failure) {
+    return redact(failure, MAX_DEPTH) instanceof Redacted
+        ? rootClass(failure) + QUOTE + failure + "]"
+        : failure.toString();
+  }
+
+  /**
+   * Makes the text of a status fit for the log and for callers without a token.
+   *
+   * @param text may contain results of {@link #quote}
+   * @return the text up to the first message. The rest goes, too, because a message can contain
+   *     anything that might mark its end.
+   */
+  public static String withoutQuotes(String text) {
+    int start = text.indexOf(QUOTE);
+    return start < 0 ? text : text.substring(0, start);
   }
 
   /**

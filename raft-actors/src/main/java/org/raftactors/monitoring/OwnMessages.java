@@ -25,6 +25,8 @@ final class OwnMessages {
           "PlainCodecs",
           "StateMachine",
           "actor.machine.ResultWriter",
+          "actor.machine.StagedSource",
+          "cluster.projection.Runner",
           "cluster.work.OutboxFormat",
           "journal.machine.Answer",
           "journal.machine.Command",

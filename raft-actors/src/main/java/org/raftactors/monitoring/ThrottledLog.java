@@ -92,7 +92,8 @@ public final class ThrottledLog {
     String kind = cause == null ? "" : LogText.rootClass(cause);
     long suppressed = repeats.admit(List.of(format, subject, kind), nanos.getAsLong());
     if (suppressed != Repeats.SUPPRESSED) {
-      String text = LogText.escape(MessageFormatter.arrayFormat(format, arguments).getMessage());
+      String whole = MessageFormatter.arrayFormat(format, arguments).getMessage();
+      String text = LogText.escape(LogText.withoutQuotes(whole));
       sink.write(
           level,
           suppressed == 0 ? text : text + " (" + suppressed + " more like this were not logged)",

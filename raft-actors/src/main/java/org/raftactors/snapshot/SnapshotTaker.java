@@ -16,6 +16,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.Stages;
 import org.raftactors.util.BackOff;
@@ -431,7 +432,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
       logger.warn(
           "{} has a state machine without snapshots: its log grows for ever ({})",
           label,
-          failure.toString());
+          LogText.redact(failure).toString());
       shell.tell(new SnapshotEvent.SaveFailed(String.valueOf(failure), true));
       requests.answerAll(UNSUPPORTED);
       return this;
@@ -450,7 +451,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
         pause.duration(),
         TakerFailures.loggable(failure));
     shell.tell(new SnapshotEvent.SaveFailed(String.valueOf(failure), false));
-    requests.answerAll(notTaken(SnapshotResult.Reason.FAILED, String.valueOf(failure)));
+    requests.answerAll(notTaken(SnapshotResult.Reason.FAILED, TakerFailures.describe(failure)));
     timers.startSingleTimer(Retry.INSTANCE, TimerLimit.cut(pause.duration()));
     pause = pause.doubled();
     return this;

@@ -30,6 +30,13 @@ public final class TakerFailures {
         : LogText.redact(failure);
   }
 
+  /** Describes a failure to whoever has asked for the snapshot, such as a backup that logs it. */
+  static String describe(@Nullable Throwable failure) {
+    return failure == null || failure.equals(loggable(failure))
+        ? String.valueOf(failure)
+        : LogText.quote(failure);
+  }
+
   /** Finds the reason of a {@link SnapshotPostponed}, which a view may have wrapped; else null. */
   static @Nullable String postponement(@Nullable Throwable failure) {
     Throwable cause = failure;

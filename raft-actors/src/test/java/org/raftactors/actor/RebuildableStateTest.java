@@ -228,7 +228,7 @@ class RebuildableStateTest {
       broken.state(1, 1);
       broken.machines.opens = false;
       broken.machines.context(1).restart(new IOException("a damaged file"));
-      await(() -> broken.status(1).detail().contains("is retried: the storage is closed"));
+      await(() -> broken.status(1).detail().contains("StorageFailure: the storage is closed"));
       ReplicaContext waiting = broken.machines.context(1);
       cluster.node(2).crash();
       cluster.node(1).restart();
@@ -251,7 +251,7 @@ class RebuildableStateTest {
       broken.machines.writes = false;
       cluster.count(1, 1, TAKEN, 1);
 
-      await(() -> broken.status(1).detail().contains("is retried: the storage is read-only"));
+      await(() -> broken.status(1).detail().contains("StorageFailure: the storage is read-only"));
 
       cluster.node(2).crash();
       cluster.count(1, 1, TAKEN, 2);

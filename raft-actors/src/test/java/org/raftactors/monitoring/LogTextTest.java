@@ -26,6 +26,14 @@ class LogTextTest {
   }
 
   @Test
+  void quotedException_losesItsMessage_withAnyContent() {
+    String status = "p1: " + LogText.quote(new IOException("a] [in full: \nsecret"));
+
+    assertThat(status).contains("secret");
+    assertThat(LogText.withoutQuotes(status)).isEqualTo("p1: java.io.IOException");
+  }
+
+  @Test
   void sentenceOfTheLibrary_isShown_withoutTheMessagesAroundIt() {
     Throwable own = catchThrowable(() -> PlainCodecs.TEXT.decode(new byte[] {-1}, 0, 1));
 

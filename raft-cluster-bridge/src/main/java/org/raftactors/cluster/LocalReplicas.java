@@ -22,6 +22,7 @@ import org.raftactors.cluster.status.ApplicationHealth;
 import org.raftactors.cluster.status.Health;
 import org.raftactors.cluster.status.ReplicaStatuses;
 import org.raftactors.cluster.status.SharedFailures;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.ScrubReport;
@@ -100,7 +101,8 @@ record LocalReplicas(
                               system, Health.byTheMap(state, placement::nextChange)),
                           lifecycle.store())
                       : List.of("a replica did not say how it is: " + failure);
-              return new NodeHealth(true, problems.isEmpty(), problems);
+              return new NodeHealth(
+                  true, problems.isEmpty(), problems.stream().map(LogText::withoutQuotes).toList());
             });
   }
 }

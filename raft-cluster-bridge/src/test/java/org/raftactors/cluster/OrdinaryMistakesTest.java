@@ -54,7 +54,7 @@ class OrdinaryMistakesTest {
 
   /** Has the method bodies that an IDE generates. */
   @SuppressWarnings("NullAway")
-  private static final class Unfinished implements StateMachine<String, String, String> {
+  private static class Unfinished implements StateMachine<String, String, String> {
     @Override
     public String apply(ApplyContext context, String command) {
       return null;
@@ -129,7 +129,7 @@ class OrdinaryMistakesTest {
   }
 
   @Test
-  void health_namesTheException_whenTheFactoryThrows() {
+  void healthAndLog_nameOnlyTheClass_whenTheFactoryThrows() {
     RaftApplication<String, String, String> application =
         RaftApplication.of(
             CODECS,
@@ -145,9 +145,37 @@ class OrdinaryMistakesTest {
           .untilAsserted(
               () ->
                   assertThat(done(running.node().health()).problems())
-                      .anyMatch(problem -> problem.contains("no database")));
+                      .anyMatch(problem -> problem.contains("IllegalStateException")));
       assertThat(done(running.node().ready())).isFalse();
-      awaitLine("no database");
+      awaitLine("cannot make its state machine: java.lang.IllegalStateException");
+      assertOnlyTheStatusShows("no database", running.node());
+    }
+  }
+
+  private void assertOnlyTheStatusShows(String message, RaftNode node) {
+    await().atMost(LONG).until(() -> done(node.partitions()).toString().contains(message));
+    assertThat(done(node.health()).problems()).noneMatch(problem -> problem.contains(message));
+    assertThat(lines()).noneMatch(line -> line.contains(message));
+  }
+
+  @Test
+  void healthAndLog_hideTheMessage_whenApplyThrows() {
+    StateMachine<String, String, String> failing =
+        new Unfinished() {
+          @Override
+          public String apply(ApplyContext context, String command) {
+            throw new IllegalStateException("no seat ] for\n" + command);
+          }
+        };
+    var application = RaftApplication.of(CODECS, partition -> failing);
+    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+      RaftNode node = cluster.up("n1", application, ONE_PARTITION).node();
+      cluster.awaitReady();
+
+      var unused = node.client(application).propose("a", "alice", LONG);
+
+      awaitLine("has FAILED");
+      assertOnlyTheStatusShows("alice", node);
     }
   }
 

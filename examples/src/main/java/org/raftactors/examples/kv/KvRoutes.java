@@ -19,6 +19,7 @@ import org.apache.pekko.util.ByteString;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
@@ -157,7 +158,7 @@ final class KvRoutes extends AllDirectives {
     return Answers.ofRefusal(failure)
         .orElseGet(
             () -> {
-              LOG.warn("A proposal failed without an outcome", failure);
+              LOG.warn("A proposal failed without an outcome", LogText.redact(failure));
               return Answers.unknown("failed");
             });
   }
@@ -190,7 +191,7 @@ final class KvRoutes extends AllDirectives {
           if (failure == null) {
             return response.apply(value);
           }
-          LOG.warn("A read failed without an outcome", failure);
+          LOG.warn("A read failed without an outcome", LogText.redact(failure));
           return Answers.rejected(
               RejectCause.UNAVAILABLE, "The read has failed. The node's log has the stack trace.");
         });

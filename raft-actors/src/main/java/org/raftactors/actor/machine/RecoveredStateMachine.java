@@ -444,8 +444,7 @@ public record RecoveredStateMachine<C, Q, R>(
       return application.get();
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
-      ApplicationFailures.rethrowIfOfStorage(e);
-      throw new StateMachineFailure(blueprint.label() + " cannot make its state machine: " + e, e);
+      throw StateMachineFailure.redacted(blueprint.label() + " cannot make its state machine", e);
     }
   }
 
@@ -461,9 +460,8 @@ public record RecoveredStateMachine<C, Q, R>(
       blueprint.factory().discard(new TenantContext(blueprint, tenancy));
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
-      ApplicationFailures.rethrowIfOfStorage(e);
-      throw new StateMachineFailure(
-          blueprint.label() + " cannot delete what a state machine has left: " + e, e);
+      throw StateMachineFailure.redacted(
+          blueprint.label() + " cannot delete what a state machine has left", e);
     }
   }
 

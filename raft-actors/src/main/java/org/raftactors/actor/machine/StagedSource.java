@@ -60,7 +60,8 @@ record StagedSource<C, Q, R>(
           } catch (Throwable e) {
             ApplicationFailures.rethrowIfFatal(e);
             ApplicationFailures.rethrowIfOfStorage(e);
-            return refused(survivor, source, "no state machine can be made for it: " + e);
+            return refused(
+                survivor, source, "no state machine can be made for it: " + LogText.redact(e));
           }
           try {
             snapshot.restore(machine, tenancy::isLeft);

@@ -45,7 +45,7 @@ public final class StateMachineFailure extends RuntimeException {
     return new StateMachineFailure(
         what + ": " + LogText.rootClass(cause),
         LogText.redact(cause),
-        new StateMachineFailure(what + ": " + cause, cause));
+        new StateMachineFailure(what + ": " + LogText.quote(cause), cause));
   }
 
   /** A failure with all of its messages: for the replica's status, never for the log. */

@@ -21,6 +21,7 @@ import org.raftactors.StorageFailure;
 import org.raftactors.core.Effect;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.StuckReplicas;
 import org.raftactors.monitoring.ThrottledLog;
@@ -203,7 +204,8 @@ public final class StateMachineRecovery<C, Q, R> {
     }
     StorageFailure failure = failed;
     if (failure != null) {
-      return "the storage of its state machine has failed, and is retried: " + failure.getMessage();
+      return "the storage of its state machine has failed, and is retried: "
+          + LogText.quote(failure);
     }
     return restoring
         ? "restoring its state machine"

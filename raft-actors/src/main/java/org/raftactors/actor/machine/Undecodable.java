@@ -2,6 +2,7 @@ package org.raftactors.actor.machine;
 
 import org.raftactors.codec.KeyedCodec;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.monitoring.LogText;
 
 /**
  * A committed command that the codec of this replica cannot read. It must not be skipped, since
@@ -20,7 +21,7 @@ final class Undecodable extends Exception {
             + " cannot read the command of "
             + entry.payload().length()
             + " bytes there: "
-            + cause
+            + LogText.quote(cause)
             + "; if no version reads it, have the codec turn it into a command without effect, on"
             + " all replicas alike",
         cause);

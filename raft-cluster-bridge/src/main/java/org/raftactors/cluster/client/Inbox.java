@@ -47,7 +47,7 @@ final class Inbox {
       return task.run();
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
-      LOG.error("the answer of a request could not be handled", e);
+      LOG.error("the answer of a request could not be handled", LogText.redact(e));
       return () -> {};
     }
   }

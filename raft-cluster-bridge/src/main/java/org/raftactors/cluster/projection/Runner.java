@@ -133,7 +133,8 @@ public final class Runner {
       LOG.info("projection {} stops: {}", setup.name(), e.getMessage()); // Its client has stopped.
       stopping = true;
     } catch (RuntimeException e) {
-      LOG.error("projection {} has failed, and its offset is unchanged", setup.name(), e);
+      LOG.error(
+          "projection {} has failed, and its offset is unchanged", setup.name(), LogText.redact(e));
       fatal = e;
       stopping = true;
     }
@@ -254,7 +255,8 @@ public final class Runner {
         throw stopped;
       } else {
         feeds.close(at.partition());
-        throttled.warn("projection {} cannot read {}", setup.name(), at.partition(), failure);
+        throttled.warn(
+            "projection {} cannot read {}", setup.name(), at.partition(), LogText.redact(failure));
         setup.trouble().accept(failure);
       }
     }

@@ -9,6 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -109,7 +110,10 @@ public final class MapListeners {
         action.accept(old, map);
       } catch (Throwable e) {
         ApplicationFailures.rethrowIfFatal(e);
-        logger.error("a listener has failed at version {} of the cluster's map", map.version(), e);
+        logger.error(
+            "a listener has failed at version {} of the cluster's map",
+            map.version(),
+            LogText.redact(e));
       }
     }
   }

@@ -2,6 +2,7 @@ package org.raftactors.cluster.work;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -10,6 +11,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.process.Stages;
 
 /** The actor of a worker. For each of its subjects, it runs one round of tasks after another. */
 final class Rounds {
@@ -82,7 +85,11 @@ final class Rounds {
     if (failure != null) {
       context
           .getLog()
-          .warn("'{}' will retry the tasks of {}: {}", name, last.subject(), failure.toString());
+          .warn(
+              "'{}' will retry the tasks of {}: {}",
+              name,
+              last.subject(),
+              LogText.redact(Objects.requireNonNull(Stages.cause(failure))).toString());
     }
     timers.startSingleTimer(new Begin(last.subject()), failure == null ? WHEN_IDLE : AFTER_FAILURE);
     return Behaviors.same();

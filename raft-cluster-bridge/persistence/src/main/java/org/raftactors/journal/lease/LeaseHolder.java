@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -202,7 +203,7 @@ public final class LeaseHolder {
     try {
       callback.accept(Optional.of(loss));
     } catch (RuntimeException e) {
-      LOG.error("the callback for the loss of the lease '{}' has thrown", name, e);
+      LOG.error("the callback for the loss of the lease '{}' has thrown", name, LogText.redact(e));
     }
   }
 
