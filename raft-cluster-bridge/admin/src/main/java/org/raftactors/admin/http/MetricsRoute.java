@@ -1,5 +1,6 @@
 package org.raftactors.admin.http;
 
+import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,17 +59,22 @@ final class MetricsRoute {
         make.setAccessible(true);
         scraper = (Supplier<?>) make.newInstance(system);
       }
-    } catch (ClassNotFoundException | NoClassDefFoundError e) {
-      return AdminRoutes.error(
-          StatusCodes.NOT_FOUND,
-          "no-metrics",
-          "metrics need the artifact raft-cluster-metrics and its dependencies on the class path,"
-              + " but there is no class "
-              + e.getMessage());
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("the metrics cannot be bound: " + e.getCause(), e);
+      byte[] text = scraper.get().toString().getBytes(StandardCharsets.UTF_8);
+      return HttpResponse.create().withEntity(ContentTypes.parse(TEXT_FORMAT), text);
+    } catch (ReflectiveOperationException | LinkageError e) {
+      return unusable(e instanceof InvocationTargetException call ? call.getTargetException() : e);
     }
-    byte[] text = scraper.get().toString().getBytes(StandardCharsets.UTF_8);
-    return HttpResponse.create().withEntity(ContentTypes.parse(TEXT_FORMAT), text);
+  }
+
+  static HttpResponse unusable(Throwable cause) {
+    if (!(cause instanceof ClassNotFoundException || cause instanceof LinkageError)) {
+      throw new IllegalStateException("the metrics cannot be bound: " + cause, cause);
+    }
+    String need =
+        cause instanceof LinkageError
+            ? "one version, 1.14 or later, of micrometer-core and micrometer-registry-prometheus"
+            : "the artifact raft-cluster-metrics";
+    String message = "metrics need %s on the class path (%s)".formatted(need, cause);
+    return AdminRoutes.error(StatusCodes.NOT_FOUND, "no-metrics", message);
   }
 }
