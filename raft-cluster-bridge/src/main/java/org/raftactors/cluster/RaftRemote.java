@@ -22,6 +22,7 @@ import org.raftactors.cluster.node.LastWrites;
 import org.raftactors.cluster.node.OperatorServer;
 import org.raftactors.cluster.node.RemotePreconditions;
 import org.raftactors.cluster.partitions.PartitionViews;
+import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.cluster.remote.RemoteCluster;
 import org.raftactors.cluster.remote.RemoteHost;
 import org.raftactors.cluster.settings.RemoteSettings;
@@ -151,7 +152,7 @@ public final class RaftRemote implements Extension {
             + " cluster{}",
         reason,
         settings.clusterId().isEmpty() ? "" : ", after changing raft-actors.remote.cluster-id");
-    if (settings.shutDownAtOtherCluster()) {
+    if (settings.shutDownAtOtherCluster() && !Internals.isTerminating(system)) {
       var unused = CoordinatedShutdown.get(system).runAll(new OtherCluster(reason));
     }
   }

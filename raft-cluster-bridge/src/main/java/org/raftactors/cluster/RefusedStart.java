@@ -11,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RefusalSettings;
@@ -68,7 +69,7 @@ final class RefusedStart {
   static void shutDown(ActorSystem<?> system, String reason, boolean passing) {
     LOG.error("the node cannot start: {}", reason);
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
-    if (shutdown.getShutdownReason().isPresent() || isLeftToItsOwner(system)) {
+    if (Internals.isTerminating(system) || isLeftToItsOwner(system)) {
       return;
     }
     Config how = exit(system.settings().config());

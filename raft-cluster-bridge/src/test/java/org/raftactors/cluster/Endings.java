@@ -3,10 +3,12 @@ package org.raftactors.cluster;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.LoggerFactory;
 
 /** Ends the actor systems of tests. */
 final class Endings {
@@ -26,6 +28,7 @@ final class Endings {
     }
     system.terminate();
     if (!endsSoon(system)) {
+      dump(system);
       // The next system may need the port.
       system
           .classicSystem()
@@ -33,6 +36,19 @@ final class Endings {
           .tell(PoisonPill.getInstance(), ActorRef.noSender());
       var unused = endsSoon(system);
     }
+  }
+
+  /** Prints what still runs, because the trigger of the hanging shutdown is unknown. */
+  private static void dump(ActorSystem<?> system) {
+    StringBuilder text = new StringBuilder(system.address() + " has not terminated:\n");
+    text.append(system.printTree());
+    Thread.getAllStackTraces()
+        .forEach(
+            (thread, frames) -> {
+              text.append("\n\n" + thread.getName() + " " + thread.getState());
+              Stream.of(frames).forEach(frame -> text.append("\n  at " + frame));
+            });
+    LoggerFactory.getLogger(Endings.class).error("{}", text);
   }
 
   private static boolean endsSoon(ActorSystem<?> system) {

@@ -24,9 +24,10 @@ public final class Internals {
 
   private Internals() {}
 
-  /** Tells whether the actor system has begun to terminate. */
+  /** Tells whether the actor system has begun to shut down or terminate, in whatever way. */
   public static boolean isTerminating(ActorSystem<?> system) {
-    return ((ExtendedActorSystem) system.classicSystem()).isTerminating();
+    ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
+    return classic.isTerminating() || classic.guardian().isTerminated();
   }
 
   /** Tells whether a task of a dispatcher runs an actor. */
