@@ -17,7 +17,7 @@ spec:
         - podSelector:
             matchLabels:
               app-member: "true"
-    # Callers and Prometheus: labelled pods of this namespace, and all pods of labelled namespaces.
+    # Callers: labelled pods of this namespace, and all pods of labelled namespaces.
     - from:
         - podSelector:
             matchLabels:
@@ -27,4 +27,13 @@ spec:
               app-client: "true"
       ports:
         - port: http
+    # Prometheus and the operators' tools, labelled in the same way.
+    - from:
+        - podSelector:
+            matchLabels:
+              app-monitor: "true"
+        - namespaceSelector:
+            matchLabels:
+              app-monitor: "true"
+      ports:
         - port: admin

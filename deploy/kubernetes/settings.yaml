@@ -19,14 +19,22 @@ data:
 
   node.conf: |
     include required(classpath("raft-guest-tls.conf"))
+
+    # A pod on a busy machine starts slowly, and a restarted pod has a new address.
+    pekko {
+      logger-startup-timeout = 60s
+      actor.creation-timeout = 60s
+      remote.artery.bind.bind-timeout = 60s
+      io.dns.inet-address { positive-ttl = never, negative-ttl = never }
+    }
+
     include required(classpath("application.conf"))
 
-    # Yours: the name of the actor system, instead of "shop".
-    pekko.cluster.seed-nodes = [
-      "pekko://shop@app-0."${POD_DOMAIN}":2551"
-      "pekko://shop@app-1."${POD_DOMAIN}":2551"
-      "pekko://shop@app-2."${POD_DOMAIN}":2551"
-    ]
+    # The nodes form the Pekko cluster, for which they need a majority. A first seed node would form
+    # a second cluster whenever the name server gives the others its old address for a few seconds.
+    pekko.cluster.seed-nodes = []
+    raft-actors.node.form-cluster = on
+
     pekko.remote.artery {
       canonical { hostname = ${POD_NAME}"."${POD_DOMAIN}, port = 2551 }
       bind { hostname = "0.0.0.0", port = 2551 }

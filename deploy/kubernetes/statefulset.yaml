@@ -71,6 +71,8 @@ spec:
             - {name: ROCKSDB_SHAREDLIB_DIR, value: /tmp}
             # Yours: the jars in the image. This and the next variables are for commands within the pod.
             - {name: CLASSPATH, value: "/app/lib/*"}
+            # Yours: the name of the actor system.
+            - {name: RAFT_SYSTEM, value: shop}
             - {name: RAFT_NODES, value: "https://$(POD_NAME).$(POD_DOMAIN):8558"}
             - {name: RAFT_CA, value: /etc/raft/tls/ca.crt}
             - {name: RAFT_TOKEN_FILE, value: /etc/raft/tokens/admin-token}

@@ -403,6 +403,16 @@ tests:
         eval_time: 140m
         exp_samples: [{labels: '{alertname="RaftBackupOverdue"}', value: 1}]
 
+  - interval: 1m
+    input_series:
+      - {series: 'raft_peer_apart{node="n1"}', values: 0x20 2x40}
+      - {series: 'raft_peer_apart{node="n2"}', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftTwoPekkoClusters"}', value: 1}]
+
   # Only the scrape of the leader fails.
   - interval: 1m
     input_series:

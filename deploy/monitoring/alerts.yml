@@ -58,6 +58,15 @@ groups:
             Node {{ $labels.peer }} is not heard by another node, so start it, repair the network or replace it
             before a second one fails.
 
+      - alert: RaftTwoPekkoClusters
+        expr: max by (job) (raft_peer_apart) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            The nodes of {{ $labels.job }} are in two Pekko clusters, so entities may run twice, and `kv-admin
+            explain` tells which members to restart.
+
       - alert: RaftReplicaFailed
         expr: raft_replicas{state="failed"} > 0
         labels: {severity: critical}

@@ -65,6 +65,7 @@ public final class Monitor implements Extension {
   private final ProcessEnvironment process;
   private volatile BiFunction<PartitionId, ReplicaId, Optional<String>> nodes =
       (partition, replica) -> Optional.empty();
+  private volatile int nodesApart;
   private volatile @Nullable String cluster;
   private volatile @Nullable Supplier<StateStoreSample> stateStore;
   private volatile @Nullable Supplier<JournalSample> journal;
@@ -119,6 +120,22 @@ public final class Monitor implements Extension {
   /** {@return the id of the node's cluster, or empty if no node has started in this system} */
   public Optional<String> cluster() {
     return Optional.ofNullable(cluster);
+  }
+
+  /**
+   * Makes a division of the Pekko cluster known to the metrics.
+   *
+   * @param nodes number of nodes that are in another Pekko cluster than this node
+   */
+  @InternalApi
+  public void showNodesApart(int nodes) {
+    nodesApart = nodes;
+  }
+
+  /** {@return the number of nodes that are in another Pekko cluster than this node} */
+  @InternalApi
+  public int nodesApart() {
+    return nodesApart;
   }
 
   /**

@@ -55,6 +55,7 @@ import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.cluster.reshape.Reshaping;
 import org.raftactors.cluster.settings.ArchiveSettings;
 import org.raftactors.cluster.settings.BalanceSettings;
+import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.CertifiedNodes;
@@ -407,7 +408,7 @@ final class NodeLifecycle {
 
   /** As if this node had been told that it was downed: its next run will be a new member. */
   private void onQuarantined(String reason) {
-    if (CoordinatedShutdown.get(system).getShutdownReason().isEmpty()) {
+    if (!Internals.isTerminating(system)) {
       LOG.error("{}", reason);
       shutDown(CoordinatedShutdown.clusterDowningReason());
     }
@@ -436,8 +437,10 @@ final class NodeLifecycle {
   }
 
   private void shutDown(CoordinatedShutdown.Reason reason) {
-    LOG.error("shutting down: {}", reason);
-    var unused = CoordinatedShutdown.get(system).runAll(reason);
+    if (!Internals.isTerminating(system)) {
+      LOG.error("shutting down: {}", reason);
+      var unused = CoordinatedShutdown.get(system).runAll(reason);
+    }
   }
 
   private void registerShutdown() {
@@ -447,7 +450,7 @@ final class NodeLifecycle {
     if (system.settings().config().hasPath(PHASES + LAST_PHASE)) {
       stopAfterTheApplication(shutdown);
       return;
-    } else if (settings.formCluster()) {
+    } else if (settings.formCluster() && !HostCluster.hasRole(system.settings().config())) {
       String phase = CoordinatedShutdown.PhaseBeforeClusterShutdown();
       Duration time = Duration.ofNanos(shutdown.timeout(phase).toNanos());
       shutdown.addTask(phase, "raft-stop", () -> finishStop(time, Duration.ZERO));

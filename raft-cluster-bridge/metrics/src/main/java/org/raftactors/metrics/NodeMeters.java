@@ -55,6 +55,10 @@ final class NodeMeters {
         "raft.moving.partitions",
         "Partitions whose replicas are being moved",
         () -> node.cluster().movingPartitions());
+    meters.gauge(
+        "raft.peer.apart",
+        "Nodes that are in another Pekko cluster than this node",
+        () -> Monitor.get(system).nodesApart());
     meters.counter(
         "raft.state.differences",
         "Times that replicas had applied different entries, or computed different rows",

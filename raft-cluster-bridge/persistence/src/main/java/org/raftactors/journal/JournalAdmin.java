@@ -21,10 +21,11 @@ import org.raftactors.journal.admin.JournalTool;
  * {@code --nodes} or {@code RAFT_NODES}, as in {@code http://127.0.0.1:8558}.
  *
  * <p>{@code events} and {@code erase} work in every mode of the journal, and use the member's
- * certificate. They take the name of the actor system from {@code pekko.cluster.seed-nodes}, or
- * else from {@code --system}. The nodes must be able to connect to the program. So on another
- * machine, set {@code -Dpekko.remote.artery.canonical.hostname}, and choose a port with {@code
- * --port} if a firewall needs that. The events go to stdout, and the log goes to stderr.
+ * certificate. They take the name of the actor system from {@code --system}, the variable {@code
+ * RAFT_SYSTEM} or {@code pekko.cluster.seed-nodes}. The nodes must be able to connect to the
+ * program. So on another machine, set {@code -Dpekko.remote.artery.canonical.hostname}, and choose
+ * a port with {@code --port} if a firewall needs that. The events go to stdout, and the log goes to
+ * stderr.
  *
  * <p>{@code events} reads each event with its own serializer, and then writes it with the
  * application's settings for {@code jackson-json}. A protobuf message shows its fields, and an

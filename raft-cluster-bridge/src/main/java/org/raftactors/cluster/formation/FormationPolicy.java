@@ -164,6 +164,23 @@ public final class FormationPolicy {
         .toList();
   }
 
+  /**
+   * Tells whether another Pekko cluster certainly has more nodes than that of this node. Members
+   * that are not heard count for this side, so the largest cluster never finds itself outnumbered.
+   *
+   * @param apart the latest result of {@link #apart}
+   * @param nodes number of all nodes
+   */
+  public boolean isOutnumbered(ClusterView own, List<NodeId> apart, int nodes) {
+    if (apart.isEmpty()) {
+      return false;
+    }
+    Map<String, List<ClusterView>> clusters = clusters(own);
+    int possible = Math.min(own.members().size(), nodes - apart.size());
+    int here = Math.max(possible, clusterOf(own, clusters).size());
+    return apart.stream().anyMatch(node -> clusterOf(viewOf(node), clusters).size() > here);
+  }
+
   private Decision joinOrForm(ClusterView own, long now) {
     if (joining != null && now - joiningSince < joinPatience) {
       return STAY;

@@ -133,7 +133,7 @@ final class ClusterJoiner {
   void tick(long now) {
     ClusterView view = view();
     incarnations.see(view.members(), cluster.reachable());
-    show(policy.apart(view, now));
+    show(view, policy.apart(view, now));
     state.presence().suspect(incarnations.suspected());
     List<NodeId> shutOut =
         incarnations.quarantinedMajority(state.holders(), now - settings.splitGrace().toNanos());
@@ -145,7 +145,7 @@ final class ClusterJoiner {
   }
 
   /** Nodes that form their Pekko cluster repair a division themselves, and log that instead. */
-  private void show(List<NodeId> apart) {
+  private void show(ClusterView view, List<NodeId> apart) {
     if (!settings.formCluster() && !state.apart().containsAll(apart)) {
       context
           .getLog()
@@ -156,7 +156,8 @@ final class ClusterJoiner {
               settings.self(),
               apart);
     }
-    state.showApart(apart);
+    state.showApart(apart, policy.isOutnumbered(view, apart, nodes().size()));
+    Monitor.get(context.getSystem()).showNodesApart(apart.size());
   }
 
   /** Does what is to be done; returns the node to give way to, if that is it. */

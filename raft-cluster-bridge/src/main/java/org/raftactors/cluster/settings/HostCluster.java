@@ -64,12 +64,17 @@ public final class HostCluster {
         node.path("initial-nodes"), ConfigValueFactory.fromAnyRef(List.of(own)));
   }
 
+  /** Tells whether this member has the role of a guest, whoever forms the Pekko cluster. */
+  public static boolean hasRole(Config config) {
+    return config.getStringList(ROLES).contains(ROLE);
+  }
+
   /** Tells whether this is a member of the application's cluster that is not meant to be a node. */
   public static boolean isOtherMember(Config config) {
     try {
       return config.getString(NodeSettings.PATH + ".node-id").isEmpty()
           && !isFormedByNodes(config)
-          && !config.getStringList(ROLES).contains(ROLE);
+          && !hasRole(config);
     } catch (ConfigException | IllegalArgumentException wrongSetting) {
       return false;
     }

@@ -104,6 +104,7 @@ public final class NodeState {
   private volatile @Nullable JoinRefusal joinRefusal;
   private volatile String waitsFor = "";
   private volatile List<NodeId> apart = List.of();
+  private volatile boolean outnumbered;
   private final Map<String, String> lost = new ConcurrentHashMap<>();
   private volatile Map<PartitionId, ActorRef<RaftPartition.Command>> partitions = Map.of();
 
@@ -394,8 +395,14 @@ public final class NodeState {
     return apart;
   }
 
-  public void showApart(List<NodeId> nodes) {
+  /** Tells whether the nodes that are apart have a larger Pekko cluster than this node. */
+  public boolean isOutnumbered() {
+    return outnumbered;
+  }
+
+  public void showApart(List<NodeId> nodes, boolean areMore) {
     apart = nodes;
+    outnumbered = areMore;
   }
 
   /** The releases that the nodes run. */

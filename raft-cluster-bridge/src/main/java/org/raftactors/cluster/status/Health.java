@@ -106,6 +106,9 @@ public final class Health {
   public static List<String> byTheMap(
       NodeState state, Function<ClusterMap, Optional<SystemCommand>> nextChange) {
     List<String> problems = new ArrayList<>(expected(state, nextChange));
+    if (state.isOutnumbered()) {
+      problems.add("the node is in a smaller Pekko cluster than " + state.apart() + ": restart it");
+    }
     problems.addAll(state.arrivals().problems());
     aheadOf(state.map(), state).ifPresent(problems::add);
     withoutMajority(state).ifPresent(problems::add);

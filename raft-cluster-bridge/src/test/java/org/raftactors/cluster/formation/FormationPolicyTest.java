@@ -198,6 +198,20 @@ class FormationPolicyTest {
   }
 
   @Test
+  void node_isOutnumbered_ifItsUnheardMembersCannotMakeUpForIt() {
+    assertThat(isOutnumberedByTwo(member("1", 7, "1"), 5)).isTrue();
+    assertThat(isOutnumberedByTwo(member("1", 7, "1", "web-a", "web-b"), 3)).isTrue();
+    assertThat(isOutnumberedByTwo(member("1", 0, "1", "4"), 4)).isFalse();
+    assertThat(isOutnumberedByTwo(member("1", 0, "1", "4", "5"), 5)).isFalse();
+  }
+
+  private boolean isOutnumberedByTwo(ClusterView own, int nodes) {
+    policy.heard(TWO, member("2", 0, "2", "3"), 1);
+    policy.heard(THREE, member("3", 0, "2", "3"), 1);
+    return policy.isOutnumbered(own, List.of(TWO, THREE), nodes);
+  }
+
+  @Test
   void membersThatDoNotKnowEachOther_areTogether_whenBothKnowAThird() {
     ClusterView own = member("1", 0, "1", "2");
     for (long now : List.of(1L, 200L)) {

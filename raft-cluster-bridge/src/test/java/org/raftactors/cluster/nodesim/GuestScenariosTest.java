@@ -17,6 +17,8 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
@@ -52,9 +54,13 @@ class GuestScenariosTest {
     world.close();
   }
 
-  @Test
-  void guest_servesWhileShardsAndSingletonsHandOver() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void guest_servesWhileShardsAndSingletonsHandOver(boolean formsTheCluster) {
     found(Guests.of(THREE, true));
+    if (formsTheCluster) {
+      letTheNodesForm();
+    }
     startAll();
     Machine leaving = site.machines().get(1);
     awaitOneCluster();
@@ -174,6 +180,10 @@ class GuestScenariosTest {
     world.runFor(Duration.ofSeconds(30));
 
     assertThat(findings(second)).contains("two-pekko-clusters");
+    assertThat(call(first, at -> at.node().health()).problems())
+        .containsExactly("the node is in a smaller Pekko cluster than [n2, n3]: restart it");
+    assertThat(call(second, at -> at.node().health()).ready()).isTrue();
+    assertThat(Monitor.get(second.process().system()).nodesApart()).isOne();
     assertThat(world.trace().lines())
         .filteredOn(line -> line.contains("Node n1 is in another Pekko cluster than"))
         .isNotEmpty()
@@ -182,6 +192,38 @@ class GuestScenariosTest {
     first.start();
     world.runFor(Duration.ofSeconds(30));
     assertThat(findings(second)).isEmpty();
+    assertThat(call(first, at -> at.node().health()).ready()).isTrue();
+    assertThat(Monitor.get(second.process().system()).nodesApart()).isZero();
+  }
+
+  @Test
+  void guestsThatFormTheCluster_stayInOneCluster_withoutTheFirstNode() {
+    found(Guests.of(THREE, true));
+    letTheNodesForm();
+    startAll();
+    awaitOneCluster();
+    Machine first = site.machines().get(0);
+    cutOffTheFirst();
+    first.kill();
+    first.start();
+    world.runFor(Duration.ofSeconds(90));
+    assertThat(members(first)).isZero();
+    site.network().heal();
+    awaitOneCluster();
+
+    site.machines().forEach(Machine::kill);
+    site.machines().subList(1, 3).forEach(Machine::start);
+    await("two have formed a cluster", () -> members(site.machines().get(1)) == 2);
+    first.start();
+    awaitOneCluster();
+  }
+
+  /** Gives the nodes the settings of deploy/kubernetes. */
+  private void letTheNodesForm() {
+    for (Machine machine : site.machines()) {
+      machine.settings().put("pekko.cluster.seed-nodes", List.of());
+      machine.settings().put("raft-actors.node.form-cluster", true);
+    }
   }
 
   @Test

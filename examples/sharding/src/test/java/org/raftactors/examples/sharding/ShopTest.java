@@ -161,8 +161,9 @@ class ShopTest {
     own.put("pekko.remote.artery.canonical.port", ports.get(place));
     own.put(
         "pekko.cluster.seed-nodes", addresses.stream().map(at -> "pekko://shop@" + at).toList());
-    // On a slow machine, the first seed node must not give up on the others and form a cluster.
-    own.put("pekko.cluster.seed-node-timeout", place == 0 ? "2m" : "2s");
+    if (place > 0) { // The example's file is that of the first seed node.
+      own.put("pekko.cluster.seed-node-timeout", "2s");
+    }
     if (place < GUESTS) {
       own.put("raft-actors.node.node-id", "n" + (place + 1));
       own.put("raft-actors.node.initial-nodes", nodes);

@@ -7,6 +7,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,7 +67,7 @@ class KubernetesIT {
   private record Ended(int status, String output) {}
 
   @TempDir private Path directory = Path.of("");
-  private List<Pod> pods = List.of();
+  private final List<Pod> pods = new ArrayList<>();
   private final Map<String, Map<String, String>> objects = new HashMap<>();
   private final Map<String, String> settings = new HashMap<>();
   private final List<Process> running = new ArrayList<>();
@@ -75,11 +76,8 @@ class KubernetesIT {
   @BeforeEach
   void createObjects() throws Exception {
     int replicas = Pod.manifest("statefulset").at("/spec/replicas").asInt();
-    pods = IntStream.range(0, replicas).mapToObj(i -> new Pod(directory, i)).toList();
-    StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
-    pods.forEach(
-        pod -> hosts.append("%s %s.%s\n".formatted(pod.address(), pod.name(), Pod.DOMAIN)));
-    Files.writeString(directory.resolve("hosts"), hosts);
+    IntStream.range(0, replicas).forEach(i -> pods.add(new Pod(directory, i, 0)));
+    publishNames();
     assertThat(
             Files.writeString(directory.resolve("kubectl"), KUBECTL).toFile().setExecutable(true))
         .isTrue();
@@ -129,13 +127,14 @@ class KubernetesIT {
     List<String> before = backups();
     assertThat(admin(pods.get(1), "events", "Cart|alice")).contains("\"fig\"");
     assertThat(curl(adminUrl(pods.get(0), "/metrics"))).contains("unauthorized");
-    String token =
-        "Authorization: Bearer " + Files.readString(directory.resolve("admin-token")).strip();
-    assertThat(curl("-H", token, adminUrl(pods.get(0), "/metrics"))).contains("raft_journal_");
+    assertThat(curl("-H", token(), adminUrl(pods.get(0), "/metrics"))).contains("raft_journal_");
     // Each node may have begun a backup before the write.
     await(() -> assertThat(backups()).hasSizeGreaterThan(before.size() + pods.size()));
 
-    running.get(1).destroyForcibly().waitFor();
+    Process second = running.get(1);
+    restartTheFirstPodBeforeItsNameMoves();
+
+    second.destroyForcibly().waitFor();
     assertThat(rollingRestart(1))
         .matches(ended -> ended.status() == 1 && !ended.output().contains("deleted"))
         .matches(ended -> ended.output().contains("app-2 is to stop"));
@@ -164,10 +163,56 @@ class KubernetesIT {
     }
     startFirst();
     addToCart("plum", "{\"fig\": 1, \"plum\": 1}");
+
+    // A cold start needs only a majority, whichever pod is missing.
+    killAll();
+    pods.replaceAll(Pod::successor);
+    publishNames();
+    start(pods.get(1));
+    start(pods.get(2));
+    String cart = "http://127.0.0.1:" + (shopPort + 1) + "/carts/alice";
+    await(() -> assertThat(curl(cart)).contains("plum"));
+  }
+
+  /** The others answer to the old address for longer than Pekko's first seed node would wait. */
+  private void restartTheFirstPodBeforeItsNameMoves() throws Exception {
+    running.get(0).destroy();
+    running.get(0).waitFor();
+    Pod first = pods.get(0).successor();
+    pods.set(0, first);
+    start(first);
+    awaitProbe("startupProbe", List.of(first));
+    Awaitility.await()
+        .during(Duration.ofSeconds(8))
+        .atMost(PATIENCE)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> probe("livenessProbe", first).endsWith("200"));
+    publishNames();
+    awaitProbe("readinessProbe", pods);
+    for (Pod pod : pods) {
+      await(
+          () ->
+              assertThat(curl("-H", token(), adminUrl(pod, "/cluster/members")))
+                  .containsPattern("(?i)(\"up\".*){3}"));
+    }
+  }
+
+  private String token() throws IOException {
+    return "Authorization: Bearer " + Files.readString(directory.resolve("admin-token")).strip();
+  }
+
+  private void publishNames() throws IOException {
+    StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
+    pods.forEach(
+        pod -> hosts.append("%s %s.%s\n".formatted(pod.address(), pod.name(), Pod.DOMAIN)));
+    Path next = Files.writeString(directory.resolve("hosts.new"), hosts);
+    Files.move(next, directory.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
   }
 
   private void recoverFromTheFirstPod() throws Exception {
     killAll();
+    pods.replaceAll(Pod::successor);
+    publishNames();
     resetSettings();
     Pod first = pods.get(0);
     admin(first, "recover", "--data-dir", first.mounted(VOLUME), "--lost", "app-1,app-2");

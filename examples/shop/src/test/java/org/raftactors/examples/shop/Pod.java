@@ -19,17 +19,15 @@ import java.util.stream.Stream;
  * environment and the files that the manifests give it. Only its mount points move below a
  * directory, and a loopback address of its own takes the place of 0.0.0.0.
  */
-record Pod(Path cluster, int ordinal) {
+record Pod(Path cluster, int ordinal, int generation) {
 
   static final Path MANIFESTS = Path.of("..", "..", "deploy", "kubernetes").toAbsolutePath();
   static final String DOMAIN = "app-nodes.shop.svc.cluster.local";
 
+  /** Only options of the JVM belong here, because the test is to run the settings as shipped. */
   private static final String FOR_A_SLOW_MACHINE =
       " -Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=160m"
-          + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
-          + " -Draft-actors.node.partitions=2"
-          + " -Dpekko.cluster.failure-detector.acceptable-heartbeat-pause=20s"
-          + " -Dpekko.cluster.split-brain-resolver.down-all-when-unstable=off";
+          + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
 
   /** Reads the first document of a manifest. */
   static JsonNode manifest(String name) throws IOException {
@@ -46,7 +44,13 @@ record Pod(Path cluster, int ordinal) {
 
   /** The manifests fix the ports, so tests in other processes get other addresses. */
   String address() {
-    return "127.77.%d.%d".formatted(ProcessHandle.current().pid() % 250, ordinal + 1);
+    return "127.77.%d.%d"
+        .formatted(ProcessHandle.current().pid() % 250, 10 * generation + ordinal + 1);
+  }
+
+  /** Returns the pod that replaces this one, with the same volume and a new address. */
+  Pod successor() {
+    return new Pod(cluster, ordinal, generation + 1);
   }
 
   /** Returns the script that runs its arguments in this pod. */

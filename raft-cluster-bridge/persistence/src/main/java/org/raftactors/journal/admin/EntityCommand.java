@@ -51,9 +51,9 @@ abstract class EntityCommand implements Callable<Boolean> {
       names = "--system",
       paramLabel = "NAME",
       description =
-          "Names the application's actor system. The default is the name in"
+          "Names the application's actor system. The default is RAFT_SYSTEM, or else the name in"
               + " pekko.cluster.seed-nodes.")
-  String systemName = "";
+  String systemName = System.getenv().getOrDefault("RAFT_SYSTEM", "");
 
   @Option(
       names = "--port",

@@ -140,7 +140,9 @@ public final class NodeProcess implements Caller {
     endpoint.serve(system);
     membership.leaveAtShutdown();
     if (NodeConfiguration.isGuest(machine.settings())) {
-      membership.belongToTheApplication();
+      if (!machine.settings().getOrDefault("raft-actors.node.form-cluster", false).equals(true)) {
+        membership.belongToTheApplication();
+      }
       membership.follow(config);
     }
     var unusedExit = system.getWhenTerminated().thenRunAsync(this::exit, process);
