@@ -218,7 +218,7 @@ final class Peers {
           peer.reads(Attachment.of(entry) == null ? Feature.MEMBER_CHANGES : Feature.RESHAPING);
       case HOSTED ->
           peer.reads(
-              Envelope.isVersion2(entry.payload()) ? Feature.KEY_OWNERS : Feature.HOSTED_ENTRIES);
+              Envelope.isEnvelope(entry.payload()) ? Feature.KEY_OWNERS : Feature.HOSTED_ENTRIES);
     };
   }
 

@@ -46,7 +46,7 @@ public enum Feature {
   /** Leaders move because of zones and disks. */
   LEADER_STEERING(4, 5),
   LOG_ARCHIVE(5, 5, "The [log archive](log-archive.md) is on."),
-  ID_RENEWAL(5, 5, "A [flow with ids](messages.md#propose-from-a-stream) is used."),
+  ID_RENEWAL(5, 5, "A [request id](sessions.md#request-ids) or timer is used."),
   KEY_MESSAGES(
       5, 5, "A key [sends a message](transfers.md), or the pair of an outbox is repaired."),
   JOURNAL_SWEEPS(
@@ -61,6 +61,13 @@ public enum Feature {
 
   /** Operators and stopping nodes ask the archiver for a restore point. */
   DEMANDED_POINTS(6, 6),
+  PAIR_CONTROLS(
+      6,
+      6,
+      "An operator [holds a pair](transfers.md#when-messages-go-round-in-a-cycle), or drops a"
+          + " message of an outbox."),
+  UNDONE_OFFSETS(
+      6, 6, "The replicated journal is used in a cluster that a restore or a recovery has made."),
   ;
 
   /** The highest format level that this release reads. */

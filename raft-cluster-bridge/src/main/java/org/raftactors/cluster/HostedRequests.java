@@ -138,8 +138,7 @@ final class HostedRequests<C, R> {
   }
 
   CompletionStage<ProposalResult<R>> propose(String key, C command, RequestId id, Duration within) {
-    return once(key, body(key, command), id, false, within)
-        .thenApply(end -> outcome(end, this::result));
+    return once(key, body(key, command), id, within).thenApply(end -> outcome(end, this::result));
   }
 
   CompletionStage<ProposalResult<List<R>>> proposeAll(
@@ -150,7 +149,7 @@ final class HostedRequests<C, R> {
 
   CompletionStage<ProposalResult<List<R>>> proposeAll(
       String key, List<? extends C> commands, RequestId id, Duration within) {
-    return once(key, batch(key, commands), id, false, within)
+    return once(key, batch(key, commands), id, within)
         .thenApply(end -> outcome(end, this::results));
   }
 
@@ -165,9 +164,7 @@ final class HostedRequests<C, R> {
   CompletionStage<ProposalResult<R>> proposeInFlow(
       String key, C command, @Nullable RequestId id, Duration within) {
     Body body = body(key, command);
-    return (id == null
-            ? plain(inOrder, key, body, within)
-            : once(key, body, id, mayRenew(), within))
+    return (id == null ? plain(inOrder, key, body, within) : once(key, body, id, within))
         .thenApply(this::outcomeInFlow);
   }
 
@@ -182,7 +179,7 @@ final class HostedRequests<C, R> {
       return CompletableFuture.completedFuture(
           ProposalResult.Rejected.of(RejectCause.LEVEL_NOT_RAISED, within));
     }
-    return once(key, Body.NONE, id, true, within)
+    return once(key, Body.NONE, id, within)
         .thenApply(end -> outcome(end, answer -> Done.getInstance()));
   }
 
@@ -312,8 +309,8 @@ final class HostedRequests<C, R> {
     return send(session, key, body, within, at -> new HostedEntry.Plain(at, body));
   }
 
-  private CompletionStage<HostedEnd> once(
-      String key, Body body, RequestId id, boolean renews, Duration within) {
+  private CompletionStage<HostedEnd> once(String key, Body body, RequestId id, Duration within) {
+    var unused = mayRenew(); // At level 4, the gate of a remote client asks for no more.
     long keep = keepMillis(within);
     long fingerprint = id.boundTo(body).fingerprint(body.list());
     return send(
@@ -321,8 +318,7 @@ final class HostedRequests<C, R> {
         key,
         body,
         within,
-        at -> new HostedEntry.Once(at, id.id(), fingerprint, keep, body),
-        renews);
+        at -> new HostedEntry.Once(at, id.id(), fingerprint, keep, body));
   }
 
   private CompletionStage<HostedEnd> send(
@@ -331,23 +327,13 @@ final class HostedRequests<C, R> {
       Body body,
       Duration within,
       LongFunction<HostedEntry> entry) {
-    return send(sender, key, body, within, entry, false);
-  }
-
-  private CompletionStage<HostedEnd> send(
-      HostedSender sender,
-      String key,
-      Body body,
-      Duration within,
-      LongFunction<HostedEntry> entry,
-      boolean renews) {
     Objects.requireNonNull(key, "key");
     long sum = 0;
     for (Command command : body.commands()) {
       sum += command.length() + command.type().length() + (body.list() ? Integer.BYTES : 0);
     }
     int bytes = (int) Math.min(sum, Integer.MAX_VALUE);
-    HostedScope owned = sender == withIds ? scope.ownedBy(RequestId.hash(key), renews) : scope;
+    HostedScope owned = sender == withIds ? scope.ownedBy(RequestId.hash(key)) : scope;
     return engine.submit(
         sender, owned, keys -> entry.apply(keys.position(key)), bytes, RaftClient.checked(within));
   }

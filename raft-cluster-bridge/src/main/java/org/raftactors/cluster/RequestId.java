@@ -14,11 +14,12 @@ import org.raftactors.util.Hashes;
  *
  * <p>A partition keeps an id for at least {@code
  * raft-actors.node.client.exactly-once.id-time-to-live}, or for twice the deadline of its call if
- * that is longer. That time is only a lower bound. Expiry is measured by the timestamps of log
- * entries, and the gap between two entries counts as 10 s at most, unless the leader has recorded
- * that the partition was idle. Ids therefore survive a stop of the whole cluster, and a jump of the
- * clocks costs them at most 10 s. If writes are more than 10 s apart, or the leader changes, an id
- * can live much longer. The same holds for sessions and the outcomes of tickets.
+ * that is longer. From format level 5 on, each retry that the partition recognizes lets that time
+ * begin anew. The time is only a lower bound. Expiry is measured by the timestamps of log entries,
+ * and the gap between two entries counts as 10 s at most, unless the leader has recorded that the
+ * partition was idle. Ids therefore survive a stop of the whole cluster, and a jump of the clocks
+ * costs them at most 10 s. If writes are more than 10 s apart, or the leader changes, an id can
+ * live much longer. The same holds for sessions and the outcomes of tickets.
  *
  * <p>An id belongs to its key, with one exception. A log entry identifies its key by the key's
  * 64-bit hash and by a digest of 128 bits. The entry lacks the digest while the cluster is below

@@ -98,7 +98,7 @@ class ExactlyOnceTest {
     start("n1");
     await("the level is known without a majority")
         .atMost(LONG)
-        .until(() -> cluster.get("n1").node().cluster().level() == Feature.KEY_OWNERS.level());
+        .until(() -> cluster.get("n1").node().cluster().level() == Feature.ID_RENEWAL.level());
     CompletionStage<ProposalResult<String>> waiting =
         at("n1").renewingSession().propose("a", "a", HOUR);
     cluster.down("n1");

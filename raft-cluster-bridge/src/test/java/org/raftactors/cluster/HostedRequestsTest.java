@@ -139,7 +139,7 @@ class HostedRequestsTest {
     Restore.restore(other.resolve("backup"), other.resolve("r"));
     try (TestCluster restored = new TestCluster(other, "r").through(via())) {
       TestCluster.Running node = restored.up("r", Tally.APPLICATION);
-      await().atMost(LONG).until(() -> node.node().cluster().level() == Feature.KEY_OWNERS.level());
+      await().atMost(LONG).until(() -> node.node().cluster().level() == Feature.ID_RENEWAL.level());
       assertThat(committed(node.client().propose("h", "h", RequestId.of("1")))).isEqualTo("1");
       assertThat(restored.read("r", "h", ReadLevel.LINEARIZABLE)).isEqualTo("1");
     }

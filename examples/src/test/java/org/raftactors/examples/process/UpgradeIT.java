@@ -299,7 +299,7 @@ class UpgradeIT {
                     .toCompletableFuture()
                     .join())
             .isInstanceOf(ProposalResult.Committed.class);
-        assertThat(first.node.cluster().level()).isEqualTo(4);
+        assertThat(first.node.cluster().level()).isEqualTo(5);
       }
     }
   }

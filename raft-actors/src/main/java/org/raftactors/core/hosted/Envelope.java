@@ -123,6 +123,11 @@ public record Envelope(HostedEntry entry, Id owner, long quietMillis, boolean re
     return payload.length() > 0 && payload.bytes()[payload.offset()] == VERSION;
   }
 
+  /** {@return true if the entry has version 2 or a later version} */
+  public static boolean isEnvelope(Payload payload) {
+    return payload.length() > 0 && payload.bytes()[payload.offset()] >= VERSION;
+  }
+
   static Envelope read(ByteBuffer in) {
     byte version = in.hasRemaining() ? in.get(in.position()) : EntryFormat.VERSION;
     if (version < VERSION || version > NEWEST_VERSION) {

@@ -127,7 +127,7 @@ public final class HostedTable {
     if (read == null) {
       return Outcome.of(Kind.MALFORMED);
     }
-    sawVersion2 |= Envelope.isVersion2(entry.payload());
+    sawVersion2 |= Envelope.isEnvelope(entry.payload());
     HostedEntry hosted = read.entry();
     if (hosted instanceof Plain) {
       Outcome outcome =

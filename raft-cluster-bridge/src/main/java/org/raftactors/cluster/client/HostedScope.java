@@ -15,19 +15,17 @@ import org.raftactors.core.hosted.Id;
  * @param partition the only one, which goes by its name; null for the owner of the request's key
  * @param keys further keys that this owner must hold
  * @param owner the digest of the key that the request id or timer belongs to
- * @param renews true if the request renews its id
  */
-public record HostedScope(
-    @Nullable PartitionId partition, List<String> keys, Id owner, boolean renews) {
+public record HostedScope(@Nullable PartitionId partition, List<String> keys, Id owner) {
 
   /** A scope for requests that name no owner. */
   public HostedScope(@Nullable PartitionId partition, List<String> keys) {
-    this(partition, keys, Envelope.NO_OWNER, false);
+    this(partition, keys, Envelope.NO_OWNER);
   }
 
   /** Returns this scope for a request id or a timer of the key with the given digest. */
-  public HostedScope ownedBy(Id digest, boolean renewing) {
-    return new HostedScope(partition, keys, digest, renewing);
+  public HostedScope ownedBy(Id digest) {
+    return new HostedScope(partition, keys, digest);
   }
 
   /** The owner of the request's key. */

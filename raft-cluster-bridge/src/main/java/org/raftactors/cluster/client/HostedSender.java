@@ -27,6 +27,7 @@ import org.raftactors.core.hosted.client.Lane;
 import org.raftactors.core.hosted.client.Listener;
 import org.raftactors.core.hosted.client.Repeater;
 import org.raftactors.core.hosted.client.Request;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
 
@@ -169,7 +170,9 @@ public final class HostedSender {
     boolean owned =
         gate.admitsOwners() && Envelope.hasRoomForOwner(entry, environment.maxRequestBytes());
     Id owner = owned ? call.scope.owner() : Envelope.NO_OWNER;
-    route(Request.of(call, entry, owner, call.scope.renews()), known, now);
+    boolean renews =
+        entry instanceof HostedEntry.Once && environment.routes().map().allows(Feature.ID_RENEWAL);
+    route(Request.of(call, entry, owner, renews), known, now);
     usedAt = now;
   }
 

@@ -25,14 +25,14 @@ import org.raftactors.format.Feature;
 
 /**
  * Raises the cluster to the level of {@link Feature#HOSTED_ENTRIES} when a request or this node's
- * data needs it, to that of {@link Feature#KEY_OWNERS} for request ids and timers, and to any level
+ * data needs it, to that of {@link Feature#ID_RENEWAL} for request ids and timers, and to any level
  * that a feature {@linkplain #request asks for}. The level is durable in the system partition and
  * in each node's notes; nothing here is. Each step follows from the present map, so any node can go
  * on after a crash. For any thread.
  *
- * <p>A request id or timer that raises the level to 4 waits for that. If the system partition does
- * not answer within three seconds, the request is served in the older format. In that format, an id
- * or timer belongs to the 64-bit hash of its key instead of the key, so two keys with the same hash
+ * <p>A request id or timer that raises the level waits for that. If the system partition does not
+ * answer within three seconds, the request is served in the older format. Below level 4, an id or
+ * timer belongs to the 64-bit hash of its key instead of the key, so two keys with the same hash
  * share it until it expires, fires or is replaced. From level 4 on, a pending timer can also be
  * cancelled while its partition is at the limit for request ids.
  */
@@ -166,9 +166,10 @@ public final class LevelGate implements HostedGate {
   }
 
   /**
-   * Request ids and timers name their key from {@link Feature#KEY_OWNERS} on. If all nodes read
-   * that level, the requests wait until it is raised. If a node does not, or the system partition
-   * does not answer soon, they go on in the format of release 0.2.0.
+   * Request ids and timers name their key from {@link Feature#KEY_OWNERS} on, and retries renew
+   * their ids from {@link Feature#ID_RENEWAL} on. If all nodes read such a level, the requests wait
+   * until it is raised. If a node does not, or the system partition does not answer soon, they go
+   * on in an older format.
    */
   private final class Owners implements HostedGate {
     private OptionalLong raisingSince = OptionalLong.empty();
@@ -181,7 +182,9 @@ public final class LevelGate implements HostedGate {
 
     @Override
     public boolean isOpen() {
-      return admitsOwners() || (LevelGate.this.isOpen() && !isWorthWaiting());
+      Node started = node;
+      return (started != null && started.map().get().allows(Feature.ID_RENEWAL))
+          || (LevelGate.this.isOpen() && !isWorthWaiting());
     }
 
     private synchronized boolean isWorthWaiting() {
@@ -196,7 +199,8 @@ public final class LevelGate implements HostedGate {
 
     /** Takes the next step, and returns false if a node stands in the way. */
     private boolean raise() {
-      return node != null && request(Feature.KEY_OWNERS);
+      return node != null
+          && (request(Feature.ID_RENEWAL) || (!admitsOwners() && request(Feature.KEY_OWNERS)));
     }
 
     @Override

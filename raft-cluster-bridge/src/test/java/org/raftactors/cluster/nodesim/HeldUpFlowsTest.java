@@ -108,6 +108,23 @@ class HeldUpFlowsTest {
   }
 
   @Test
+  void singleRequest_keepsItsId_whileItIsRetried() {
+    Runnable retry =
+        () ->
+            cluster.await(
+                in(node, () -> node.client().propose("key", "key x", RequestId.of("x"))), 10);
+    for (int i = 0; i < 6; i++) {
+      retry.run();
+      cluster.pass(LIFE_SECONDS / 2);
+    }
+    assertThat(cluster.appliedTo("key")).isEqualTo(1);
+
+    cluster.pass(2 * LIFE_SECONDS);
+    retry.run();
+    assertThat(cluster.appliedTo("key")).isEqualTo(2);
+  }
+
+  @Test
   void id_expires_afterItsCommandIsEmitted() {
     var unused = run(Source.from(COMMANDS).concat(Source.<String>never()), Flow.create());
     cluster.pass(2 * LIFE_SECONDS);

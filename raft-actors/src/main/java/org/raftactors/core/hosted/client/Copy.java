@@ -13,6 +13,7 @@ import org.raftactors.core.hosted.HostedEntry;
 public record Copy<T>(Request<T> request, HostedEntry entry) {
   /** {@return the bytes to propose} */
   public byte[] encode() {
-    return Envelope.encode(entry, request.owner, request.renews);
+    // A withdrawn request asks for its result, which a renewal without commands does not give.
+    return Envelope.encode(entry, request.owner, request.renews && !request.withdrawn);
   }
 }

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
@@ -235,35 +237,40 @@ final class TimeStops {
         writes.committed(at, () -> client.propose(key, command(key), id, brief)).result();
     String second =
         writes.committed(at, () -> client.propose(key, command(key), lasting, life)).result();
+    RequestId idle = RequestId.of("idle " + visit.newNumber());
+    String third =
+        writes.committed(at, () -> client.propose(key, command(key), idle, brief)).result();
     Ticket ticket =
         writes
             .committed(at, () -> client.prepare(key, command(key), Duration.ofDays(30), brief))
             .result();
     writes.committed(at, () -> client.rollBack(ticket));
     LogTime newest = new LogTime(key);
-    Supplier<List<Boolean>> areKept =
+    Function<RequestId, String> retry =
+        it -> writes.committed(at, () -> client.propose(key, command(key), it, brief)).result();
+    BooleanSupplier hasOutcome =
         () ->
-            List.of(
-                writes
-                    .committed(at, () -> client.propose(key, command(key), id, brief))
-                    .result()
-                    .equals(first),
-                writes
-                    .committed(at, () -> client.propose(key, command(key), lasting, life))
-                    .result()
-                    .equals(second),
-                writes.committed(at, () -> client.rollBack(ticket)).result()
-                    instanceof TicketOutcome.RolledBack);
-    String what = "whether an id, an id with a long deadline and an outcome are kept after ";
+            writes.committed(at, () -> client.rollBack(ticket)).result()
+                instanceof TicketOutcome.RolledBack;
     if (newest.passes(life.minusSeconds(8))) {
-      List<Boolean> kept = areKept.get();
-      if (oldest.isBelow(life)) {
-        visit.expectEqual(what + "52 s", kept, List.of(true, true, true));
+      List<Boolean> kept = List.of(retry.apply(id).equals(first), hasOutcome.getAsBoolean());
+      boolean wasInTime = oldest.isBelow(life);
+      if (wasInTime) {
+        visit.expectEqual("whether an id and an outcome last 52 s", kept, List.of(true, true));
       }
       if (newest.passes(life)) {
-        kept = areKept.get();
+        boolean isRenewed = retry.apply(id).equals(first);
+        kept =
+            List.of(
+                retry.apply(idle).equals(third),
+                retry.apply(lasting).equals(second),
+                hasOutcome.getAsBoolean());
+        if (wasInTime && oldest.isBelow(life.plusSeconds(50))) {
+          visit.expectEqual("whether a retry has renewed its id", isRenewed, true);
+        }
         if (oldest.isBelow(life.multipliedBy(2))) {
-          visit.expectEqual(what + "a minute", kept, List.of(false, true, false));
+          String what = "whether an id, an id with a long deadline and an outcome last a minute";
+          visit.expectEqual(what, kept, List.of(false, true, false));
           visit.world().count(Visit.counterOf("id expired"));
         }
       }
