@@ -211,6 +211,10 @@ class RaftProjectionTest {
     awaitAllInOrder();
     write(key, 2);
     awaitAllInOrder();
+
+    store.overwrite("v1 9 9?2"); // No map of this cluster will ever have that partition.
+    write(key, 1);
+    await().atMost(LONG).until(() -> store.data().lastIndexOf("cleared") > 0);
   }
 
   @Test

@@ -1,13 +1,22 @@
 package org.raftactors.cluster.projection;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
+import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
 import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.ClientHost;
+import org.raftactors.cluster.group.GroupDirectory;
+import org.raftactors.cluster.system.SystemAnswer;
+import org.raftactors.cluster.system.SystemMachine;
+import org.raftactors.cluster.system.SystemQuery;
 
 /** The logs of the partitions that a client's requests can reach. Thread-safe. */
 public final class ClientLogs implements ProjectedLogs {
@@ -51,5 +60,18 @@ public final class ClientLogs implements ProjectedLogs {
   @Override
   public Runnable watch(Runnable listener) {
     return engine.watchMap(listener);
+  }
+
+  @Override
+  public CompletionStage<Boolean> isNewest(Lineage lineage) {
+    if (cluster instanceof GroupDirectory) {
+      return completedStage(true); // The map of a group never changes.
+    }
+    byte[] query = SystemMachine.CODECS.query().encode(new SystemQuery(lineage.map().version()));
+    return engine
+        .read(lineage.map().system(), query, ReadLevel.LINEARIZABLE, cluster.deadline())
+        .thenApply(ReadResult::resultOrThrow)
+        .thenApply(bytes -> SystemMachine.CODECS.result().decode(bytes, 0, bytes.length))
+        .thenApply(answer -> !(answer instanceof SystemAnswer.Stale));
   }
 }

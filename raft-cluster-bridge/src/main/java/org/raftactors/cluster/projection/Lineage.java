@@ -60,6 +60,18 @@ public record Lineage(ClusterMap map, Predicate<MappedPartition> covers, boolean
     return new Offset(map.lastPartition(), new TreeMap<>(), unread);
   }
 
+  /** Tells whether an offset comes from a later map, or else from before a restore. */
+  boolean isBehind(Offset offset) {
+    return offset.lastPartition() > map.lastPartition()
+        || offset.unread().entrySet().stream().anyMatch(at -> lacks(at.getKey(), at.getValue()))
+        || offset.tokens().values().stream().anyMatch(at -> lacks(at.partition(), at.generation()));
+  }
+
+  private boolean lacks(PartitionId id, long generation) {
+    MappedPartition partition = map.partition(id);
+    return partition == null ? !map.isGone(id) : partition.generation() < generation;
+  }
+
   /** Tells whether a partition still has the keys that it had in a generation. */
   boolean isIn(PartitionId id, long generation) {
     MappedPartition partition = map.partition(id);

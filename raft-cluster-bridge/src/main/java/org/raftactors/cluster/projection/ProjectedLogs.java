@@ -2,6 +2,7 @@ package org.raftactors.cluster.projection;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
@@ -21,4 +22,7 @@ public interface ProjectedLogs {
 
   /** Calls a listener after each change of the map, until the returned task is run. */
   Runnable watch(Runnable listener);
+
+  /** Asks the system partition whether a map is the newest. Fails if it does not answer. */
+  CompletionStage<Boolean> isNewest(Lineage lineage);
 }

@@ -1,5 +1,7 @@
 package org.raftactors.cluster.projection;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -280,8 +282,18 @@ public final class Runner {
     beginRebuild(lineage, rebuilder);
   }
 
+  /** A map that merely lags behind the offset must not cost the read model. */
   private void beginRebuild(Lineage lineage, Target.Rebuilder rebuilder) {
-    commit(rebuilder.clear(), lineage.beforeRebuild(), feeds::clear);
+    await(
+        lineage.isBehind(offset) ? setup.logs().isNewest(lineage) : completedStage(true),
+        isUsable -> {
+          if (!isUsable) {
+            pause();
+          } else if (!stopping) {
+            commit(rebuilder.clear(), lineage.beforeRebuild(), feeds::clear);
+          }
+        },
+        false);
   }
 
   private void continueRebuild(Lineage lineage, Target.Rebuilder rebuilder) {

@@ -1,0 +1,109 @@
+package org.raftactors.cluster.projection;
+
+import static java.util.concurrent.CompletableFuture.completedStage;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigFactory;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.Committed;
+import org.raftactors.PartitionId;
+import org.raftactors.RaftPartition;
+import org.raftactors.cluster.bootstrap.NodeRecord;
+import org.raftactors.cluster.system.ClusterMap;
+import org.raftactors.cluster.system.RecoveredMap;
+
+/** A runner takes over a rebuild that has begun with a later map than its own. */
+class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
+  private final ActorTestKit kit =
+      ActorTestKit.create(ConfigFactory.parseString("pekko.actor.provider = local"));
+  private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
+  private volatile String offset = "";
+  private volatile boolean isNewest;
+
+  @AfterEach
+  void stop() {
+    kit.shutdownTestKit();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"v1 1 1?2", "v1 2 2?1"})
+  void readModel_isKept_untilTheMapIsConfirmed(String stored) throws InterruptedException {
+    offset = stored;
+    kit.spawn(
+        Runner.create(
+            new Runner.Setup(
+                "copy",
+                this,
+                this,
+                1,
+                (at, cause) -> new IllegalArgumentException(cause),
+                any -> {},
+                new CompletableFuture<>())));
+
+    assertThat(calls.poll(60, SECONDS)).isEqualTo("ask");
+    assertThat(calls.poll(60, SECONDS)).isEqualTo("ask");
+
+    isNewest = true;
+    await().atMost(60, SECONDS).until(() -> calls.contains("clear"));
+  }
+
+  @Override
+  public Optional<Lineage> lineage() {
+    ClusterMap map = RecoveredMap.assumed(new NodeRecord("cluster", 1, Map.of("n1", "store"), ""));
+    return Optional.of(new Lineage(map, any -> true, true));
+  }
+
+  @Override
+  public CompletionStage<Boolean> isNewest(Lineage lineage) {
+    calls.add("ask");
+    return completedStage(isNewest);
+  }
+
+  @Override
+  public List<ActorRef<RaftPartition.Command>> replicas(PartitionId partition) {
+    return List.of();
+  }
+
+  @Override
+  public Runnable watch(Runnable listener) {
+    return () -> {};
+  }
+
+  @Override
+  public String load() {
+    return offset;
+  }
+
+  @Override
+  public Commit handle(List<Committed<byte[]>> entries) {
+    return (expected, next) -> calls.add("handle");
+  }
+
+  @Override
+  public Optional<Rebuilder> rebuilder() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public Commit clear() {
+    return (expected, next) -> calls.add("clear");
+  }
+
+  @Override
+  public CompletionStage<State> read(PartitionId partition) {
+    return new CompletableFuture<>();
+  }
+}
