@@ -165,13 +165,17 @@ public final class ReplicaWriter {
    * Writes the journal of a replica that has its snapshot already. May be repeated after a crash.
    *
    * @param snapshot durable in the replica's store
+   * @param withEntry true to put an empty entry of the snapshot's next term behind it
    * @throws IOException if the journal cannot be written
    */
-  public void standOn(SnapshotInfo snapshot) throws IOException {
+  public void standOn(SnapshotInfo snapshot, boolean withEntry) throws IOException {
     try (JournalAppender journal = new JournalAppender(system, settings, spec.persistenceId())) {
       if (journal.foundEvents() == 0) {
-        Written end =
-            end(snapshot.header().base(), snapshot.position(), snapshot.header().timestampMillis());
+        LogPosition at = snapshot.position();
+        long millis = snapshot.header().timestampMillis();
+        var empty =
+            new LogEntry(at.index() + 1, at.term() + 1, millis, EntryKind.NO_OP, Payload.EMPTY);
+        Written end = event(snapshot.header().base(), at, withEntry ? List.of(empty) : List.of());
         journal.append(snapshot.hosted() ? end.onHostedBase() : end);
       }
     }

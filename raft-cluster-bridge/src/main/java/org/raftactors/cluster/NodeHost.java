@@ -3,6 +3,7 @@ package org.raftactors.cluster;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
@@ -84,6 +85,11 @@ final class NodeHost implements ClientHost {
   @Override
   public HostedGate gate() {
     return node.releases().gate();
+  }
+
+  @Override
+  public Optional<String> restoredCluster() {
+    return Optional.of(node.clusterId()).filter(id -> !id.isEmpty() && node.mayBeUneven());
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
@@ -196,10 +197,9 @@ public final class RaftClient<C, Q, R> {
 
   /**
    * Proposes a command once for its id. A repetition, from any node, gets the first result and
-   * token. The id is kept for at least {@code
-   * raft-actors.node.client.exactly-once.id-time-to-live}: end all retries well before that time,
-   * and never use the id for another request. {@code Rejected} speaks for this call only. Requests
-   * with ids have no order.
+   * token. The id is kept for at least {@code raft-actors.node.client.exactly-once.id-time-to-live}
+   * after its last recognized retry. Retry well within that time, and never use the id for another
+   * request. {@code Rejected} speaks for this call only. Requests with ids have no order.
    *
    * <p>After a split or merge, a retry still gets the first result. However, its token names a
    * later entry than the first token did, because the original entry may be in another partition's
@@ -536,6 +536,16 @@ public final class RaftClient<C, Q, R> {
    */
   public CompletionStage<Boolean> requestLevel(int level, Duration within) {
     return new LevelRequest(host, system, level, checked(within)).begin();
+  }
+
+  /**
+   * Tells whether a restore or a recovery has made the cluster. Each of them gives the cluster a
+   * new id, so store this id beside data that you derive from the cluster, and compare it later.
+   *
+   * @return the cluster's id if so. Empty otherwise, and until this client has reached its cluster
+   */
+  public Optional<String> restoredClusterId() {
+    return host.restoredCluster();
   }
 
   RequestKeys<C, Q> keys() {

@@ -1,6 +1,7 @@
 package org.raftactors.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.journal.testing.JournalNodes.PATIENCE;
 import static org.raftactors.journal.testing.JournalNodes.await;
 
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -78,6 +80,38 @@ class RestoredJournalTest {
       write(client, "second");
       assertThat(await(live)).extracting(EventEnvelope::event).containsOnly("second");
       assertThat(acquire(client)).isGreaterThan(grant);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void offsetsOfUndoneEvents_stayRefused_afterNewWritesAndAnotherRestore(
+      boolean isAlone, @TempDir Path folder) throws IOException {
+    try (JournalNodes one = start(isAlone)) {
+      write(one.system(1), "good");
+      Offset good = tagged(one.system(1), Offset.noOffset()).get(19).offset();
+      List<Offset> undone = new ArrayList<>();
+      for (int round = 1; round <= 2; round++) {
+        Path backup = folder.resolve(round + ".backup");
+        try (InputStream bytes = one.node(1).backup(PATIENCE)) {
+          BackupFile.write(bytes, backup);
+        }
+        write(one.system(1), "bad");
+        undone.add(tagged(one.system(1), good).get(20 * round - 1).offset());
+        undone.add(await(queries(one.system(1)).currentOffset()));
+        one.wipe(1);
+        Restore.restore(backup, one.directory(1));
+        one.start(1, "raft-actors.node.bootstrap = on");
+
+        ActorSystem<?> user = round == 1 ? one.system(1) : one.client("");
+        write(user, "new");
+        for (Offset offset : undone) {
+          assertThatThrownBy(() -> tagged(user, offset)).hasStackTraceContaining("has undone");
+        }
+        List<EventEnvelope> kept = tagged(user, good);
+        assertThat(kept).hasSize(20 * round).extracting(EventEnvelope::event).containsOnly("new");
+        assertThat(tagged(user, kept.get(0).offset())).hasSize(kept.size() - 1);
+      }
     }
   }
 

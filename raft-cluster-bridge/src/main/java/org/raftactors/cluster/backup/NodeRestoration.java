@@ -274,14 +274,17 @@ public final class NodeRestoration implements Restoration {
               AppliedDigest.empty().value());
       all.add(write(cluster, map, first, SnapshotView.of(SystemMachine.STATE.encode(map))));
       positions.put(ClusterMap.SYSTEM.value(), new RestoredAt(FIRST_MAP.index(), FIRST_MAP.term()));
-      for (SnapshotInfo each : all) {
-        new ReplicaWriter(
-                system,
-                partitionSettings.get(),
-                spec(cluster, map, each.header()),
-                each.position().term() + 1)
-            .standOn(each);
-      }
+    }
+    // The old cluster, and other clusters from this backup, have used the next terms. Skipping
+    // those terms tells their log tokens from the tokens of this cluster.
+    long skipped = 100_000L + Math.floorMod(cluster.clusterId().hashCode(), 900_000);
+    for (SnapshotInfo each : all) {
+      new ReplicaWriter(
+              system,
+              partitionSettings.get(),
+              spec(cluster, map, each.header()),
+              each.position().term() + skipped)
+          .standOn(each, layout.isPresent());
     }
     return positions;
   }

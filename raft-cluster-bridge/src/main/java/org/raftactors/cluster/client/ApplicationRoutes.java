@@ -210,6 +210,11 @@ public final class ApplicationRoutes implements Routes, ClientHost {
   }
 
   @Override
+  public Optional<String> restoredCluster() {
+    return process.restoredCluster();
+  }
+
+  @Override
   public boolean askForLevel(int level) {
     return process.askForLevel(level);
   }

@@ -2,6 +2,7 @@ package org.raftactors.cluster.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
@@ -43,6 +44,11 @@ public interface ClientHost {
   /** Takes a step towards a format level, and returns false if waiting for it is of no use. */
   default boolean askForLevel(int level) {
     return false;
+  }
+
+  /** Returns the id of the cluster if it is known to come from a restore or a recovery. */
+  default Optional<String> restoredCluster() {
+    return Optional.empty();
   }
 
   /** Returns the deadline of a request that is made now, if its caller names none. */

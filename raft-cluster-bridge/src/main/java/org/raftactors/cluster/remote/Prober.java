@@ -71,6 +71,8 @@ final class Prober extends AbstractBehavior<Object> {
 
     void allNodesRead(int level);
 
+    void wasRestored(String cluster);
+
     void replaced(String reason);
   }
 
@@ -230,6 +232,9 @@ final class Prober extends AbstractBehavior<Object> {
       return;
     }
     listener.allNodesRead(node.reachableLevel());
+    if (node.restored()) {
+      listener.wasRestored(cluster());
+    }
     routes.noteNamedTypes(node.namedTypes());
     routes.follow(routes.map(), contacts);
     if (place.equals(contacts.answering().get(0))) {

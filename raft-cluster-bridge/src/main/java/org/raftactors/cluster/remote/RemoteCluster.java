@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -63,6 +64,7 @@ public final class RemoteCluster {
 
   private volatile @Nullable End end;
   private volatile int reachableLevel;
+  volatile Optional<String> restored = Optional.empty();
 
   /** Begins to look for the cluster. */
   public RemoteCluster(ActorSystem<?> system, RemoteSettings settings) {
@@ -279,6 +281,11 @@ public final class RemoteCluster {
     @Override
     public void allNodesRead(int level) {
       reachableLevel = level;
+    }
+
+    @Override
+    public void wasRestored(String cluster) {
+      restored = Optional.of(cluster);
     }
 
     @Override

@@ -151,6 +151,11 @@ public final class RemoteHost implements ClientHost, Routes {
   }
 
   @Override
+  public Optional<String> restoredCluster() {
+    return cluster.restored;
+  }
+
+  @Override
   public boolean askForLevel(int level) {
     return cluster.askFor(level);
   }

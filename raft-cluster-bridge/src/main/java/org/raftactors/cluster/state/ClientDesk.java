@@ -103,7 +103,8 @@ final class ClientDesk {
             || state.isStopping()
             || presence.conditions().isStopping(presence.self()),
         Optional.of(presence.connections().own()),
-        Optional.of(guesses(map)).filter(guesses -> !guesses.isEmpty()));
+        Optional.of(guesses(map)).filter(guesses -> !guesses.isEmpty()),
+        serves && state.mayBeUneven());
   }
 
   /** A node that is cut off from a moved node may not have the map with the new address. */

@@ -55,6 +55,7 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    * @param connected the nodes to which this node relays requests; release 0.3.0 leaves it out
    * @param guesses where this node looks for the nodes that it does not hear, if its map has other
    *     addresses; a client only probes there. Release 0.3.0 leaves it out.
+   * @param restored true if a restore or a recovery has made the cluster; false from release 0.4.0
    */
   record Introduction(
       String node,
@@ -69,7 +70,8 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) int reachableLevel,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unwell,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> connected,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Detour>> guesses)
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Detour>> guesses,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restored)
       implements MapMessage {}
 
   /**

@@ -1,11 +1,15 @@
 package org.raftactors.journal.connection;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -13,6 +17,8 @@ import org.raftactors.KeySpace;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectReason;
+import org.raftactors.Rejection;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.journal.JournalException;
@@ -30,10 +36,12 @@ public final class ClientOfCluster implements JournalCluster {
   private final Supplier<List<ClusterPartition>> partitions;
   private final boolean isNamed;
   private final JournalSetup setup;
+  private final RestoreNotes notes;
   private List<ClusterPartition> listed = List.of();
   private volatile List<Owner> owners = List.of();
   private volatile long listedAt;
   private volatile boolean isMisdirected;
+  private volatile boolean hasReached;
 
   /**
    * Takes the client, and what lists the journal's partitions without waiting. The partitions of a
@@ -48,20 +56,74 @@ public final class ClientOfCluster implements JournalCluster {
     this.partitions = partitions;
     this.isNamed = isNamed;
     this.setup = setup;
+    this.notes = new RestoreNotes(client);
   }
 
   @Override
   public CompletionStage<ProposalResult<Answer>> propose(Command command, Duration within) {
-    return isMisdirected()
-        ? misdirected()
-        : client.propose(Slices.key(command.slice()), command, within);
+    if (!hasReached && command instanceof Command.PutState put) {
+      // Only this write can come before any read, and so before a restore is known.
+      return read(new Query.GetState(put.id()), ReadLevel.LINEARIZABLE, within)
+          .thenCompose(
+              first ->
+                  first instanceof Rejection no
+                      ? completedStage(no.asProposalResult())
+                      : propose(command, within));
+    }
+    return afterNote(
+        command.slice(),
+        no ->
+            no.isPresent()
+                ? completedStage(no.get().asProposalResult())
+                : client.propose(Slices.key(command.slice()), command, within));
   }
 
   @Override
   public CompletionStage<ReadResult<Answer>> read(Query query, ReadLevel level, Duration within) {
-    return isMisdirected()
-        ? misdirected()
-        : client.read(Slices.key(query.slice()), query, level, within);
+    String key = Slices.key(query.slice());
+    if (!hasReached && !isMisdirected()) {
+      return client
+          .read(key, query, level, within)
+          .thenCompose(
+              first -> {
+                if (first instanceof Rejection) {
+                  return completedStage(first);
+                }
+                hasReached = true;
+                return query instanceof Query.Poll && client.restoredClusterId().isPresent()
+                    ? read(query, level, within)
+                    : completedStage(first);
+              });
+    } else if (!(query instanceof Query.Poll)) {
+      return isMisdirected() ? misdirected() : client.read(key, query, level, within);
+    }
+    // A full disk must not stop queries.
+    return afterNote(
+        query.slice(),
+        no ->
+            no.isPresent() && no.get().reason() != RejectReason.NO_SPACE
+                ? completedStage(no.get().asReadResult())
+                : client.read(key, query, level, within));
+  }
+
+  private <T> CompletionStage<T> afterNote(
+      int slice, Function<Optional<Rejection>, CompletionStage<T>> send) {
+    if (isMisdirected()) {
+      return misdirected();
+    } else if (!notes.isDue(slice)) {
+      return send.apply(Optional.empty());
+    }
+    var owner = owners().stream().filter(each -> each.slices().get(slice)).findFirst();
+    // The shared attempt may have missed this slice because of a split.
+    return notes
+        .write(owner, slice)
+        .thenCompose(
+            no -> no.isEmpty() && notes.areKept() ? afterNote(slice, send) : send.apply(no));
+  }
+
+  @Override
+  public boolean knowsRestores() {
+    return notes.areKept();
   }
 
   @Override

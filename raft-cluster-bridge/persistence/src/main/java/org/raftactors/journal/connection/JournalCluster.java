@@ -47,4 +47,9 @@ public interface JournalCluster {
         .findFirst()
         .map(Owner::partition);
   }
+
+  /** Tells, once a poll is answered, whether to ask the partitions for undone offsets. */
+  default boolean knowsRestores() {
+    return false;
+  }
 }

@@ -44,6 +44,7 @@ public sealed interface Command {
       case 10 -> new Sweep(in.text(), in.count());
       case 11 -> DropSave.read(in);
       case 12 -> new Erase(in.text(), in.number(), in.number());
+      case 13 -> new NoteRestore(in.upTo(Slices.COUNT - 1), in.text());
       default -> throw new IllegalArgumentException("its kind is unknown to this release");
     };
   }
@@ -235,6 +236,14 @@ public sealed interface Command {
     @Override
     public void writeTo(Out out) {
       out.number(12).text(id).number(highest).number(revision);
+    }
+  }
+
+  /** See {@link Gaps}. The answer is a {@code Clock} with all slices of the partition. */
+  record NoteRestore(int slice, String cluster) implements Command {
+    @Override
+    public void writeTo(Out out) {
+      out.number(13).number(slice).text(cluster);
     }
   }
 }

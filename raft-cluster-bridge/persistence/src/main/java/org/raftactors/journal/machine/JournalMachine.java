@@ -41,6 +41,8 @@ public final class JournalMachine implements DiskMachine<Command, Query, Answer>
       return LeftoverRows.sweep(sweep, rows);
     } else if (command instanceof Command.DropSave save) {
       return SnapshotRows.drop(save, rows);
+    } else if (command instanceof Command.NoteRestore note) {
+      return Gaps.note(note.cluster(), state, context.timestamp());
     } else if (command instanceof Command.Erase erase) {
       return Erasure.apply(erase, rows, new Stamper(context, state, rows));
     }
@@ -54,6 +56,8 @@ public final class JournalMachine implements DiskMachine<Command, Query, Answer>
         return Answer.Plain.MOVED;
       } else if (query instanceof Query.FindLeftovers find) {
         return LeftoverRows.find(find, state);
+      } else if (query instanceof Query.FindGaps find) {
+        return Gaps.find(find, state);
       }
       return query instanceof Query.Poll poll
           ? IndexRows.poll(poll, state)

@@ -23,6 +23,7 @@ import org.raftactors.state.RowRange;
  * u      persistence id, write id          the mark of a save that is not finished
  * x      persistence id                    {@link Hidden}, from format level 5 on
  * z      persistence id                    {@link Erasure}, from format level 5 on
+ * g      cluster id                        one of the {@link Gaps}, from format level 6 on
  * t y n  tag, entity type or "", stamp     an entry of an index of events or of their ids
  * T Y N  tag, entity type or "", stamp     the same for durable states
  * c      nothing                           the stamp of the slice's newest change
@@ -97,6 +98,14 @@ final class Names {
 
   static byte[] erasure(String id) {
     return begin('z', id).toArray();
+  }
+
+  static byte[] gap(String cluster) {
+    return begin('g', cluster).toArray();
+  }
+
+  static RowRange allGaps() {
+    return RowRange.withPrefix(new byte[] {'g'});
   }
 
   static byte[] state(String id) {

@@ -36,6 +36,7 @@ public sealed interface Query {
               in.count(),
               in.flag());
       case 7 -> new FindLeftovers(in.slices());
+      case 8 -> new FindGaps(in.slices(), in.number());
       default -> throw new IllegalArgumentException("its kind is unknown to this release");
     };
   }
@@ -162,6 +163,14 @@ public sealed interface Query {
     @Override
     public void writeTo(Out out) {
       out.number(7).slices(slices);
+    }
+  }
+
+  /** Asks for a {@code Clock} with the slices that have a stamp in one of their {@link Gaps}. */
+  record FindGaps(BitSet slices, long stamp) implements OfSlices {
+    @Override
+    public void writeTo(Out out) {
+      out.number(8).slices(slices).number(stamp);
     }
   }
 }

@@ -33,4 +33,7 @@ public interface Port {
 
   /** Reports why queries wait. The call is repeated for as long as the problem lasts. */
   void waiting(String problem);
+
+  /** See {@link JournalCluster#knowsRestores}. */
+  boolean knowsRestores();
 }

@@ -28,6 +28,7 @@ public final class SlicesCursor extends Cursor {
   private long position;
   private long end = Long.MAX_VALUE;
   private boolean hasBegun;
+  private final OffsetCheck check;
 
   /** Takes the offset after which the query begins; zero is the beginning of the journal. */
   public SlicesCursor(
@@ -36,6 +37,7 @@ public final class SlicesCursor extends Cursor {
     this.selection = selection;
     this.extent = extent;
     this.position = offset;
+    this.check = new OffsetCheck(this, selection.slices(), offset);
     this.openedAt = poll.nextMoment();
   }
 
@@ -100,6 +102,8 @@ public final class SlicesCursor extends Cursor {
       } else if (watch.clock() < stamp) {
         fail(aboveClock(watch));
         return false;
+      } else if (!check.hasPassed(watch)) {
+        isKnown = false;
       }
     }
     if (isKnown && extent != Extent.LIVE) {

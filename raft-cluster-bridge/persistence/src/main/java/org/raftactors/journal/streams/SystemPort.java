@@ -151,4 +151,9 @@ final class SystemPort implements Port {
       LOG.warn("Queries of the journal wait, and will go on by themselves: {}", problem);
     }
   }
+
+  @Override
+  public boolean knowsRestores() {
+    return connection.cluster().knowsRestores();
+  }
 }

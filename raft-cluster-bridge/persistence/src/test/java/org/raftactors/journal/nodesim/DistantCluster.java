@@ -44,4 +44,9 @@ record DistantCluster(Caller at, JournalCluster near) implements JournalCluster 
   public List<Owner> owners() {
     return near.owners();
   }
+
+  @Override
+  public boolean knowsRestores() {
+    return near.knowsRestores();
+  }
 }

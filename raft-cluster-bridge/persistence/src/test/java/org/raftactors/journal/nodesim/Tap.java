@@ -154,4 +154,9 @@ final class Tap implements JournalCluster, AutoCloseable {
   public CompletionStage<Boolean> requestLevel(int level, Duration within) {
     return near.requestLevel(level, within);
   }
+
+  @Override
+  public boolean knowsRestores() {
+    return near.knowsRestores();
+  }
 }

@@ -142,4 +142,9 @@ final class ModelProcess implements Port {
   private boolean happens(int oneIn) {
     return !isCalm && random.nextInt(oneIn) == 0;
   }
+
+  @Override
+  public boolean knowsRestores() {
+    return false;
+  }
 }
