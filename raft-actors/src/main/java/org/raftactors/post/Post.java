@@ -61,6 +61,9 @@ public interface Post {
   /** Finds letters to some keys that are not stalled, in a short time and in the pairs' order. */
   Page scan(KeyRange targets, @Nullable Letter after, int limit, long weight);
 
+  /** Returns marks of the letters that other letters have caused since {@link #takeDue}. */
+  List<Letter> forwarded();
+
   /** Hands over the letters that became due since the last call; null if only a scan finds all. */
   @Nullable List<Letter> takeDue();
 

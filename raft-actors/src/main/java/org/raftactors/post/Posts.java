@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -21,7 +22,8 @@ public final class Posts implements Extension {
       new ExtensionId<>() {
         @Override
         public Posts createExtension(ActorSystem<?> system) {
-          return new Posts(Math.min(ProcessEnvironment.of(system).maxHeapBytes() / 32, 16 << 20));
+          ProcessEnvironment process = ProcessEnvironment.of(system);
+          return new Posts(Math.min(process.maxHeapBytes() / 32, 16 << 20), process::nanoTime);
         }
       };
 
@@ -31,12 +33,14 @@ public final class Posts implements Extension {
   final AtomicLong held = new AtomicLong();
 
   private final long budget;
+  private final Forwarding forwarding;
   private final Set<String> outboxFields = new ConcurrentSkipListSet<>();
   private final AtomicLong misfitPairs = new AtomicLong();
   private final AtomicBoolean unaudited = new AtomicBoolean();
   private volatile Function<ReplicaSpec, @Nullable Carrier> carriers = replica -> null;
 
-  Posts(long budget) {
+  Posts(long budget, LongSupplier nanos) {
+    this.forwarding = new Forwarding(nanos);
     this.budget = budget;
   }
 
@@ -85,5 +89,9 @@ public final class Posts implements Extension {
   /** Returns the names of the fields in which a state machine on disk keeps an outbox. */
   public Set<String> outboxFields() {
     return outboxFields;
+  }
+
+  public Forwarding forwarding() {
+    return forwarding;
   }
 }

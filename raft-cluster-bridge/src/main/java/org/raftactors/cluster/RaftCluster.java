@@ -148,20 +148,55 @@ public final class RaftCluster {
    * <p>If the target has already passed a refused message, the call only ends the stall. The answer
    * false is then no ground for a refund, because the message may have been delivered.
    *
-   * <p>The drop of a number that is not above {@code received} is not remembered, and neither is
-   * any drop in an {@code Outbox}. If such a call fails, list the pair again. If {@link
-   * StalledPair#next} has grown and nobody has redelivered, the message is dropped, and {@link
-   * #redeliver} lets the pair go on.
+   * <p>The target notes the drop before the message is deleted, and remembers it until its next
+   * message or repair. For an {@code Outbox}, that raises the format level to 6.
    *
    * @param pair only its partition, its keys and {@link StalledPair#next} count
    * @return true if the message is dropped, and is never applied. False if it is not the next
    *     message of a stalled pair, which can also mean that an earlier call has dropped it. The
-   *     stage fails if a partition does not answer; a retry then finishes a remembered drop. It
-   *     fails with an {@link IllegalArgumentException} if another call has repaired the pair
-   *     meanwhile, so that the message may have been delivered
+   *     stage fails if a partition does not answer; a retry then finishes the drop. It fails with
+   *     an {@link IllegalArgumentException} if an outbox needs the level, and a node cannot read it
    */
   public CompletionStage<Boolean> dropMessage(StalledPair pair) {
     return post.drop(pair);
+  }
+
+  /**
+   * Lists the busy pairs whose messages seem to go round in a cycle, as the nodes that answer see
+   * them. Such pairs are not stalled until you {@linkplain #holdPair hold} one of them.
+   *
+   * @return up to 100 pairs of each application; fails if one of their partitions does not answer
+   */
+  public CompletionStage<List<StalledPair>> cyclingPairs() {
+    return reports
+        .survey(Optional.of(ClusterMap.SYSTEM))
+        .thenCompose(survey -> post.audit().describe(survey.cyclingPairs()));
+  }
+
+  /**
+   * Holds back the messages that one key sends to another from now on, until {@link #redeliver} or
+   * {@link #dropMessage} lets the pair go on. The hold is durable, and loses no message. It raises
+   * the format level to 6. A pair that is already stalled stays as it is.
+   *
+   * @param pair only its partition and its keys count
+   * @return fails with an {@link IllegalArgumentException} if the pair has never used {@code
+   *     Rows.send}, or a node cannot read the level. A retry is safe after any failure
+   */
+  public CompletionStage<Done> holdPair(StalledPair pair) {
+    return post.hold(pair)
+        .thenApply(
+            held -> {
+              if (!held) {
+                throw new IllegalArgumentException(
+                    "the first key has never sent the second key a message with Rows.send");
+              }
+              return Done.getInstance();
+            });
+  }
+
+  /** {@return the pairs that are {@linkplain #holdPair held}, which {@link #stalledPairs} omits} */
+  public CompletionStage<List<StalledPair>> heldPairs() {
+    return post.audit().list(true);
   }
 
   /**

@@ -10,9 +10,9 @@ import org.raftactors.PartitionId;
  * @param partition the partition of the sender
  * @param from the sender's key
  * @param to the target's key
- * @param refused true if the target has refused message {@code next}. False if the numbers of the
- *     two keys do not fit, because a restore or a recovery has taken one key further back than the
- *     other
+ * @param refused true if the target has refused message {@code next}, and in the lists of held and
+ *     cycling pairs. False if the numbers of the two keys do not fit, because a restore or a
+ *     recovery has taken one key further back than the other
  * @param sent the last message that the sender has sent
  * @param settled the last message that the sender knows to have arrived. If it is above {@code
  *     received}, the target has lost the effects of messages
@@ -21,10 +21,10 @@ import org.raftactors.PartitionId;
  *     so it may have lost commands even if the numbers look right
  * @param next the message that is delivered next; above {@code sent} if no such message waits
  * @param command that message's command as text, cut at 2,000 characters; empty if there is none,
- *     or the pair belongs to an {@code Outbox}. It is also empty if {@code refused} is true and
- *     {@code next} is not above {@code received}. That message is already dropped or delivered, and
- *     only the stall is left to end. A node that cannot decode the command shows its bytes after
- *     the prefix {@code base64:}
+ *     its drop has begun, or the pair belongs to an {@code Outbox}. It is also empty if {@code
+ *     refused} is true and {@code next} is not above {@code received}. That message is already
+ *     dropped or delivered, and only the stall is left to end. A node that cannot decode the
+ *     command shows its bytes after the prefix {@code base64:}
  */
 public record StalledPair(
     PartitionId partition,

@@ -32,7 +32,9 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
+import org.raftactors.Token;
 import org.raftactors.admin.cli.AdminTool;
+import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeData;
@@ -175,6 +177,67 @@ class KeyMessagesTest {
         .hasSize(6);
     cluster.stop(node);
     assertThat(inspected(B, scratch)).isEqualTo(all);
+  }
+
+  @Test
+  void cycle_isNamedAndHeld_withoutLosingItsMessage() throws Exception {
+    start(1);
+    run(A + " return " + B);
+    eventually(() -> assertThat(findings()).contains("messages-cycle"));
+    assertThat(admin(0, "stalled-pairs")).containsPattern("1 +%s +%s +cycle".formatted(A, B));
+
+    assertThat(admin(1, "hold-pair", "1", "--from", A, "--to", B2)).contains("never sent");
+    admin(0, "hold-pair", "1", "--from", A, "--to", B);
+    eventually(
+        () ->
+            assertThat(cluster.await(operator().heldPairs()).get(0).command())
+                .contains(B + " return " + A));
+    long held = cluster.await(operator().heldPairs()).get(0).next();
+    cluster.restart(node);
+    use(node);
+    run(B + " put tame yes");
+    admin(0, "redeliver-refused");
+    assertThat(admin(0, "stalled-pairs"))
+        .containsPattern("%s +%s +held +%d ".formatted(A, B, held));
+    assertThat(notes(B)).isEmpty();
+
+    admin(0, "redeliver", "1", "--from", A, "--to", B);
+    awaitNotes(B, A + ":" + A + " ");
+    eventually(() -> assertThat(findings()).isEmpty());
+  }
+
+  @Test
+  @Tag("long")
+  void tokenOfAnUndoneWrite_isRefused_afterTheNewLogHasPassedIt(@TempDir Path scratch)
+      throws IOException {
+    start(1);
+    run(A + " note kept");
+    Path backup = scratch.resolve("backup");
+    try (var bytes = cluster.node(node).backup(Duration.ofSeconds(60))) {
+      BackupFile.write(bytes, backup);
+    }
+    List<Token> undone = new ArrayList<>();
+    for (int term = 1; term <= 2; term++) {
+      cluster.restart(node);
+      use(node);
+      var write = cluster.await(client.proposeOnce(A + " note undone", RequestId.of("t" + term)));
+      undone.add(((ProposalResult.Committed<String>) write).token());
+    }
+    cluster.wipe(node);
+    Restore.restore(backup, cluster.directory(node));
+    cluster.start(node);
+    use(node);
+    for (int i = 0; i < undone.get(1).index(); i++) {
+      run(A + " note new");
+    }
+
+    assertThat(undone)
+        .allSatisfy(
+            token ->
+                assertThat(cluster.await(client.read(A, ReadLevel.atLeast(token))))
+                    .isInstanceOfSatisfying(
+                        Rejection.class,
+                        no -> assertThat(no.cause()).isEqualTo(RejectCause.FOREIGN_TOKEN)));
   }
 
   private List<String> streamUpTo(String last) {

@@ -23,6 +23,7 @@ import org.raftactors.state.StateStore;
  *   <li>{@code KEY address TARGET COMMAND} sends a command that has any key.
  *   <li>{@code KEY note TEXT PADDING} appends the sender and the text to the notes of the key.
  *   <li>{@code KEY touch OTHER} notes a touch, and reads the other key unless the key is tame.
+ *   <li>{@code KEY return OTHER} lets the other key return it, or is noted if the key is tame.
  *   <li>{@code KEY put NAME VALUE} writes a row, such as {@code tame}.
  * </ul>
  */
@@ -53,6 +54,8 @@ final class Notes implements DiskMachine<String, String, String> {
     } else if (words[1].equals("send")) {
       rows.put("sent", TEXT, rows.get("sent", TEXT).orElse("") + "x");
       rows.send(words[2], words[2] + " " + words[3]);
+    } else if (words[1].equals("return") && rows.get("tame", TEXT).isEmpty()) {
+      rows.send(words[2], words[2] + " return " + words[0]);
     } else if (words[1].equals("address")) {
       rows.send(words[2], words[3]);
     } else {

@@ -128,10 +128,22 @@ class OutboxAuditTest {
               new PartitionId(1), A, B, false, 3, number - 1L, 2, number, Optional.empty());
       assertThat(cluster.await(operator().stalledPairs())).contains(pair);
       assertThat(cluster.await(operator().dropMessage(pair))).isTrue();
+      if (number == 1) {
+        assertThat(cluster.await(operator().dropMessage(pair))).as("a retry").isTrue();
+      }
     }
 
     awaitBalance(B, 94, 0);
     awaitBalance(A, 93, 3);
+
+    run(new Send(B, A, 7)); // Its target lacks the message before it.
+    var ahead = new StalledPair(new PartitionId(2), B, A, false, 2, 1, 0, 2, Optional.empty());
+    assertThat(cluster.await(operator().dropMessage(ahead))).isTrue();
+    run(new Send(A, B, 1));
+    awaitBalance(B, 88, 7);
+    assertThat(cluster.await(operator().dropMessage(ahead))).as("a retry").isTrue();
+    run(new Send(B, A, 8));
+    awaitBalance(A, 100, 3);
   }
 
   private void restoreAnUnevenBackup(Path scratch) throws IOException {

@@ -80,8 +80,11 @@ final class HostPost implements Relay.Host, Carrier {
     if (post == null || backlog == null) {
       return;
     }
-    List<Letter> due = post.takeDue();
     Posts shared = Posts.get(actor.getSystem());
+    if (!post.forwarded().isEmpty() && leads()) {
+      shared.forwarding().count(blueprint.spec().partition().value(), post.forwarded());
+    }
+    List<Letter> due = post.takeDue();
     if (carrier == null) {
       carrier = Objects.requireNonNullElse(shared.carrierOf(blueprint.spec()), this);
       shell.tell(ShellMessage.UsesMessages.INSTANCE);

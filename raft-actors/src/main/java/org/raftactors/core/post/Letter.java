@@ -21,6 +21,8 @@ public record Letter(
 
   static final byte[] NO_BODY = new byte[0];
 
+  private static final long NOTE = 0x44726f7070656421L;
+
   /** Makes a mark. */
   public Letter(String from, String to, long number, long sentAt, long previous, long hash) {
     this(from, to, number, sentAt, previous, hash, NO_BODY);
@@ -75,6 +77,21 @@ public record Letter(
 
   public boolean isDropped() {
     return hash != 0 && previous == hash;
+  }
+
+  /**
+   * Returns this mark with a note that an operator has dropped a letter. No letter follows such a
+   * mark. Its hashes, which are stored, tell the letter and its number.
+   */
+  public Letter noting(Letter dropped) {
+    long identity = mix(dropped.hash, dropped.sentAt) | 1;
+    return new Letter(from, to, number, sentAt, identity, identity + NOTE + dropped.number);
+  }
+
+  /** Returns the number of the letter whose drop this mark {@linkplain #noting notes}, or 0. */
+  public long notedDrop() {
+    long noted = hash - previous - NOTE;
+    return previous != 0 && noted > 0 && noted <= number ? noted : 0;
   }
 
   public boolean follows(Letter mark) {

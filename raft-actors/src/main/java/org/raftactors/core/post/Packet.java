@@ -39,10 +39,12 @@ public record Packet(Kind kind, List<Letter> letters) {
     /** Asks the sender of each pair for the letter at which the pair has stalled. */
     STALLS,
     /** Answers a query. */
-    ANSWER;
+    ANSWER,
+    /** Holds back the letters that each pair sends from now on. Needs format level 6. */
+    HOLD;
 
     public boolean isCommand() {
-      return compareTo(RESET) <= 0;
+      return compareTo(RESET) <= 0 || this == HOLD;
     }
   }
 

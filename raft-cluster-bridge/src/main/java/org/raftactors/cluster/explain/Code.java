@@ -90,8 +90,8 @@ enum Code {
    */
   OUTBOX_ON_DISK,
   /**
-   * The numbers of some pairs of keys do not fit. A restore or a recovery has lost messages, or the
-   * commands that sent them.
+   * The numbers of some pairs of keys do not fit. A restore, a recovery or a changed state machine
+   * has lost messages, or the commands that sent them.
    */
   MESSAGES_DIFFER,
   /**
@@ -100,8 +100,8 @@ enum Code {
    */
   MESSAGES_UNAUDITED,
   /**
-   * A pair of keys waits for an operator, because its target has refused a message or expects
-   * another number.
+   * A pair of keys waits for an operator, because it is held, or its target has refused a message
+   * or expects another number.
    */
   MESSAGES_STALLED,
   /**
@@ -109,6 +109,8 @@ enum Code {
    * oldest, and is a warning from an age of 10 s on.
    */
   MESSAGES_WAITING,
+  /** Some keys keep passing messages to each other, and hardly any come from a caller. */
+  MESSAGES_CYCLE,
   /**
    * The log archive has had no new restore point for five minutes, its newest point cannot be
    * restored, a base is a day overdue, or its audits or prunings keep failing. The finding names

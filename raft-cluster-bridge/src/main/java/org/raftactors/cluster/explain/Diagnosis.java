@@ -64,6 +64,7 @@ public final class Diagnosis {
         survey.facts(node.id()).messages().ifPresent(new MessageRules(node.id(), findings)::apply);
       }
     }
+    MessageRules.cycles(survey, findings);
     new SteeringRules(survey, counted, findings).apply();
     new AgreementRules(survey, findings).apply();
     if (only.isEmpty()) {

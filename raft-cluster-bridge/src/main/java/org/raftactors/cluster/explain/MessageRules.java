@@ -12,6 +12,19 @@ record MessageRules(NodeId node, Findings findings) {
   private static final String LIST =
       "List the pairs with the command `stalled-pairs`, or with RaftCluster.stalledPairs. ";
 
+  static void cycles(Survey survey, Findings findings) {
+    int pairs = survey.cyclingPairs().size();
+    if (pairs > 0) {
+      findings
+          .warning(
+              Code.MESSAGES_CYCLE, "Messages seem to go round among " + pairs + " pairs of keys")
+          .figure("pairs", pairs)
+          .remedy(
+              "List the pairs with the command `stalled-pairs`. If the cycle is not intended, stop"
+                  + " it with `hold-pair`, which loses no message.");
+    }
+  }
+
   void apply(NodeFacts.Messages facts) {
     for (String field : facts.outboxFields()) {
       findings
@@ -28,14 +41,15 @@ record MessageRules(NodeId node, Findings findings) {
           .of(
               Severity.CRITICAL,
               Code.MESSAGES_DIFFER,
-              "The numbers of %d pairs of keys do not fit, so a restore or a recovery has lost messages or the commands that sent them"
+              "The numbers of %d pairs of keys do not fit, so messages or the commands that sent them are lost"
                   .formatted(facts.misfitPairs()))
           .figure("pairs", facts.misfitPairs())
           .remedy(
               LIST
-                  + "Correct both keys from your own records, with commands that send nothing. Drop"
-                  + " the waiting messages whose effect the target already has, and then run"
-                  + " `redeliver`.");
+                  + "If there was neither a restore nor a recovery, a changed state machine has"
+                  + " applied old commands differently, so see to that first. Correct both keys"
+                  + " from your own records, with commands that send nothing. Drop the waiting"
+                  + " messages whose effect the target already has, and then run `redeliver`.");
     }
     if (facts.unaudited()) {
       findings
@@ -60,9 +74,9 @@ record MessageRules(NodeId node, Findings findings) {
           .figure("pairs", facts.stalledPairs())
           .remedy(
               LIST
-                  + "If the target has refused a message, remove the cause and run `redeliver`, or"
-                  + " run `drop-message`. If the numbers differ, correct both keys from your own"
-                  + " records first.");
+                  + "If the pair is held or its target has refused a message, remove the cause and"
+                  + " run `redeliver`, or run `drop-message`. If the numbers differ, correct both"
+                  + " keys from your own records first.");
     }
     if (facts.waiting() > 0) {
       boolean isLong = facts.oldestMillis() >= LONG_WAIT.toMillis();
@@ -76,11 +90,11 @@ record MessageRules(NodeId node, Findings findings) {
           .figure("messages", facts.waiting())
           .figure("oldestMillis", facts.oldestMillis())
           .remedy(
-              isLong || facts.stalledPairs() > 0
-                  ? "See to the findings about stalled pairs, and about partitions that cannot"
-                      + " write. If there are none, check that all nodes run release 0.4.0 or"
-                      + " later."
-                  : "Wait. They are being delivered.");
+              "They are delivered as soon as the partitions of both keys can write, unless their"
+                  + " pair is stalled. See to any findings about partitions, replicas and pairs."
+                  + (isLong
+                      ? " If there are none, check that all nodes run release 0.4.0 or later."
+                      : ""));
     }
   }
 }

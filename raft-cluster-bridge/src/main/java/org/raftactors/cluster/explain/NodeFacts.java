@@ -6,6 +6,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.disk.NodeCondition;
+import org.raftactors.post.Forwarding;
 
 /**
  * Facts that a node tells about itself. They travel between releases as CBOR, so these records grow
@@ -62,6 +63,7 @@ public record NodeFacts(
    * @param misfitPairs pairs of any partition whose numbers do not fit, by the node's audit
    * @param unaudited true until the node has audited all pairs after a restore or a recovery
    * @param outboxFields the fields of state machines on disk that hold an outbox
+   * @param forwarding has keys, which no finding may show; release 0.4.0 leaves it out
    */
   public record Messages(
       long waiting,
@@ -69,7 +71,8 @@ public record NodeFacts(
       long stalledPairs,
       long misfitPairs,
       boolean unaudited,
-      List<String> outboxFields) {}
+      List<String> outboxFields,
+      Optional<List<Forwarding.Pair>> forwarding) {}
 
   /**
    * The trouble of the database that holds the rows of the node's state machines.

@@ -9,6 +9,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.post.Forwarding;
 
 /**
  * Everything that one node has learned by asking all.
@@ -83,5 +84,15 @@ public record Survey(
         .disk()
         .filter(disk -> disk.verdict().isBroken())
         .map(disk -> node + " " + disk.verdict().text());
+  }
+
+  /** Returns the pairs of keys whose messages seem to go round in a cycle. */
+  public List<Forwarding.Pair> cyclingPairs() {
+    return Forwarding.inCycles(
+        nodes.stream()
+            .flatMap(node -> facts(node.id()).messages().stream())
+            .flatMap(messages -> messages.forwarding().orElse(List.of()).stream())
+            .distinct()
+            .toList());
   }
 }

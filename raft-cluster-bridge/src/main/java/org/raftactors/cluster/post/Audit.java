@@ -1,5 +1,6 @@
 package org.raftactors.cluster.post;
 
+import static java.util.stream.Collectors.toSet;
 import static org.raftactors.cluster.post.Pairs.inTurn;
 
 import java.time.Duration;
@@ -9,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -22,6 +24,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet.Kind;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.post.Forwarding;
 import org.raftactors.post.Posts;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
@@ -38,6 +41,7 @@ public final class Audit {
   private static final BackOff PAUSES = BackOff.of(Duration.ofSeconds(5), Duration.ofMinutes(1));
 
   private static final int LONGEST_TEXT = 2_000;
+  private static final int MOST_DESCRIBED = 100;
 
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(Audit.class));
   private final ActorSystem<?> system;
@@ -118,9 +122,9 @@ public final class Audit {
     Posts.get(system).misfitPairs().set(count);
     if (count > 0) {
       log.error(
-          "the numbers of {} pairs of keys do not fit, because a restore or a recovery has lost"
-              + " messages or the commands that sent them. List the pairs with"
-              + " RaftCluster.stalledPairs or the command 'stalled-pairs'",
+          "the numbers of {} pairs of keys do not fit, so messages or the commands that sent them"
+              + " are lost. List the pairs with RaftCluster.stalledPairs or the command"
+              + " 'stalled-pairs'",
           count);
     }
     watch(PAUSES, PAUSES.duration());
@@ -161,10 +165,35 @@ public final class Audit {
 
   /** Lists the pairs at which relays have stalled, and the misfits that audits have found. */
   public CompletionStage<List<StalledPair>> stalledPairs() {
-    return Posts.get(system).unaudited().get() ? run().thenCompose(done -> list()) : list();
+    return Posts.get(system).unaudited().get()
+        ? run().thenCompose(done -> list(false))
+        : list(false);
   }
 
-  private CompletionStage<List<StalledPair>> list() {
+  /** Reads the numbers of some pairs in rows. */
+  public CompletionStage<List<StalledPair>> describe(List<Forwarding.Pair> some) {
+    List<StalledPair> all = new ArrayList<>();
+    return forEach(
+            (pairs, partitions) -> {
+              Set<Long> ids = partitions.stream().map(each -> each.id().value()).collect(toSet());
+              List<Letter> own =
+                  some.stream()
+                      .filter(
+                          each ->
+                              pairs.carrier().outbox() == null && ids.contains(each.partition()))
+                      .limit(MOST_DESCRIBED)
+                      .map(each -> Letter.none(each.from(), each.to()).unsent())
+                      .toList();
+              return pairs
+                  .describe(
+                      own, List.of(), command -> text(partitions.get(0).application(), command))
+                  .thenAccept(all::addAll);
+            })
+        .thenApply(done -> List.copyOf(all));
+  }
+
+  /** Lists either the pairs that an operator holds, or the other pairs that need an operator. */
+  public CompletionStage<List<StalledPair>> list(boolean held) {
     List<StalledPair> all = new ArrayList<>();
     return forEach(
             (pairs, partitions) ->
@@ -173,8 +202,8 @@ public final class Audit {
                     .thenCompose(
                         stalled ->
                             pairs.describe(
-                                stalled,
-                                misfitsOf(pairs),
+                                stalled.stream().filter(at -> held == (at.hash() == 0)).toList(),
+                                held ? List.of() : misfitsOf(pairs),
                                 command -> text(partitions.get(0).application(), command)))
                     .thenAccept(all::addAll))
         .thenApply(done -> List.copyOf(all));

@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -25,6 +26,7 @@ import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.ClientHost;
+import org.raftactors.cluster.client.LevelRequest;
 import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.state.LevelGate;
 import org.raftactors.cluster.state.NodeState;
@@ -51,6 +53,7 @@ public final class NodePost {
   private final Audit audit;
   private final Map<Optional<String>, NodeCarrier> carriers = new ConcurrentHashMap<>();
   private final long heaviestQuery;
+  private final Supplier<CompletionStage<Boolean>> controls;
 
   /** By the names of the application and of the relay. */
   private final Map<Optional<String>, Map<String, Wrapping>> outboxes = new ConcurrentHashMap<>();
@@ -69,6 +72,9 @@ public final class NodePost {
     this.state = state;
     this.host = host;
     this.engines = engines;
+    this.controls =
+        () ->
+            new LevelRequest(host, system, Feature.PAIR_CONTROLS.level(), host.deadline()).begin();
     this.heaviestQuery =
         Math.min(
             Letter.MAX_WEIGHT,
@@ -165,7 +171,12 @@ public final class NodePost {
 
   /** See {@link Pairs#drop}. */
   public CompletionStage<Boolean> drop(StalledPair pair) {
-    return repair(pair, Pairs::drop, "dropped");
+    return repair(pair, (pairs, it) -> pairs.drop(it, controls), "dropped");
+  }
+
+  /** See {@link Pairs#hold}. */
+  public CompletionStage<Boolean> hold(StalledPair pair) {
+    return repair(pair, (pairs, it) -> pairs.hold(it, controls), "held back");
   }
 
   private CompletionStage<Boolean> repair(

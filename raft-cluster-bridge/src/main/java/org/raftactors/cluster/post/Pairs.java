@@ -156,6 +156,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                     Optional.of(next.get(0))
                         .filter(each -> each.hash() != 0 && carrier.outbox() == null)
                         .filter(each -> !each.matches(marks.get(0)))
+                        .filter(each -> !marks.get(0).matches(marks.get(0).noting(each)))
                         .filter(each -> !refused || each.number() > marks.get(0).number())
                         .map(each -> commands.apply(each.body()))));
   }
@@ -175,6 +176,11 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
     /** Tells whether the target is past the stall, as it is after an interrupted drop. */
     boolean hasPassedTheStall() {
       return stalledAt > 0 && stalledAt <= mark.number() && next.follows(mark);
+    }
+
+    /** Tells whether the sender has yet to delete a letter whose drop the target has noted. */
+    boolean nextIsDropped() {
+      return mark.matches(mark.noting(next));
     }
 
     /** Tells whether a waiting letter has a number that the target has received before. */
@@ -207,6 +213,8 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
             now -> {
               if (!now.needsOperator()) {
                 return completedStage(false);
+              } else if (now.nextIsDropped()) {
+                return resume(now.next).thenCompose(done -> redeliver(pair)).thenApply(any -> true);
               } else if (now.reusesNumber() && now.next.number() > pair.sent()) {
                 throw new IllegalArgumentException(
                     ("the target has received %d messages, and message %d waits again. It may be a"
@@ -218,12 +226,25 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
             });
   }
 
-  /** Drops a letter, or finishes its drop. Gives false if the letter is not known to be dropped. */
-  CompletionStage<Boolean> drop(StalledPair pair) {
+  /**
+   * Drops a letter, or finishes its drop. The target notes the drop before the sender deletes the
+   * letter, so a retry finds out what has happened.
+   *
+   * @param level asks for the format level at which an outbox notes drops
+   * @return false if the letter is not known to be dropped
+   */
+  CompletionStage<Boolean> drop(StalledPair pair, Supplier<CompletionStage<Boolean>> level) {
     return standing(pair)
         .thenCompose(
             now -> {
-              if (!now.needsOperator()
+              boolean isNoted = pair.next() > 0 && now.mark.notedDrop() == pair.next();
+              if (isNoted && now.nextIsDropped()) {
+                return resume(now.next);
+              } else if (isNoted && now.next.number() > pair.next()) {
+                // An outbox hides the letter of a mark, although its sender may still have it.
+                boolean mayWait = carrier.outbox() != null && now.mark.number() == pair.next();
+                return mayWait ? resume(now.mark) : completedStage(true);
+              } else if (!now.needsOperator()
                   || now.hasPassedTheStall()
                   || now.next.hash() == 0
                   || now.next.number() != pair.next()) {
@@ -232,11 +253,22 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                     ? resume(now.mark).thenApply(done -> earlier)
                     : completedStage(earlier);
               }
-              // The target keeps its number, so the operator also decides on the later letters.
-              return now.reusesNumber() && !isLastMisfitOfAnOutbox(now)
-                  ? resume(now.next).thenCompose(done -> fence(now.mark, now.next))
-                  : move(now.mark, now.next.dropped(), () -> drop(pair));
+              return (carrier.outbox() == null ? completedStage(true) : level.get())
+                  .thenCompose(canNote -> reset(now.mark, afterDrop(now, canNote)))
+                  .thenCompose(done -> done ? resume(now.next.dropped()) : drop(pair, level));
             });
+  }
+
+  /** The target keeps a higher number, so that the operator also decides on the later letters. */
+  private Letter afterDrop(Standing now, boolean canNote) {
+    if (!now.reusesNumber() || isLastMisfitOfAnOutbox(now)) {
+      return canNote && carrier.outbox() != null ? now.next.noting(now.next) : now.next.dropped();
+    } else if (!canNote) {
+      throw new IllegalArgumentException(
+          "nothing was dropped, because a node runs an earlier release, whose outbox cannot note"
+              + " the drop. Upgrade that node, or send this request to it");
+    }
+    return now.mark.noting(now.next);
   }
 
   /** The numbers of an outbox fit again after the drop of the last number that it has reused. */
@@ -244,36 +276,24 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
     return carrier.outbox() != null && now.next.number() == now.mark.number();
   }
 
-  /**
-   * Alters the hash of the target's mark after the sender has deleted a letter. A redelivery that
-   * has seen that letter can then no longer move the mark.
-   */
-  private CompletionStage<Boolean> fence(Letter mark, Letter deleted) {
-    long time = mark.sentAt();
-    if (carrier.outbox() != null) { // An outbox derives the hash from the time.
-      time = (time == Long.MIN_VALUE ? deleted.sentAt() : time) - 1;
-    }
-    Letter altered = new Letter(mark.from(), mark.to(), mark.number(), time, 0, mark.hash() + 2);
-    return reset(mark, altered).thenCompose(done -> done ? completedStage(true) : keepOut(deleted));
-  }
-
-  /** Keeps a deleted letter from its target, after another call has changed the target's mark. */
-  private CompletionStage<Boolean> keepOut(Letter deleted) {
-    return ask(Kind.MARKS, List.of(deleted.none()))
-        .thenCompose(
-            marks -> {
-              Letter mark = marks.get(0);
-              if (mark.number() < deleted.number()) { // A redelivery lets the target wait for it.
-                return move(mark, deleted.dropped(), () -> keepOut(deleted));
-              } else if (mark.sentAt() < deleted.sentAt()) { // Another drop has altered the mark.
-                return fence(mark, deleted);
-              } else if (mark.isDropped() && mark.matches(deleted)) {
-                return completedStage(true);
-              }
-              throw new IllegalArgumentException(
-                  "another call has repaired the pair meanwhile, so the message may have been"
-                      + " delivered");
-            });
+  /** Holds back the letters that a pair sends from now on. Gives false if it has never sent any. */
+  CompletionStage<Boolean> hold(StalledPair pair, Supplier<CompletionStage<Boolean>> level) {
+    Body hold = Body.carrying(Kind.HOLD, List.of(Letter.none(pair.from(), pair.to())));
+    return carrier.outbox() != null
+        ? completedStage(false)
+        : level
+            .get()
+            .thenCompose(
+                allowed -> {
+                  if (!allowed) {
+                    throw new IllegalArgumentException(
+                        "nothing is held, because a node runs an earlier release. Upgrade it"
+                            + " first");
+                  }
+                  return carrier
+                      .propose(pair.from(), hold)
+                      .thenApply(verdict -> verdict == Post.DONE);
+                });
   }
 
   /**

@@ -97,22 +97,24 @@ public final class ClusterReports {
 
   /** Asks all nodes for their facts, about one partition or all, and explains them. */
   public CompletionStage<Explanation> explain(Optional<PartitionId> only) {
+    return survey(only).thenApplyAsync(all -> Diagnosis.of(all, only), system.executionContext());
+  }
+
+  /** Asks all nodes for their facts, about one partition or all. */
+  public CompletionStage<Survey> survey(Optional<PartitionId> only) {
     NodeId self = state.presence().self();
     List<MappedNode> nodes = toAsk(self);
     return new RollCall(state, nodes)
         .ask(node -> new FactsInquiry(system, state, addresses, node, only).ask())
-        .thenApplyAsync(
+        .thenApply(
             answers ->
-                Diagnosis.of(
-                    new Survey(
-                        self,
-                        ProcessEnvironment.of(system).now(),
-                        state.map(),
-                        nodes,
-                        answers,
-                        state.presence().announcements().all()),
-                    only),
-            system.executionContext());
+                new Survey(
+                    self,
+                    ProcessEnvironment.of(system).now(),
+                    state.map(),
+                    nodes,
+                    answers,
+                    state.presence().announcements().all()));
   }
 
   /** The nodes of the map, and this one, which is not in it while it asks to join. */

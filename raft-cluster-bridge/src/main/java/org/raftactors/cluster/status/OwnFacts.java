@@ -126,7 +126,8 @@ record OwnFacts(
         backlog.stalledPairs(),
         posts.misfitPairs().get(),
         posts.unaudited().get(),
-        List.copyOf(posts.outboxFields()));
+        List.copyOf(posts.outboxFields()),
+        Optional.of(posts.forwarding().busy()));
   }
 
   /**

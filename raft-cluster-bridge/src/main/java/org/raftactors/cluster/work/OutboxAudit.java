@@ -1,9 +1,11 @@
 package org.raftactors.cluster.work;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.raftactors.ApplyContext;
+import org.raftactors.PlainCodecs;
 import org.raftactors.cluster.work.OutboxFormat.Bytes;
 import org.raftactors.cluster.work.OutboxFormat.Pair;
 import org.raftactors.cluster.work.OutboxFormat.Receipt;
@@ -27,6 +29,11 @@ record OutboxAudit(Outbox<?, ?> outbox) {
   /** The body of a repaired mark. It has arbitrary bytes, because a real message can be empty. */
   private static final Bytes NO_MESSAGE =
       new Bytes(HexFormat.of().parseHex("ff6c1be0935ad247c8710fa4e93d5b86"));
+
+  /** Begins the body of a mark that notes a drop. The mark's two hashes follow. */
+  private static final long NOTE = 0xff3d8a51c47e92b6L;
+
+  private static final int NOTE_BYTES = 3 * Long.BYTES;
 
   List<Letter> query(Packet query) {
     List<Letter> asked = query.letters();
@@ -64,9 +71,20 @@ record OutboxAudit(Outbox<?, ?> outbox) {
   private Letter markOf(Letter pair) {
     Receipt last = outbox.receiptOf(pairOf(pair).reversed());
     OutboxFormat.Letter letter = last == null ? null : last.letter();
-    return letter == null
-        ? pair.none()
-        : new Letter(pair.from(), pair.to(), letter.number(), letter.sentAt(), 0, hashOf(letter));
+    if (letter == null) {
+      return pair.none();
+    }
+    ByteBuffer body = ByteBuffer.wrap(letter.body().decode(PlainCodecs.BYTES));
+    boolean notes = body.limit() == NOTE_BYTES && body.getLong() == NOTE;
+    long previous = notes ? body.getLong() : 0;
+    long hash = notes ? body.getLong() : hashOf(letter);
+    return new Letter(pair.from(), pair.to(), letter.number(), letter.sentAt(), previous, hash);
+  }
+
+  private static Bytes bodyOf(Letter mark) {
+    ByteBuffer note = ByteBuffer.allocate(NOTE_BYTES).putLong(NOTE);
+    note.putLong(mark.previous()).putLong(mark.hash());
+    return mark.notedDrop() > 0 ? new Bytes(note.array()) : NO_MESSAGE;
   }
 
   private boolean fits(Letter mark) {
@@ -97,7 +115,8 @@ record OutboxAudit(Outbox<?, ?> outbox) {
       Letter wanted = letters.get(1);
       if (context.owns(wanted.to()) && markOf(wanted).matches(letters.get(0))) {
         outbox.resetReceived(
-            new OutboxFormat.Letter(pairOf(wanted), wanted.number(), wanted.sentAt(), NO_MESSAGE));
+            new OutboxFormat.Letter(
+                pairOf(wanted), wanted.number(), wanted.sentAt(), bodyOf(wanted)));
         return letters;
       }
     } else if (command.kind() == Packet.Kind.RESUME) {

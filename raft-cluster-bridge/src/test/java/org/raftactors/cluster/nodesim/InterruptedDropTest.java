@@ -1,7 +1,6 @@
 package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import java.time.Duration;
@@ -66,7 +65,24 @@ class InterruptedDropTest {
     assertThat(stalledPair().next()).isEqualTo(later);
   }
 
-  /** The drop of a reused number begins at the sender, and a redelivery begins at the target. */
+  @ParameterizedTest
+  @ValueSource(ints = {500, 1_000, 2_000, 4_000, 8_000, 1_000_000})
+  void dropOfAReusedNumber_isConfirmedByARetry_afterAKill(int microsUntilTheKill) {
+    StalledPair pair = pairWithAReusedNumber();
+    String before = targetAccount();
+    var unused = cluster.send(node, at -> at.cluster().dropMessage(pair));
+    cluster.world.runFor(Duration.ofNanos(microsUntilTheKill * 1_000L));
+    node.kill();
+    cluster.start();
+
+    assertThat(drop(pair)).isTrue();
+    cluster.ask(node, at -> at.cluster().redeliver(pair));
+    cluster.pass(5);
+    List<StalledPair> left = cluster.ask(node, at -> at.cluster().auditPairs());
+    assertThat(left).isEmpty();
+    assertThat(targetAccount()).isEqualTo(before);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {-4_000, -1_000, -200, -50, 0, 50, 200, 1_000, 4_000})
   void pair_isRepaired_whenADropAndARedeliveryOverlap(int microsUntilTheDrop) {
@@ -80,13 +96,7 @@ class InterruptedDropTest {
     assertThat(redelivery).isCompleted();
     List<StalledPair> left = cluster.ask(node, at -> at.cluster().auditPairs());
     assertThat(left).isEmpty();
-    if (targetAccount().equals(before)) {
-      assertThat(drop).isCompletedWithValue(true);
-    } else if (drop.isCompletedExceptionally()) {
-      assertThatThrownBy(drop::join).hasMessageContaining("may have been delivered");
-    } else {
-      assertThat(drop).isCompletedWithValue(false);
-    }
+    assertThat(drop).isCompletedWithValue(targetAccount().equals(before));
   }
 
   @Test

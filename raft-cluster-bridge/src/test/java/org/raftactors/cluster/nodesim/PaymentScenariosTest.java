@@ -64,7 +64,12 @@ class PaymentScenariosTest {
   void operator_dropsOrPermitsRefusedMessages() {
     add(8_000, ProcessFault.KILL);
 
-    reach(3, true, "money: dropMessage says true", "money: cause of a refusal removed");
+    reach(
+        3,
+        true,
+        "money: dropMessage says true",
+        "money: cause of a refusal removed",
+        "money: holdPair answered");
   }
 
   @Test

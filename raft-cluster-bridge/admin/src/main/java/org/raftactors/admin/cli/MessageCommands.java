@@ -32,7 +32,9 @@ final class MessageCommands {
   private static List<String> table(JsonNode answer) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(COLUMNS.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
-    for (JsonNode pair : answer.path("pairs")) {
+    List<JsonNode> pairs = new ArrayList<>();
+    List.of("pairs", "held", "cycling").forEach(list -> answer.path(list).forEach(pairs::add));
+    for (JsonNode pair : pairs) {
       rows.add(
           COLUMNS.stream()
               .map(
@@ -43,6 +45,16 @@ final class MessageCommands {
               .toList());
     }
     return rows.size() == 1 ? List.of("No pair is stalled.") : Columns.aligned(rows, 4, 7);
+  }
+
+  @Command(name = "hold-pair")
+  static boolean hold(
+      @Parameters(paramLabel = "PARTITION") PartitionId partition,
+      @Option(names = "--from", paramLabel = "KEY", required = true) String from,
+      @Option(names = "--to", paramLabel = "KEY", required = true) String to,
+      @Mixin Target.Json target)
+      throws InterruptedException {
+    return post(target, "/raft/hold-pair" + pair(partition, from, to), "The pair is held.");
   }
 
   @Command(name = "redeliver")

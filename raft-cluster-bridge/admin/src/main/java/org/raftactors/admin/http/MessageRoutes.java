@@ -22,6 +22,7 @@ import org.raftactors.process.Stages;
 record MessageRoutes(RaftCluster cluster) {
 
   Route create() {
+    List<String> keys = List.of("partition", "from", "to");
     List<String> pair = List.of("partition", "from", "to", "reused");
     List<String> message = List.of("partition", "from", "to", "number");
     return pathPrefix(
@@ -31,34 +32,43 @@ record MessageRoutes(RaftCluster cluster) {
                 path(
                     "stalled-pairs",
                     () -> get(() -> Parameters.answer(List.of("audit"), this::list))),
+                path("hold-pair", () -> post(() -> Parameters.answer(keys, this::hold))),
                 path("redeliver", () -> post(() -> Parameters.answer(pair, this::redeliver))),
                 path("drop-message", () -> post(() -> Parameters.answer(message, this::drop)))));
   }
 
   private CompletionStage<HttpResponse> list(Parameters given) {
     return (given.flag("audit", false) ? cluster.auditPairs() : cluster.stalledPairs())
-        .thenApply(MessageRoutes::report)
+        .thenApply(stalled -> add(Reports.object(), "pairs", stalled, "refused"))
+        .thenCombine(cluster.heldPairs(), (report, held) -> add(report, "held", held, "held"))
+        .thenCombine(
+            cluster.cyclingPairs(), (report, busy) -> add(report, "cycling", busy, "cycle"))
+        .thenApply(report -> AdminRoutes.json(StatusCodes.OK, report))
         .exceptionally(
             failure ->
                 AdminRoutes.error(StatusCodes.SERVICE_UNAVAILABLE, "unavailable", text(failure)));
   }
 
-  private static HttpResponse report(List<StalledPair> pairs) {
-    ObjectNode report = Reports.object();
-    ArrayNode all = report.putArray("pairs");
+  private static ObjectNode add(
+      ObjectNode report, String name, List<StalledPair> pairs, String cause) {
+    ArrayNode all = report.putArray(name);
     for (StalledPair each : pairs) {
       all.addObject()
           .put("partition", each.partition().value())
           .put("from", each.from())
           .put("to", each.to())
-          .put("cause", each.refused() ? "refused" : "numbers-differ")
+          .put("cause", each.refused() ? cause : "numbers-differ")
           .put("sent", each.sent())
           .put("settled", each.settled())
           .put("received", each.received())
           .put("next", each.next())
           .put("command", each.command().orElse(null));
     }
-    return AdminRoutes.json(StatusCodes.OK, report);
+    return report;
+  }
+
+  private CompletionStage<HttpResponse> hold(Parameters given) {
+    return answer(cluster.holdPair(pair(given, 0)).thenApply(done -> true));
   }
 
   private CompletionStage<HttpResponse> redeliver(Parameters given) {

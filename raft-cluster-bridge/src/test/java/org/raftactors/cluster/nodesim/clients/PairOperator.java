@@ -86,9 +86,15 @@ final class PairOperator {
             new StalledPair(
                 home.id(), pair.from(), pair.to(), true, 0, 0, 0, next, Optional.empty());
         calls.world.count("money: mistake of the operator");
-        calls.watch(resume(at, item, random.nextInt(3) == 0));
+        int mistake = random.nextInt(12);
+        calls.watch(mistake == 11 ? hold(at, pair, item) : resume(at, item, mistake % 3 == 0));
       }
     }
+  }
+
+  private CompletableFuture<?> hold(NodeProcess at, Pair pair, StalledPair item) {
+    pair.held();
+    return ask(at, "holdPair", cluster -> cluster.holdPair(item));
   }
 
   /** Returns the list, or nothing if the node has not given one. */
@@ -228,8 +234,13 @@ final class PairOperator {
     NodeProcess at = calls.anyNode();
     Optional<List<StalledPair>> listed =
         at == null ? Optional.empty() : await(listAndRepair(at, true));
-    if (!listed.equals(Optional.of(List.of()))) {
+    if (at == null || !listed.equals(Optional.of(List.of()))) {
       return List.of(listed.map(list -> "the audit lists " + list).orElse("the audit fails"));
+    }
+    Optional<List<StalledPair>> held = await(ask(at, "heldPairs", RaftCluster::heldPairs));
+    if (!held.equals(Optional.of(List.of()))) {
+      held.orElse(List.of()).forEach(item -> calls.watch(resume(at, item, false)));
+      return List.of("the held pairs are " + held);
     }
     List<String> problems = new ArrayList<>();
     for (Pair pair : money.pairs()) {

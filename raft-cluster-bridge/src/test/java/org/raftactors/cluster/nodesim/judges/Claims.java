@@ -104,6 +104,7 @@ final class Claims {
     refuteAt("tables-full", (claims, at) -> !sets(at, "raft-actors.tables"));
     refute("messages-differ", (claims, of) -> claims.isTheOnlyCluster() || !claims.mayStall());
     refute("messages-unaudited", (claims, finding) -> claims.isTheOnlyCluster());
+    refute("messages-cycle", (claims, finding) -> true); // No account returns a refund.
     refute("messages-stalled", (claims, finding) -> !claims.mayStall());
     refute("messages-waiting", (claims, finding) -> !claims.mayStall() && claims.isAllWell());
 

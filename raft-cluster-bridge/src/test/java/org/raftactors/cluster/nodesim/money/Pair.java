@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.core.post.Letter;
 
 /**
  * Judges the messages from one account to another in one cluster. Each message must arrive once and
@@ -31,6 +32,9 @@ public final class Pair {
   /** For each number, the calls to drop it that have not answered "no". */
   private final Map<Long, Integer> drops = new HashMap<>();
 
+  /** The reused number whose drop the first state has noted, or 0. */
+  private final long notedDrop;
+
   private long sent;
   private boolean mayStall;
   private boolean isTouched;
@@ -43,6 +47,9 @@ public final class Pair {
     this.first = first;
     this.sent = first.sent.number();
     this.mayStall = first.isStalled || !first.fit();
+    Books.Mark mark = first.received;
+    this.notedDrop = new Letter("", "", mark.number(), 0, mark.previous(), mark.hash()).notedDrop();
+    drops.put(notedDrop, 1);
     for (Books.Mark each : first.waiting) {
       if (first.fit()
           ? each.number() > first.received.number()
@@ -134,6 +141,11 @@ public final class Pair {
     return !first.fit() && !isTouched;
   }
 
+  /** Notes a call of the operator that holds the pair. */
+  public void held() {
+    mayStall = true;
+  }
+
   /** Notes a call of the operator, which drops the message with a number unless that is 0. */
   public void called(long number) {
     isTouched = true;
@@ -149,6 +161,8 @@ public final class Pair {
         && number == first.received.number()
         && first.received.previous() == first.received.hash()) {
       return; // The answer may speak of a drop in the cluster that the first state comes from.
+    } else if (number > 0 && number == notedDrop) {
+      return;
     } else if (!mayStall) {
       fail("has accepted a repair, although it has never had a cause to stall");
     } else if (number > sent || arrived.contains(number)) {

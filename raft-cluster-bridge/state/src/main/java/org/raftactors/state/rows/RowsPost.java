@@ -44,6 +44,8 @@ final class RowsPost implements Post {
   private static final StepBound HEAVIEST_DUE =
       new StepBound("bytes of the letters of a batch", 1 << 20, 1);
 
+  private static final int HEAVIEST_FORWARDED = 1 << 20;
+
   private final ReplicaContext replica;
   private final Reads reads;
   private final Writes writes;
@@ -56,6 +58,7 @@ final class RowsPost implements Post {
   /** The letters for {@link #takeDue}; null if they were too many, or a stall has ended. */
   private @Nullable List<Letter> due = new ArrayList<>(0);
 
+  private List<Letter> forwarded = new ArrayList<>(0);
   private int dueBeforeEntry;
   private long dueWeight;
   private long withoutCaller;
@@ -92,6 +95,9 @@ final class RowsPost implements Post {
     rows.put(WAITING, letter);
     ofEntry.add(item);
     dueWeight += letter.weight();
+    if (context.sender().isPresent() && dueWeight <= HEAVIEST_FORWARDED) {
+      forwarded.add(letter.mark());
+    }
     if (dueWeight > HEAVIEST_DUE.get()) {
       due = null;
     } else if (due != null && !heldBack) {
@@ -158,6 +164,9 @@ final class RowsPost implements Post {
     boolean atTarget = command.kind() == Packet.Kind.DELIVER || command.kind() == Packet.Kind.RESET;
     if (!letters.stream().allMatch(each -> context.owns(atTarget ? each.to() : each.from()))) {
       return false;
+    } else if (command.kind() == Packet.Kind.HOLD) {
+      return reads.read(
+          call -> letters.stream().allMatch(each -> new LetterRows(call).get(SENT, each) != null));
     }
     return !atTarget
         || reads.read(
@@ -187,6 +196,7 @@ final class RowsPost implements Post {
             switch (command.kind()) {
               case DELIVER, RESET -> rows.put(RECEIVED, letter);
               case STALL -> stall(rows, letter);
+              case HOLD -> hold(rows, letter);
               default -> settle(rows, letter, command.kind() == Packet.Kind.RESUME);
             }
           }
@@ -203,6 +213,14 @@ final class RowsPost implements Post {
     if (waiting(rows, mark) != null && !isHeldBack(rows, mark)) {
       count(rows).stalledPairs += rows.get(STALLED, mark) == null ? 1 : 0;
       rows.put(STALLED, mark);
+    }
+  }
+
+  /** A hold is a stall at a letter that has not been sent, so its mark has the hash 0. */
+  private void hold(LetterRows rows, Letter pair) {
+    if (rows.get(STALLED, pair) == null) {
+      count(rows).stalledPairs++;
+      rows.put(STALLED, rows.mark(SENT, pair).unsent());
     }
   }
 
@@ -346,9 +364,15 @@ final class RowsPost implements Post {
   }
 
   @Override
+  public List<Letter> forwarded() {
+    return forwarded;
+  }
+
+  @Override
   public @Nullable List<Letter> takeDue() {
     List<Letter> taken = due;
     due = new ArrayList<>(0);
+    forwarded = new ArrayList<>(0);
     dueWeight = 0;
     endEntry();
     ofEntry.trimToSize();
