@@ -1,10 +1,14 @@
 package org.raftactors.persistence.rocksdb.internal;
 
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Properties;
+import org.rocksdb.AbstractEventListener;
+import org.rocksdb.BackgroundErrorReason;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
+import org.rocksdb.Status;
 import org.rocksdb.WALRecoveryMode;
 
 /** Options of RocksDB, with reasons; the figures that are a matter of taste are settings. */
@@ -35,6 +39,23 @@ final class DatabaseOptions {
 
   /** Each flush adds to the manifest, and RocksDB would renew that file only at 1 GiB. */
   private static final long MANIFEST_SIZE = 4L << 20;
+
+  /**
+   * Keeps RocksDB from resuming after a write has found the disk full. It would begin a new log
+   * file that names the intended size of the torn file, and then refuse to open the database.
+   */
+  private static final class NoResume extends AbstractEventListener {
+    static final NoResume INSTANCE = new NoResume();
+
+    NoResume() {
+      super(EnabledEventCallback.ON_ERROR_RECOVERY_BEGIN);
+    }
+
+    @Override
+    public boolean onErrorRecoveryBegin(BackgroundErrorReason reason, Status error) {
+      return reason == BackgroundErrorReason.COMPACTION;
+    }
+  }
 
   private DatabaseOptions() {}
 
@@ -69,7 +90,9 @@ final class DatabaseOptions {
   }
 
   static DBOptions database(StoreSettings settings, StoreMemory memory) {
+    boolean usesLog = settings.form() == StoreSettings.Form.ROCKSDB || !mayHaveSegments(settings);
     return verifyingLogs()
+        .setListeners(usesLog ? List.of(NoResume.INSTANCE) : List.of())
         .setCreateIfMissing(true)
         .setCreateMissingColumnFamilies(true)
         .setParanoidChecks(true)

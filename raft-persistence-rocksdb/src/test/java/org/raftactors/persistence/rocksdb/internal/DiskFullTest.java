@@ -19,6 +19,8 @@ import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.StoreVerdict.Kind;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.rocksdb.BackgroundErrorReason;
+import org.rocksdb.Status;
 
 /** A real disk that is really full, or does not let itself be written to. */
 class DiskFullTest {
@@ -185,6 +187,17 @@ class DiskFullTest {
       assertThat(store.engine.verdict().kind()).isEqualTo(Kind.SOUND);
       assertThat(store.highest("p")).isBetween(written, written + 1);
       assertThat(store.replay("p")).hasSizeBetween((int) written, (int) written + 1);
+    }
+  }
+
+  @Test
+  @OldForm
+  void rocksDb_doesNotResume_afterAFailedWrite() {
+    try (TestStore store = new TestStore(directory, SMALL, NO_FLOOR);
+        var options = DatabaseOptions.database(store.engine.settings(), store.engine.memory())) {
+      var full = new Status(Status.Code.IOError, Status.SubCode.NoSpace, "");
+      assertThat(options.listeners())
+          .anyMatch(each -> !each.onErrorRecoveryBegin(BackgroundErrorReason.WRITE_CALLBACK, full));
     }
   }
 
