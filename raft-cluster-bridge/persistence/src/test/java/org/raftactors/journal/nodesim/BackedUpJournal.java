@@ -30,6 +30,7 @@ import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.JournalMachine;
 import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.machine.Slices;
+import org.raftactors.state.DiskMachine;
 import org.raftactors.state.simulation.SimulatedStore;
 
 /** Reads the journal in a backup file without a cluster, so that a run can judge many backups. */
@@ -40,16 +41,16 @@ final class BackedUpJournal {
   private BackedUpJournal() {}
 
   /** Returns a factory like that of a temporary state store, with a map in place of RocksDB. */
-  static StateMachineFactory<Command, Query, Answer> temporaryMachines() {
-    var store = new SimulatedStore<>(new JournalMachine(), 0).start(() -> 0);
+  static <C, Q, R> StateMachineFactory<C, Q, R> temporaryMachines(DiskMachine<C, Q, R> machine) {
+    var store = new SimulatedStore<>(machine, 0).start(() -> 0);
     return new StateMachineFactory<>() {
       @Override
-      public StateMachine<Command, Query, Answer> create(PartitionId partition) {
+      public StateMachine<C, Q, R> create(PartitionId partition) {
         return store.create(partition);
       }
 
       @Override
-      public StateMachine<Command, Query, Answer> create(ReplicaContext context) {
+      public StateMachine<C, Q, R> create(ReplicaContext context) {
         return store.createTemporary(context, context.spec().partition()).orElseThrow();
       }
     };
@@ -60,7 +61,7 @@ final class BackedUpJournal {
       throws IOException {
     Path file = Files.write(new SimulatedDisk("archive", () -> 0).path("/backup"), backup);
     BackupLayout layout = BackupFile.verify(file).layout().orElseThrow();
-    var machines = temporaryMachines();
+    var machines = temporaryMachines(new JournalMachine());
     String journal = Modes.forReplay(machines).name();
     Map<PartitionId, KeyRange> ranges = new LinkedHashMap<>();
     for (BackupLayout.Member each : layout.members()) {

@@ -16,6 +16,7 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.archive.LogArchive;
@@ -27,8 +28,10 @@ import org.raftactors.cluster.nodesim.machine.Tool;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.cluster.nodesim.state.DiskLedger;
 import org.raftactors.journal.connection.Modes;
 import org.raftactors.journal.lease.LeaseMachine;
+import org.raftactors.journal.machine.JournalMachine;
 
 /** The log archive of a run. It knows the instant of each restore point, and restores points. */
 final class Points implements FaultyStore.Observer {
@@ -139,11 +142,12 @@ final class Points implements FaultyStore.Observer {
   }
 
   private Copy restore(LogArchive archive, Instant point, FileSystem files) throws IOException {
-    var journal = Modes.forReplay(BackedUpJournal.temporaryMachines());
+    var journal = Modes.forReplay(BackedUpJournal.temporaryMachines(new JournalMachine()));
+    var ledger = new DiskLedger(new PartitionId(1), null, false); // It gets no command.
     RaftApplication<?, ?, ?> main =
         JournalSchedules.isAlone(site.shape())
             ? journal.application()
-            : RaftApplication.of(Ledger.CODECS, partition -> new Ledger(partition, null));
+            : RaftApplication.of(Ledger.CODECS, BackedUpJournal.temporaryMachines(ledger));
     Map<Optional<String>, RaftApplication<?, ?, ?>> all = new HashMap<>();
     all.put(Optional.empty(), main);
     for (NamedApplication<?, ?, ?> each : List.of(journal, LeaseMachine.APPLICATION)) {
