@@ -197,7 +197,7 @@ final class Members {
   }
 
   private boolean works(Machine machine) {
-    return machine.room().isEnoughForSnapshots()
+    return machine.room().isEnoughForANewReplica()
         && View.newest(site).stream()
             .anyMatch(view -> Plans.groupFor(site, view.allPartitions()).contains(machine));
   }

@@ -114,6 +114,7 @@ final class Replacements {
                 each -> each.room().isEnoughForSnapshots())
             .stream()
             .filter(each -> site.serving().contains(each) && view.joined().contains(each.nodeId()))
+            .filter(each -> each.room().isEnoughForANewReplica())
             .anyMatch(each -> !voters.contains(each) && !site.marks(each).contains(Mark.DISMISSED));
   }
 }

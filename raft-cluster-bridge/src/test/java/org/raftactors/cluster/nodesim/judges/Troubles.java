@@ -52,7 +52,7 @@ final class Troubles {
         && HARMLESS.containsAll(site.marks(machine))
         && Majorities.hasWorkingDisk(site, machine)
         && machine.room().isSteady()
-        && machine.room().isEnoughForSnapshots()
+        && machine.room().isEnoughForANewReplica()
         && !Hindrances.doubtsItsLogEnd(site, machine)
         && majorities.canStart(machine)
         && site.machines().stream()

@@ -84,6 +84,11 @@ public final class Room {
     return ofTheSnapshots().getUsableSpace() > RESERVE / 2 + MARGIN;
   }
 
+  /** Tells whether the snapshot and the rows of a further replica find room. */
+  public boolean isEnoughForANewReplica() {
+    return isEnoughForSnapshots() && !machine.state().isFilled();
+  }
+
   /** Notes that the store has just fallen below half of its reserve, and will refuse commands. */
   public void beginsToRefuseCommands() {
     lastCommandsUntil = machine.world().now() + UNTIL_ALL_IS_WRITTEN.toNanos();

@@ -124,6 +124,11 @@ public final class StateDisk {
     filled = true;
   }
 
+  /** Tells whether a fault leaves no room for rows, whatever room the logs and snapshots have. */
+  public boolean isFilled() {
+    return filled;
+  }
+
   CrashTable crashes() {
     return crashes;
   }

@@ -43,7 +43,11 @@ public enum StateFault implements Action {
         }
       }
     }
-    on.ending().accept(state::mend);
+    if (this == FULL_STATE) {
+      on.endsWith("the state store of " + machine + " has room again", state::mend);
+    } else {
+      on.ending().accept(state::mend);
+    }
   }
 
   private static void kill(Occasion on, Machine machine) {
