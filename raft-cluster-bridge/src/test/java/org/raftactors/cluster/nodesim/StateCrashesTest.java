@@ -10,13 +10,17 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
 import org.raftactors.cluster.nodesim.losses.LossFault;
 import org.raftactors.cluster.nodesim.operator.PartitionCall;
 import org.raftactors.cluster.nodesim.schedule.Action;
+import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
 import org.raftactors.cluster.nodesim.schedule.Shape;
+import org.raftactors.cluster.nodesim.schedule.Storm;
 import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.cluster.nodesim.state.CrashTable;
 import org.raftactors.cluster.nodesim.state.OnDisk;
@@ -83,6 +87,33 @@ class StateCrashesTest {
 
     assertThat(outcome.violation()).isNull();
     assertThat(outcome.counters()).containsKey(OpenBatches.FULL);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void fullStateStores_breakNoPromise_whenTheyOutlastACalm(int full) {
+    Action fill =
+        new Action() {
+          @Override
+          public String name() {
+            return "FULL_STATES";
+          }
+
+          @Override
+          public boolean perform(Occasion on) {
+            return on.site().machines().stream()
+                .limit(full)
+                .map(each -> new Occasion(on.site(), each, on.random(), on.ending()))
+                .allMatch(StateFault.FULL_STATE::perform);
+          }
+        };
+    steps.add(new Step(0, 0, Duration.ofSeconds(15), fill, Trigger.NONE, Duration.ZERO, 1));
+    Shape shape = OnDisk.of(new Shape(3, 0, 1_000_000, Map.of("raft-actors.node.partitions", 1)));
+
+    Run.Outcome outcome = Run.of(new Schedule(1, shape, 1, steps));
+
+    assertThat(outcome.violation()).isNull();
+    assertThat(outcome.counters()).containsKey(Storm.counterOf(fill, Trigger.NONE));
   }
 
   private void add(int round, long atMillis, Action... actions) {

@@ -382,7 +382,18 @@ final class Majorities {
     return groups.stream()
         .filter(starting::containsAll)
         .filter(group -> !Applications.hinder(site, view, group, partitions))
+        .filter(group -> partitions.stream().noneMatch(each -> lacksRoomForRows(group, each)))
         .filter(group -> partitions.stream().allMatch(each -> isMajority(group, each)));
+  }
+
+  /** A replica with a full state store goes on voting, but one voter has to apply the commands. */
+  private boolean lacksRoomForRows(List<Machine> group, PartitionId partition) {
+    Predicate<Machine> isFull = each -> each.state().isFilled();
+    if (partition.equals(SYSTEM) || group.stream().noneMatch(isFull)) {
+      return false;
+    }
+    List<Machine> present = voters(partition).stream().filter(group::contains).toList();
+    return (present.isEmpty() ? group : present).stream().allMatch(isFull);
   }
 
   /** Returns the machines that hold a voter in any configuration that may be in force. */
