@@ -2,14 +2,10 @@ package org.raftactors.journal.reading;
 
 import java.util.BitSet;
 import java.util.List;
-import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.machine.Stored;
 
 /** One running query. It emits a batch of changes for each request, and ends or fails once. */
 public abstract sealed class Cursor permits EntityCursor, SlicesCursor {
-
-  /** A batch takes no further change once it has this many bytes. */
-  static final StepBound BATCH_BYTES = new StepBound("bytes in a batch of a query", 64 << 10, 1);
 
   final SharedPoll poll;
   private final BitSet slices;
@@ -17,6 +13,7 @@ public abstract sealed class Cursor permits EntityCursor, SlicesCursor {
   private List<Watch> watches = List.of();
   private boolean isRequested;
   private boolean isOpen;
+  private long bytesOfBatch;
 
   Cursor(SharedPoll poll, BitSet slices, Receiver receiver) {
     this.poll = poll;
@@ -30,14 +27,28 @@ public abstract sealed class Cursor permits EntityCursor, SlicesCursor {
     poll.add(this);
   }
 
-  /** Asks for the next batch. */
+  /** Asks for the next batch. The receiver must have passed on all of the last batch. */
   public final void request() {
+    countBatch(0);
     isRequested = true;
     step();
   }
 
-  /** Ends the query without a word to the receiver, and frees what it holds. */
+  /**
+   * Ends the query without a word to the receiver, and frees what it holds. The last batch of a
+   * query that has ended by itself counts in the buffer until this call.
+   */
   public final void close() {
+    countBatch(0);
+    stopReading();
+  }
+
+  private void countBatch(long bytes) {
+    poll.addToBatches(bytes - bytesOfBatch);
+    bytesOfBatch = bytes;
+  }
+
+  private void stopReading() {
     if (isOpen) {
       isOpen = false;
       watches.forEach(watch -> watch.leave(this));
@@ -81,12 +92,13 @@ public abstract sealed class Cursor permits EntityCursor, SlicesCursor {
   final void emit(List<Stored> batch) {
     if (isOpen && !batch.isEmpty()) {
       isRequested = false;
+      countBatch(batch.stream().mapToLong(Stored::size).sum());
       receiver.next(batch);
     }
   }
 
   final void end(long at) {
-    close();
+    stopReading();
     receiver.ended(at);
   }
 

@@ -87,9 +87,9 @@ public final class EntityCursor extends Cursor {
     emit(batch);
   }
 
-  private static List<Stored> firstBatchOf(List<Stored> events) {
+  private List<Stored> firstBatchOf(List<Stored> events) {
     int count = 0;
-    for (long bytes = 0; count < events.size() && bytes < BATCH_BYTES.get(); count++) {
+    for (long bytes = 0; count < events.size() && bytes < poll.batchBytes(); count++) {
       bytes += events.get(count).size();
     }
     return List.copyOf(events.subList(0, count));

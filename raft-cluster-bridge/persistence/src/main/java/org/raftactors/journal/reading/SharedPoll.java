@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.raftactors.Token;
+import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.connection.JournalCluster.Owner;
 import org.raftactors.journal.machine.Slices;
 
@@ -18,27 +19,33 @@ import org.raftactors.journal.machine.Slices;
  * the poll has not seen, a second poll follows at once. So with 16 partitions and the default
  * interval, a process sends at most 640 polls and 320 writes a second on average.
  *
- * <p>Beyond the buffer, each query holds one batch of about 64 KiB in its stream, and one event
- * that is larger than its share, or two such durable states. A process has at most four reads of
- * about 1 MiB in flight for each partition.
+ * <p>A quarter of the buffer is for the batches that wait in the streams, and the rest is for
+ * pages. Stalled consumers can fill that quarter, so a batch may always have 4 KiB and one further
+ * change. A query may also hold one event that is larger than its share, or two such durable
+ * states. A process has at most four reads of about 1 MiB in flight for each partition.
  */
 public final class SharedPoll {
 
   private static final int LARGEST_SHARE = 1 << 20;
+  private static final int SMALLEST_BATCH = 4 << 10;
+  private static final StepBound BATCH_BYTES =
+      new StepBound("bytes in a batch of a query", 64 << 10, 1);
 
   private final Port port;
-  private final long bufferBytes;
+  private final long roomForPages;
   private final Rounds rounds;
   private final Set<Cursor> cursors = new LinkedHashSet<>();
   private List<Owner> owners = List.of();
   private List<Watch> watches = List.of();
   private int buffers;
+  private long freeForBatches;
   private long moment;
 
   /** Makes a poll, which sends nothing while no cursor is open. */
   public SharedPoll(Port port, QuerySettings settings) {
     this.port = port;
-    this.bufferBytes = settings.bufferBytes();
+    this.freeForBatches = settings.bufferBytes() / 4;
+    this.roomForPages = settings.bufferBytes() - freeForBatches;
     this.rounds = new Rounds(port, settings, this::round);
   }
 
@@ -89,7 +96,16 @@ public final class SharedPoll {
   /** Gives the bytes that one query may hold of one partition. They change in powers of two. */
   int share() {
     long parts = Long.highestOneBit(2L * Math.max(1, buffers) - 1);
-    return (int) Math.min(LARGEST_SHARE, bufferBytes / parts);
+    return (int) Math.min(LARGEST_SHARE, roomForPages / parts);
+  }
+
+  /** Gives the size at which the next batch takes no further change. */
+  long batchBytes() {
+    return Math.min(BATCH_BYTES.get(), Math.max(SMALLEST_BATCH, freeForBatches));
+  }
+
+  void addToBatches(long bytes) {
+    freeForBatches -= bytes;
   }
 
   void addBuffers(int count) {

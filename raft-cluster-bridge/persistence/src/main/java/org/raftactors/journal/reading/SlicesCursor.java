@@ -130,7 +130,7 @@ public final class SlicesCursor extends Cursor {
     long covered = covered();
     long bytes = 0;
     for (Group next = first();
-        next.firstOffset() <= covered && bytes < BATCH_BYTES.get();
+        next.firstOffset() <= covered && bytes < poll.batchBytes();
         next = first()) {
       Stored change = next.take();
       position = change.offset();

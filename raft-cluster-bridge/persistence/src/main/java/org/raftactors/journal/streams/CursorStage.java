@@ -1,6 +1,8 @@
 package org.raftactors.journal.streams;
 
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -16,11 +18,14 @@ import org.raftactors.journal.machine.Stored;
 import org.raftactors.journal.reading.Cursor;
 import org.raftactors.journal.reading.Receiver;
 
-/** Opens a cursor for each run of a stream, and asks it for a batch at each pull. */
-final class CursorStage extends GraphStage<SourceShape<List<Stored>>> {
+/**
+ * Opens a cursor for each run of a stream, and emits the changes of its batches. The stage holds
+ * each batch itself, so that the batch counts in the buffer for as long as it takes memory.
+ */
+final class CursorStage extends GraphStage<SourceShape<Stored>> {
 
-  private final Outlet<List<Stored>> out = Outlet.create("RaftJournalQuery.out");
-  private final SourceShape<List<Stored>> shape = SourceShape.of(out);
+  private final Outlet<Stored> out = Outlet.create("RaftJournalQuery.out");
+  private final SourceShape<Stored> shape = SourceShape.of(out);
   private final Executor turns;
   private final Function<Receiver, Cursor> cursors;
 
@@ -31,7 +36,7 @@ final class CursorStage extends GraphStage<SourceShape<List<Stored>>> {
   }
 
   @Override
-  public SourceShape<List<Stored>> shape() {
+  public SourceShape<Stored> shape() {
     return shape;
   }
 
@@ -43,6 +48,8 @@ final class CursorStage extends GraphStage<SourceShape<List<Stored>>> {
   private final class Logic extends GraphStageLogic implements OutHandler, Receiver {
     private final AsyncCallback<Runnable> inStream = createAsyncCallback(Runnable::run);
     private @Nullable Cursor cursor;
+    private Queue<Stored> batch = new ArrayDeque<>(0);
+    private boolean hasEnded;
 
     Logic() {
       super(shape);
@@ -60,7 +67,18 @@ final class CursorStage extends GraphStage<SourceShape<List<Stored>>> {
 
     @Override
     public void onPull() {
-      withCursor(Cursor::request);
+      if (batch.isEmpty()) {
+        withCursor(Cursor::request);
+      } else {
+        push(out, batch.remove());
+        completeIfDrained();
+      }
+    }
+
+    private void completeIfDrained() {
+      if (hasEnded && batch.isEmpty()) {
+        completeStage();
+      }
     }
 
     @Override
@@ -79,12 +97,20 @@ final class CursorStage extends GraphStage<SourceShape<List<Stored>>> {
 
     @Override
     public void next(List<Stored> changes) {
-      inStream.invoke(() -> push(out, changes));
+      inStream.invoke(
+          () -> {
+            batch = new ArrayDeque<>(changes);
+            push(out, batch.remove());
+          });
     }
 
     @Override
     public void ended(long at) {
-      inStream.invoke(this::completeStage);
+      inStream.invoke(
+          () -> {
+            hasEnded = true;
+            completeIfDrained();
+          });
     }
 
     @Override

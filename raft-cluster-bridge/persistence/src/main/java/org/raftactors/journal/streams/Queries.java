@@ -150,7 +150,7 @@ public final class Queries implements Extension {
   }
 
   private Source<Stored, NotUsed> source(Function<Receiver, Cursor> cursors) {
-    return Source.fromGraph(new CursorStage(port::execute, cursors)).mapConcat(batch -> batch);
+    return Source.fromGraph(new CursorStage(port::execute, cursors));
   }
 
   // Writes that arrive together wake the poll once.

@@ -83,7 +83,7 @@ class PlantedQueryBugsTest {
         new Bug(
             "a page stays within the buffer",
             "reading/SharedPoll",
-            "Math.min(LARGEST_SHARE, bufferBytes / parts)",
+            "Math.min(LARGEST_SHARE, roomForPages / parts)",
             "LARGEST_SHARE"));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,6 +168,43 @@ class SharedPollTest {
     run(200);
 
     assertThat(reader.taken).hasSize(100);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tag", "entity", "ended"})
+  void batches_countInTheBuffer_untilTheyAreTakenOrClosed(String kind) {
+    for (int i = 0; i < 400; i++) {
+      writer.append(ModelPartitions.idIn("A", 3 + 256 * (i % PARTITIONS), 0), 1, true, 1_000);
+    }
+    List<ModelReader> stalled = Stream.generate(() -> stalled(kind)).limit(100).toList();
+
+    long inBatches =
+        stalled.stream().flatMap(it -> it.batch.stream()).mapToLong(Stored::size).sum();
+    assertThat(inBatches + process.poll.bufferedBytes()).isLessThan(BUFFER + 100 * (4096 + 1_000));
+    assertThat(stalled).allSatisfy(reader -> assertThat(reader.taken).hasSize(1));
+
+    stalled.subList(0, 20).forEach(ModelReader::close);
+    readers.addAll(stalled.subList(20, 100));
+    run(200);
+    assertThat(stalled("entity").batch).hasSizeGreaterThan(50);
+  }
+
+  /** Opens a query whose consumer takes only the first event. */
+  private ModelReader stalled(String kind) {
+    var selection = new Selection(Index.EVENTS_BY_TAG, ModelWriter.TAG);
+    var reader =
+        new ModelReader()
+            .open(
+                to ->
+                    switch (kind) {
+                      case "tag" -> new SlicesCursor(process.poll, selection, 0, Extent.LIVE, to);
+                      case "entity" -> new EntityCursor(process.poll, FIRST, 0, 200, true, to);
+                      default -> new EntityCursor(process.poll, FIRST, 0, 50, false, to);
+                    });
+    reader.take(1);
+    run(200);
+    reader.take(1);
+    return reader;
   }
 
   @ParameterizedTest
