@@ -105,8 +105,9 @@ class CommandsPageTest {
       | [`chaos`](#chaos) | test real nodes under faults |
       | [`chaos-node`](#chaos-node), [`chaos-journal-node`](#chaos-journal-node) | run a node for `chaos`, which does so itself |
       | [`simulate`](#simulate) | test the protocol in a simulation |
+      | [`run-test`](#run-test) | run one test of the project |
 
-      `kv-cluster`, `shop` and `demo` build the project if necessary. The other scripts need a finished build, and end with status 1
+      `kv-cluster`, `shop`, `demo` and `run-test` build the project if necessary. The other scripts need a finished build, and end with status 1
       if the build or Java 17 is missing. The environment variable `JAVA_HOME` chooses the Java installation, `JAVA_OPTS` passes
       options to the JVM, and `KV_LOG_LEVEL` sets the level of the log. With `KV_BUILD=never`, no script builds anything.
       """;
@@ -162,6 +163,7 @@ class CommandsPageTest {
     section("## chaos", printed(() -> Chaos.main(HELP)));
     page.append(CHAOS_NODES);
     section("## simulate", printed(() -> Simulate.main(HELP)));
+    section("## run-test", script("run-test"));
     try (Stream<Path> files = Files.list(BIN)) {
       assertThat(files.filter(file -> Files.isExecutable(file) && !file.endsWith("kv-admin")))
           .allSatisfy(file -> assertThat(page).contains("\n## " + file.getFileName() + "\n"));
