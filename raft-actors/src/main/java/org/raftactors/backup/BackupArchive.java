@@ -86,11 +86,17 @@ public final class BackupArchive {
    */
   public static List<BackupName> list(BackupStore store) throws IOException {
     List<String> objects = new ArrayList<>(store.list());
-    Optional<BackupName> newest = new FixedKey(store, NEWEST).read().flatMap(BackupName::parse);
-    for (String name : newest.map(it -> List.of(it.toString(), it + MARK)).orElse(List.of())) {
-      if (!objects.contains(name) && new FixedKey(store, name).beginning().isPresent()) {
-        objects.add(name);
+    try {
+      Optional<BackupName> newest = new FixedKey(store, NEWEST).read().flatMap(BackupName::parse);
+      for (String name : newest.map(it -> List.of(it.toString(), it + MARK)).orElse(List.of())) {
+        if (!objects.contains(name) && new FixedKey(store, name).beginning().isPresent()) {
+          objects.add(name);
+        }
       }
+    } catch (IOException | RuntimeException e) {
+      // Only the next backup replaces that object, so it must not prevent that backup.
+      logger.warn(
+          "The listing of {} cannot be checked against {}: {}", store, NEWEST, e.toString());
     }
     return complete(objects);
   }

@@ -100,7 +100,7 @@ class BackupArchiveTest {
 
     @Override
     public InputStream get(String name) throws IOException {
-      step();
+      step("get " + name);
       return new ByteArrayInputStream(
           Optional.ofNullable(objects.get(name)).orElseThrow(() -> new NoSuchFileException(name)));
     }
@@ -234,6 +234,14 @@ class BackupArchiveTest {
 
     store.delete(second + ".ok");
     assertThat(BackupArchive.list(store)).containsExactly(first);
+  }
+
+  @Test
+  void backups_goOn_whenTheNameOfTheNewestCannotBeRead() throws IOException {
+    BackupName first = archive(2).add(backup("c", 1));
+    store.refuses = "get 0-newest"::equals;
+    BackupName second = archive(2).add(backup("c", 2));
+    assertThat(BackupArchive.list(store)).containsExactly(second, first);
   }
 
   @Test

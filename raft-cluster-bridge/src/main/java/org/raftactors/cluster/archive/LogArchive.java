@@ -86,8 +86,9 @@ public final class LogArchive {
   public static SortedMap<String, LogArchive> in(
       BackupStore store, Predicate<String> clusters, Consumer<String> progress) throws IOException {
     List<String> names = store.list();
+    Progress told = new Progress(progress);
     Set<String> listed = new TreeSet<>();
-    Set<String> named = new TreeSet<>(Pointer.lastCluster(store).stream().toList());
+    Set<String> named = new TreeSet<>(Pointer.lastCluster(store, told).stream().toList());
     for (String name : names) {
       String cluster = name.substring(0, Math.max(0, name.indexOf(".segment.")));
       // File managers and copy programs leave files whose names contain the name of a segment.
@@ -102,7 +103,7 @@ public final class LogArchive {
     }
     SortedMap<String, LogArchive> archives = new TreeMap<>();
     for (String cluster : named.stream().filter(clusters).toList()) {
-      var found = Omissions.of(Listing.of(new Archive(store, cluster), names).readingAhead());
+      var found = Omissions.of(Listing.of(new Archive(store, cluster), names).readingAhead(), told);
       if (listed.contains(cluster) || found.pointer().isPresent()) {
         archives.put(cluster, new LogArchive(found, new Progress(progress)));
       }

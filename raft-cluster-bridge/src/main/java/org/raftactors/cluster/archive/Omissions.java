@@ -19,8 +19,13 @@ import org.raftactors.process.ProcessEnvironment;
 record Omissions(Listing listing, Optional<Pointer> pointer) {
 
   /** Reads the pointer, and lists again if the cluster may have stored a segment meanwhile. */
-  static Omissions of(Listing listing) throws IOException {
-    Optional<Pointer> pointer = Pointer.read(listing.archive());
+  static Omissions of(Listing listing, Progress progress) throws IOException {
+    Optional<Pointer> pointer = Optional.empty();
+    try {
+      pointer = Pointer.read(listing.archive());
+    } catch (IOException | RuntimeException e) {
+      progress.warn("the name of the newest segment cannot be read: " + Problems.describe(e));
+    }
     boolean isBehind = pointer.isPresent() && pointer.get().isAfter(listing.head());
     return new Omissions(
         isBehind ? Listing.of(listing.archive()).readingAhead() : listing, pointer);

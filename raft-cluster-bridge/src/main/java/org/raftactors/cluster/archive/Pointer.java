@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.FixedKey;
+import org.raftactors.backup.SizedListing;
 import org.raftactors.backup.StoreProvider;
 
 /**
@@ -28,8 +29,13 @@ record Pointer(SegmentName segment, long pointMillis) {
   }
 
   /** Returns the cluster that has stored the last full segment. Its objects may be gone. */
-  static Optional<String> lastCluster(BackupStore store) throws IOException {
-    return new FixedKey(store, LAST_CLUSTER).read().filter(StoreProvider::isName);
+  static Optional<String> lastCluster(BackupStore store, Progress progress) {
+    try {
+      return new FixedKey(store, LAST_CLUSTER).read().filter(StoreProvider::isName);
+    } catch (IOException | RuntimeException e) {
+      progress.warn(LAST_CLUSTER + " cannot be read, and is skipped: " + Problems.describe(e));
+      return Optional.empty();
+    }
   }
 
   static Optional<Pointer> read(Archive archive) throws IOException {
@@ -63,6 +69,11 @@ record Pointer(SegmentName segment, long pointMillis) {
       var unused = archive.segment(segment);
     } catch (DamagedObjectException e) {
       return String.valueOf(e.getMessage());
+    } catch (IOException | RuntimeException e) {
+      if (archive.store() instanceof SizedListing) {
+        throw e; // Only the library's own stores tell a missing object from a failure.
+      }
+      return "%s is neither listed nor readable: %s".formatted(segment, Problems.describe(e));
     }
     throw new IOException(
         "the listing of %s is incomplete: it lacks %s.%s of %s, which can be read. Some servers end a listing at the delete markers of a versioned bucket. Remove those markers, or copy the objects to another place"
