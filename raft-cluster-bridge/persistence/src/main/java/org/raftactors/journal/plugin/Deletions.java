@@ -180,9 +180,7 @@ public final class Deletions {
     String refusal =
         "nothing was erased for '%s', because a node is not known to read format level %d. Upgrade"
             + " all nodes to release 0.4.0 or later";
-    return connection
-        .cluster()
-        .requestLevel(Command.LEVEL_OF_SWEEPS, LEVEL_WITHIN)
+    return requestLevel(erase.id(), "erased")
         .thenCompose(
             has -> {
               if (!has) {
@@ -195,17 +193,23 @@ public final class Deletions {
         .thenApply(done -> true);
   }
 
-  private CompletionStage<Boolean> hasLevel(String id, String otherwise) {
+  private CompletionStage<Boolean> requestLevel(String id, String verb) {
     return connection
         .cluster()
         .requestLevel(Command.LEVEL_OF_SWEEPS, LEVEL_WITHIN)
-        .handle(
-            (has, failure) -> {
-              if (failure != null) {
-                Throwable cause = Outcomes.unwrapped(failure);
-                String text = "nothing was deleted for '%s', because %s";
-                throw new JournalException(text.formatted(id, cause.getMessage()), cause);
-              } else if (!has) {
+        .exceptionally(
+            failure -> {
+              Throwable cause = Outcomes.unwrapped(failure);
+              String text = "nothing was %s for '%s', because %s";
+              throw new JournalException(text.formatted(verb, id, cause.getMessage()), cause);
+            });
+  }
+
+  private CompletionStage<Boolean> hasLevel(String id, String otherwise) {
+    return requestLevel(id, "deleted")
+        .thenApply(
+            has -> {
+              if (!has) {
                 LOG.warn(
                     "A deletion of '{}' {}, because a node is not known to read format level {}."
                         + " Upgrade all nodes to release 0.4.0 or later.",
