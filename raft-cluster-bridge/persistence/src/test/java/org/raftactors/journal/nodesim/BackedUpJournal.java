@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotReader;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.nodesim.files.SimulatedDisk;
@@ -60,7 +62,7 @@ final class BackedUpJournal {
   static Map<History, Remains> read(byte[] backup, boolean isAlone, Collection<History> histories)
       throws IOException {
     Path file = Files.write(new SimulatedDisk("archive", () -> 0).path("/backup"), backup);
-    BackupLayout layout = BackupFile.verify(file).layout().orElseThrow();
+    BackupLayout layout = layoutOf(BackupFile.verify(file));
     var machines = temporaryMachines(new JournalMachine());
     String journal = Modes.forReplay(machines).name();
     Map<PartitionId, KeyRange> ranges = new LinkedHashMap<>();
@@ -91,6 +93,21 @@ final class BackedUpJournal {
           }
         });
     return found;
+  }
+
+  /** A backup has no layout if its cluster has not created the named applications yet. */
+  private static BackupLayout layoutOf(BackupContents backup) {
+    if (backup.layout().isPresent()) {
+      return backup.layout().orElseThrow();
+    }
+    int count = backup.parts().size();
+    List<BackupLayout.Member> members = new ArrayList<>();
+    for (int number = 1; number <= count; number++) {
+      PartitionId id = new PartitionId(number);
+      KeyRange range = InitialKeys.of(count, id).orElseThrow();
+      members.add(new BackupLayout.Member(id, 1, range.first(), range.last(), ""));
+    }
+    return new BackupLayout(count, count, members);
   }
 
   private static Optional<Remains> read(
