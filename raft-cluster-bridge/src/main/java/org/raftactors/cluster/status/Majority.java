@@ -95,13 +95,22 @@ record Majority(
         .max(Comparator.comparingLong(PartitionStatus::term));
   }
 
-  /** Tells whether a replica is stuck, and the voters that serve are no majority. */
-  boolean isCrippled() {
+  /**
+   * Tells whether a replica is stuck, and the voters that may serve are no majority.
+   *
+   * @param isDown true for a node that is known to be down. Any other silent voter may serve.
+   */
+  boolean isCrippled(Predicate<NodeId> isDown) {
+    Predicate<ReplicaId> mayServe =
+        voter -> {
+          PartitionStatus status = statuses.get(voter);
+          return status != null
+              ? Health.problem(status).isEmpty()
+              : partition.replica(voter) == null || !isDown.test(nodeOf(voter));
+        };
     return statuses.values().stream().anyMatch(Majority::isStuck)
         && quorums()
-            .anyMatch(
-                voters ->
-                    2 * count(voters, each -> Health.problem(each).isEmpty()) <= voters.size());
+            .anyMatch(voters -> 2 * voters.stream().filter(mayServe).count() <= voters.size());
   }
 
   private static boolean hasFailed(PartitionStatus status) {

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionStatus;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.MappedPartition;
@@ -58,6 +59,11 @@ public record SharedFailures(ActorSystem<?> system, NodeState state, Addresses a
         ? CompletableFuture.completedStage(false)
         : new MajoritySurvey(system, state, addresses, Set.of())
             .glance(partition, PATIENCE)
-            .thenApplyAsync(Majority::isCrippled, system.executionContext());
+            .thenApplyAsync(seen -> seen.isCrippled(this::isDown), system.executionContext());
+  }
+
+  /** A node that has just been deployed may not have heard all running nodes yet. */
+  private boolean isDown(NodeId node) {
+    return state.releases().wasHeard(node) && !state.presence().isPresent(node);
   }
 }

@@ -97,6 +97,26 @@ class SharedFailuresTest {
     assertThat(cluster.site.machines()).map(this::mayStop).containsExactly(true, false, false);
   }
 
+  @Test
+  void badDeployment_ends_whileItsFirstNodeHasNotHeardAllOthers() {
+    start(3);
+    Machine first = cluster.node(1);
+    cluster.transfer(1, broken.value(), "n2");
+    first.kill();
+    cluster.pass(12);
+    assertThat(servedKeys()).contains(KEY);
+    cluster.node(3).kill(); // The first node cannot tell this from an outdated name server.
+    cluster.pass(5);
+    first.application().cannotRead(KEY);
+    first.start();
+    cluster.pass(30);
+
+    assertThat(cluster.ask(first, RaftNode::health).problems())
+        .singleElement()
+        .asString()
+        .contains("is blocked");
+  }
+
   @ParameterizedTest
   @Tag("long")
   @CsvSource({
