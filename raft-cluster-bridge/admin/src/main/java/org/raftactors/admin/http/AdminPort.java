@@ -57,7 +57,7 @@ final class AdminPort {
   private final ActorSystem<?> system;
   private final ServerSettings settings;
   private final Function<HttpRequest, CompletionStage<HttpResponse>> routes;
-  private final BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls;
+  private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> protocol;
 
   AdminPort(
       ActorSystem<?> system,
@@ -67,10 +67,13 @@ final class AdminPort {
     this.system = system;
     this.settings = settings;
     this.routes = routes.handler(system);
-    this.tls =
+    BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls =
         https.isPresent()
             ? TLS.create(https.get(), TLSClosing.eagerClose())
             : TLSPlacebo.apply().asJava();
+    // Without a log, because Pekko would quote malformed headers, and the tokens in them.
+    this.protocol =
+        Http.get(system).serverLayer(settings, Optional.empty(), NoLogging.getInstance()).atop(tls);
   }
 
   CompletionStage<Tcp.ServerBinding> bind(String address, int port) {
@@ -99,15 +102,14 @@ final class AdminPort {
 
   private void accept(Tcp.IncomingConnection socket) {
     Connection connection = admit();
-    // Without a log, because Pekko would quote malformed headers, and the tokens in them.
-    var http = Http.get(system).serverLayer(settings, Optional.empty(), NoLogging.getInstance());
     var requests = Flow.of(HttpRequest.class).mapAsync(1, request -> answer(connection, request));
     var bytes =
         Flow.of(ByteString.class)
             .via(connection.end.flow())
             .mapConcat(AdminPort::pieces)
             .filter(piece -> hasRoom(connection, piece))
-            .via(requests.join(http.atop(tls)))
+            // Starting TLS and HTTP is costly, and would hold up the connections behind this one.
+            .via(Flow.lazyFlow(() -> requests.join(protocol)))
             .via(connection.end.flow())
             .watchTermination((none, ended) -> ended);
     var unused =

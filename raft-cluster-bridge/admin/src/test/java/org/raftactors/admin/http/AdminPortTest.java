@@ -18,6 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -70,6 +74,31 @@ class AdminPortTest {
     assertReset(sockets.get(1));
     slowAnswer.complete(HttpResponse.create());
     assertThat(status(busy)).endsWith("200");
+  }
+
+  @Test
+  void silentConnections_getNoTlsEngine() throws Exception {
+    SSLContext context = SSLContext.getDefault();
+    AtomicInteger made = new AtomicInteger();
+    Supplier<SSLEngine> engines =
+        () -> {
+          made.incrementAndGet();
+          return context.createSSLEngine();
+        };
+    var settings = AdminServer.settings(system.settings().config());
+    var secure = new AdminPort(system, settings, Optional.of(engines), complete("live"));
+    var address = secure.bind("127.0.0.1", 0).toCompletableFuture().join().localAddress();
+    for (int i = 0; i < 300; i++) {
+      sockets.add(new Socket(address.getAddress(), address.getPort()));
+    }
+    sockets.get(0).setSoTimeout((int) CEILING.toMillis());
+    assertReset(sockets.get(0));
+    assertThat(made).hasValue(0);
+
+    Socket caller = new Socket(address.getAddress(), address.getPort());
+    sockets.add(caller);
+    caller.getOutputStream().write(0);
+    await().atMost(CEILING).until(() -> made.get() == 1);
   }
 
   @Test
