@@ -4,7 +4,10 @@ import java.io.EOFException;
 import java.nio.BufferUnderflowException;
 import java.nio.charset.MalformedInputException;
 import java.util.Set;
+import org.raftactors.ForeignTokenException;
 import org.raftactors.KeyNotOwnedException;
+import org.raftactors.LogCompactedException;
+import org.raftactors.PartitionGoneException;
 
 /**
  * Recognizes the exceptions that the library throws within a call of the application, and whose
@@ -26,6 +29,8 @@ final class OwnMessages {
           "StateMachine",
           "actor.machine.ResultWriter",
           "actor.machine.StagedSource",
+          "cluster.ProjectionTarget",
+          "cluster.RaftProjection",
           "cluster.projection.Runner",
           "cluster.work.OutboxFormat",
           "journal.machine.Answer",
@@ -51,6 +56,9 @@ final class OwnMessages {
   static boolean quotesNoData(Throwable failure) {
     if (failure instanceof ReturnedNull
         || failure instanceof KeyNotOwnedException
+        || failure instanceof ForeignTokenException
+        || failure instanceof LogCompactedException
+        || failure instanceof PartitionGoneException
         || failure.getClass() == MalformedInputException.class
         || failure.getClass() == BufferUnderflowException.class
         || (failure.getClass() == EOFException.class && failure.getMessage() == null)) {

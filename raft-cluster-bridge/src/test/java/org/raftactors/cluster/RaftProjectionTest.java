@@ -22,6 +22,7 @@ import org.raftactors.LogCompactedException;
 import org.raftactors.PartitionGoneException;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.MemoryOffsets.Fault;
+import org.raftactors.monitoring.LogText;
 
 /** The runner of projections on one node with two partitions. */
 @Tag("long")
@@ -187,7 +188,11 @@ class RaftProjectionTest {
             });
     assertThatThrownBy(() -> done(start().whenEnded()))
         .hasCauseInstanceOf(ProjectionGapException.class)
-        .hasRootCauseInstanceOf(LogCompactedException.class);
+        .hasRootCauseInstanceOf(LogCompactedException.class)
+        .cause()
+        .extracting(LogText::redact)
+        .asString()
+        .contains("withRebuild");
     assertThat(store.data()).isEmpty();
 
     projection(at.client())

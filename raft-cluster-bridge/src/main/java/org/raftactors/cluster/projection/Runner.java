@@ -132,7 +132,8 @@ public final class Runner {
         step();
       }
     } catch (IllegalStateException e) {
-      LOG.info("projection {} stops: {}", setup.name(), e.getMessage()); // Its client has stopped.
+      LOG.info(
+          "projection {} stops with its client: {}", setup.name(), LogText.redact(e).getMessage());
       stopping = true;
     } catch (RuntimeException e) {
       LOG.error(
@@ -312,7 +313,7 @@ public final class Runner {
             commit(state.commit(), offset.afterReading(state.token()), () -> {});
           }
         },
-        false);
+        true); // The read runs the application's codecs.
   }
 
   private static IllegalArgumentException unfinishedRebuild() {

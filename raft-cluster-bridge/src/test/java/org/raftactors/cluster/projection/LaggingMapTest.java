@@ -5,6 +5,11 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
@@ -24,14 +31,16 @@ import org.raftactors.RaftPartition;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.RecoveredMap;
+import org.slf4j.LoggerFactory;
 
-/** A runner takes over a rebuild that has begun with a later map than its own. */
+/** A runner takes over a rebuild, which may have begun with a later map than its own. */
 class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
   private final ActorTestKit kit =
       ActorTestKit.create(ConfigFactory.parseString("pekko.actor.provider = local"));
   private final BlockingQueue<String> calls = new LinkedBlockingQueue<>();
   private volatile String offset = "";
   private volatile boolean isNewest;
+  private volatile Supplier<CompletionStage<State>> reads = CompletableFuture::new;
 
   @AfterEach
   void stop() {
@@ -41,6 +50,46 @@ class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
   @ParameterizedTest
   @ValueSource(strings = {"v1 1 1?2", "v1 2 2?1"})
   void readModel_isKept_untilTheMapIsConfirmed(String stored) throws InterruptedException {
+    start(stored);
+    assertThat(calls.poll(60, SECONDS)).isEqualTo("ask");
+    assertThat(calls.poll(60, SECONDS)).isEqualTo("ask");
+
+    isNewest = true;
+    await().atMost(60, SECONDS).until(() -> calls.contains("clear"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void log_hidesTheMessage_whenAReadFailsOrEndsTheRunner(boolean ends) {
+    var failure = new IllegalStateException("secret");
+    reads =
+        () -> {
+          if (ends) {
+            throw failure;
+          }
+          return CompletableFuture.failedStage(failure);
+        };
+    var log = new ListAppender<ILoggingEvent>();
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(Runner.class);
+    Level before = logger.getLevel();
+    logger.setLevel(Level.INFO);
+    logger.addAppender(log);
+    try {
+      start("v1 1 1?1");
+      await().atMost(60, SECONDS).until(() -> !log.list.isEmpty());
+    } finally {
+      logger.detachAppender(log);
+      logger.setLevel(before);
+    }
+    ILoggingEvent line = log.list.get(0);
+    assertThat(line + ThrowableProxyUtil.asString(line.getThrowableProxy()))
+        .doesNotContain("secret")
+        .contains("IllegalStateException");
+  }
+
+  private void start(String stored) {
     offset = stored;
     kit.spawn(
         Runner.create(
@@ -52,12 +101,6 @@ class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
                 (at, cause) -> new IllegalArgumentException(cause),
                 any -> {},
                 new CompletableFuture<>())));
-
-    assertThat(calls.poll(60, SECONDS)).isEqualTo("ask");
-    assertThat(calls.poll(60, SECONDS)).isEqualTo("ask");
-
-    isNewest = true;
-    await().atMost(60, SECONDS).until(() -> calls.contains("clear"));
   }
 
   @Override
@@ -104,6 +147,6 @@ class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
 
   @Override
   public CompletionStage<State> read(PartitionId partition) {
-    return new CompletableFuture<>();
+    return reads.get();
   }
 }
