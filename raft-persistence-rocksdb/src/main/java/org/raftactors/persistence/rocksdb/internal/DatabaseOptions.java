@@ -42,7 +42,8 @@ final class DatabaseOptions {
 
   /**
    * Keeps RocksDB from resuming after a write has found the disk full. It would begin a new log
-   * file that names the intended size of the torn file, and then refuse to open the database.
+   * file that names the intended size of the torn file, and then refuse to open the database. A
+   * store with segments goes without it, because RocksDB's Java API throws at its kinds of errors.
    */
   private static final class NoResume extends AbstractEventListener {
     static final NoResume INSTANCE = new NoResume();

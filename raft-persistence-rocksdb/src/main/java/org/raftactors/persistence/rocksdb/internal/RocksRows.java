@@ -1,12 +1,14 @@
 package org.raftactors.persistence.rocksdb.internal;
 
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.internal.Rows.Family;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -15,6 +17,8 @@ record RocksRows(RocksDB db, List<ColumnFamilyHandle> handles) implements Rows {
 
   /** More than a batch needs for the kind and the lengths of one change. */
   private static final int OVERHEAD = 16;
+
+  private static final long STALL_PAUSE_NANOS = 1_000_000;
 
   @Override
   public byte @Nullable [] get(Family family, byte[] key) throws RocksDBException {
@@ -36,7 +40,7 @@ record RocksRows(RocksDB db, List<ColumnFamilyHandle> handles) implements Rows {
 
   @Override
   public void write(List<Change> changes) throws RocksDBException {
-    try (WriteOptions withoutLog = new WriteOptions().setDisableWAL(true)) {
+    try (WriteOptions withoutLog = new WriteOptions().setDisableWAL(true).setNoSlowdown(true)) {
       write(withoutLog, changes);
     }
   }
@@ -56,7 +60,28 @@ record RocksRows(RocksDB db, List<ColumnFamilyHandle> handles) implements Rows {
           default -> {} // A trim concerns only the index.
         }
       }
+      while (!tryWrite(options, batch)) {
+        LockSupport.parkNanos(STALL_PAUSE_NANOS);
+        // A mere slowdown is left to RocksDB, because each refused attempt would prolong it.
+        options.setNoSlowdown(db.getLongProperty("rocksdb.is-write-stopped") > 0);
+      }
+    }
+  }
+
+  /**
+   * Returns false, with nothing written, if the write must wait. Inside RocksDB, a stopped write
+   * never returns once a flush has found the disk full, not even when there is room again.
+   */
+  private boolean tryWrite(WriteOptions options, WriteBatch batch) throws RocksDBException {
+    try {
       db.write(options, batch);
+      return true;
+    } catch (RocksDBException e) {
+      Status status = e.getStatus();
+      if (options.noSlowdown() && status != null && status.getCode() == Status.Code.Incomplete) {
+        return false;
+      }
+      throw e;
     }
   }
 

@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,7 +22,9 @@ import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.StoreVerdict.Kind;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.Rows.Family;
 import org.rocksdb.BackgroundErrorReason;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /** A real disk that is really full, or does not let itself be written to. */
@@ -199,6 +204,71 @@ class DiskFullTest {
       assertThat(options.listeners())
           .anyMatch(each -> !each.onErrorRecoveryBegin(BackgroundErrorReason.WRITE_CALLBACK, full));
     }
+  }
+
+  @Test
+  void stalledWrite_fails_whenTheFlushFindsTheDiskFull() throws Exception {
+    try (TestStore store = new TestStore(directory, SMALL, NO_FLOOR)) {
+      store.engine.awaitOpen();
+      Database database = store.engine.read("itself", db -> db);
+      FutureTask<Boolean> writes = stalledWrites(database);
+      disk.fill();
+      try {
+        database.rocks().continueBackgroundWork();
+        assertThat(writes)
+            .failsWithin(TestSystems.CEILING)
+            .withThrowableOfType(ExecutionException.class)
+            .withMessageContaining("No space");
+      } finally {
+        database.rocks().cancelAllBackgroundWork(false);
+      }
+    }
+  }
+
+  @Test
+  void stalledWrite_fails_whenTheDatabaseCloses() throws Exception {
+    try (TestStore store = new TestStore(directory, SMALL, NO_FLOOR)) {
+      store.engine.awaitOpen();
+      Database database = store.engine.read("itself", db -> db);
+      FutureTask<Boolean> writes = stalledWrites(database);
+      database.rocks().cancelAllBackgroundWork(false);
+      assertThat(writes)
+          .failsWithin(TestSystems.CEILING)
+          .withThrowableOfType(ExecutionException.class);
+    }
+  }
+
+  @Test
+  void stalledWrite_isStored_onceTheFlushHasEnded() throws Exception {
+    try (TestStore store = new TestStore(directory, SMALL, NO_FLOOR)) {
+      store.engine.awaitOpen();
+      Database database = store.engine.read("itself", db -> db);
+      FutureTask<Boolean> writes = stalledWrites(database);
+      database.rocks().continueBackgroundWork();
+      assertThat(writes).succeedsWithin(TestSystems.CEILING);
+      for (int i = 1; i <= 100; i++) {
+        assertThat(database.rows().get(Family.JOURNAL, StoreKeys.of(1, i))).hasSize(RECORD);
+      }
+    }
+  }
+
+  /** Pauses the flushes, and fills the write buffers as a replay or a move of segments does. */
+  private static FutureTask<Boolean> stalledWrites(Database database) throws RocksDBException {
+    database.rocks().pauseBackgroundWork();
+    Database.Reader<Boolean> work =
+        db -> {
+          for (int i = 1; i <= 100; i++) {
+            db.rows()
+                .write(List.of(Change.put(Family.JOURNAL, StoreKeys.of(1, i), new byte[RECORD])));
+          }
+          return true;
+        };
+    FutureTask<Boolean> writes = new FutureTask<>(() -> database.read("rows", work));
+    new Thread(writes).start();
+    await()
+        .atMost(TestSystems.CEILING)
+        .until(() -> database.rocks().getLongProperty("rocksdb.is-write-stopped") > 0);
+    return writes;
   }
 
   private void writeSome(TestStore store, int records) {

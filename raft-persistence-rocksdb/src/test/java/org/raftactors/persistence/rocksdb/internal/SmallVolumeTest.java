@@ -157,6 +157,9 @@ class SmallVolumeTest {
         store.written("votes", "w", file, "vote");
         store.flush();
       }
+    }
+    try (TestStore store = open("rocksdb")) { // This opening begins with stopped writes.
+      store.written("later", "w", 1, "vote");
       assertThat(leastFree).hasValueGreaterThan(FLOOR);
       assertThatThrownBy(() -> purge(store)).hasMessageContaining("too little room");
 
