@@ -1,6 +1,8 @@
 package org.raftactors.persistence.rocksdb.internal;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -9,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +34,9 @@ final class LogCheck {
   private static final Logger LOG = LoggerFactory.getLogger(LogCheck.class);
 
   private static final String SUFFIX = ".log";
+
+  /** A log begins with the number, the size and the last sequence number of its predecessor. */
+  private static final int UNUSED_SIZE = LogScan.HEADER + 3 * Long.BYTES;
 
   private LogCheck() {}
 
@@ -55,6 +61,28 @@ final class LogCheck {
     if (last != null && lastScan != null && lastScan.unreadableFrom() >= 0) {
       cut(settings, last, lastScan);
     }
+    for (Path log : logs(settings.directory())) {
+      if (followsFailedWrite(log)) {
+        try (FileChannel channel = FileChannel.open(log, StandardOpenOption.WRITE)) {
+          channel.truncate(0).force(true);
+        }
+      }
+    }
+  }
+
+  /**
+   * Tells whether a log has no batch and overstates the size of its predecessor, which RocksDB
+   * takes for damage. A flush that has waited behind a failing write begins such a log. The
+   * predecessor is then really the last log, so the high-water mark decides about its end.
+   */
+  static boolean followsFailedWrite(Path log) throws IOException {
+    if (Files.size(log) != UNUSED_SIZE || LogScan.of(log).hasBatches()) {
+      return false;
+    }
+    ByteBuffer record = ByteBuffer.wrap(Files.readAllBytes(log)).order(ByteOrder.LITTLE_ENDIAN);
+    long number = record.position(LogScan.HEADER).getLong();
+    Path predecessor = log.resolveSibling(String.format(Locale.ROOT, "%06d%s", number, SUFFIX));
+    return Files.exists(predecessor) && Files.size(predecessor) < record.getLong();
   }
 
   private static RocksDbStoreException damaged(StoreSettings settings, Path log, LogScan scan) {

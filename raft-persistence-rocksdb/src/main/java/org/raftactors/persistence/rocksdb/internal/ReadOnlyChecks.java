@@ -48,6 +48,7 @@ final class ReadOnlyChecks {
     LogScan lastScan = null;
     for (Path log : LogCheck.logs(directory)) {
       LogScan scan = LogScan.of(log);
+      unreadableLog |= LogCheck.followsFailedWrite(log);
       if (scan.isDamaged()) {
         unreadableLog = true;
         problems.add(new Problem(log, true, LogCheck.gap(log, scan)));

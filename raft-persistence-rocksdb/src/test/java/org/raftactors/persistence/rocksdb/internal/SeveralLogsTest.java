@@ -14,7 +14,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.persistence.rocksdb.OldForm;
+import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.TestSystems;
@@ -111,6 +114,44 @@ class SeveralLogsTest {
     cut(newer, 100);
     try (TestStore store = new TestStore(image)) {
       assertThat(store.replay("p")).hasSize(EVENTS - 1);
+    }
+  }
+
+  /** A flush that has waited behind a failing write leaves these files. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20})
+  void failedWriteBeforeAnUnusedLog_isAccepted_unlessTheMarkCoversIt(int bytesWritten)
+      throws IOException {
+    Path directory = temporary.resolve("failed");
+    Path unmarked = temporary.resolve("unmarked");
+    try (TestStore store = new TestStore(directory, TestStore.NO_MARKS);
+        FlushOptions noWait = new FlushOptions().setWaitForFlush(false)) {
+      store.written("p", "w", 1, "acknowledged");
+      Path log = LogCheck.logs(directory).get(0);
+      long end = Files.size(log) + bytesWritten;
+      store.written("p", "w", 2, "failed");
+      store.change(
+          db -> {
+            db.rocks().pauseBackgroundWork();
+            db.rocks().flush(noWait, db.journal());
+            TestStore.crashImage(directory, unmarked);
+            db.rocks().continueBackgroundWork();
+            return true;
+          });
+      Path torn = unmarked.resolve(log.getFileName());
+      cut(torn, (int) (Files.size(torn) - end));
+    }
+    image = TestStore.crashImage(unmarked, temporary.resolve("lost"));
+    Files.write(
+        image.resolve(HighWaterMark.FILE),
+        Files.readAllBytes(directory.resolve(HighWaterMark.FILE)));
+    assertRefusesToOpen();
+
+    try (ReadOnlyStore files = ReadOnlyStore.open(unmarked, unmarked)) {
+      assertThat(files.problems()).noneMatch(ReadOnlyStore.Problem::damage);
+    }
+    try (TestStore store = new TestStore(unmarked)) {
+      assertThat(store.replay("p")).containsExactly("acknowledged");
     }
   }
 
