@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.format.Feature;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.pekko.Versions;
 
 @AnalyzeClasses(
@@ -68,8 +69,8 @@ class JournalArchitectureTest {
   }
 
   /**
-   * A {@link StepBound}, a {@link Feature} and the check of {@link Versions} give no access to a
-   * module.
+   * A {@link StepBound}, a {@link Feature}, {@link LogText} and the check of {@link Versions} give
+   * no access to a module.
    */
   private static boolean isInternal(JavaClass used) {
     JavaClass type = used.getBaseComponentType();
@@ -78,6 +79,7 @@ class JournalArchitectureTest {
     return isOfAnotherModule(type)
         && !type.isEquivalentTo(StepBound.class)
         && !type.isEquivalentTo(Feature.class)
+        && !type.isEquivalentTo(LogText.class)
         && !type.isEquivalentTo(Versions.class)
         && (type.isAnnotatedWith(InternalApi.class)
             || !(API.contains(file + ".java") || API.contains(folder + "/*.java")));
