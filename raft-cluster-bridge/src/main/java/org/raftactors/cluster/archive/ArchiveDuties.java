@@ -193,7 +193,7 @@ final class ArchiveDuties {
             Thread.currentThread().interrupt();
             of.end();
           } catch (RuntimeException | Error e) {
-            if (!of.isOver()) {
+            if (!of.isOver() && !node.state().stopped().isDone()) {
               log.error("the archiver has failed, and begins again", e);
             }
             of.end();
