@@ -44,6 +44,9 @@ import org.raftactors.testkit.linearizability.History;
 /** The applications' requests through the real clients, recorded for the judges. */
 public final class Clients {
 
+  /** Counts the requests with an id, which include the calls that set a timer. */
+  public static final String WITH_ID = "request with an id";
+
   public static final List<String> KEYS = IntStream.range(0, 16).mapToObj(i -> "k" + i).toList();
 
   private static final List<ReadLevel> STALE =
@@ -336,6 +339,7 @@ public final class Clients {
 
   /** Sends one request twice, the second time later and through any node. */
   private void writeWithId(Caller at, String key, String entry) {
+    calls.world.count(WITH_ID);
     Attempts attempts = new Attempts(calls, key, entry);
     Consumer<Caller> send =
         node ->

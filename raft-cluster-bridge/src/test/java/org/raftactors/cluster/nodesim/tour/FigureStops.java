@@ -46,12 +46,18 @@ record FigureStops(Visit visit, Writes writes, Roles roles) {
     NodeProcess at = visit.node();
     boolean isNeeded =
         Stream.of(WithArchive.SETTING, Bank.SETTING, WithOutbox.SETTING).anyMatch(roles::sets)
+            || visit.world().counters().containsKey(Clients.WITH_ID)
             || visit.world().counters().keySet().stream().anyMatch(it -> it.startsWith("flow"));
     int level = at.node().cluster().level();
     visit.expectEqual("the cluster's level", level, at.state().map().level());
     visit.expect(
         isNeeded || !Feature.LOG_ARCHIVE.isIn(level),
         "the level is " + level + ", although no feature has needed it");
+    visit.expect(
+        roles.sets(Bank.SETTING)
+            || roles.sets(WithOutbox.SETTING)
+            || !Feature.PAIR_CONTROLS.isIn(level),
+        "the level is " + level + ", although no key sends messages");
   }
 
   /** A search for wrong figures applies only while the cluster is settled. */
