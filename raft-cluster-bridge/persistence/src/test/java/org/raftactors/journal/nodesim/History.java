@@ -183,6 +183,16 @@ final class History {
     return number <= removals.highestAttempt() || mayBeErased(number);
   }
 
+  /** A deletion inherits the tag of its state, which has none from an erasure to the next write. */
+  boolean mayDeleteAnErasedState(long number) {
+    for (long n = number; nameOf(n).equals(DELETED); n--) {
+      if (mayBeErased(n)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns the name of a stored change, or an empty text if that name is not known. */
   String nameOf(long number) {
     return stored.getOrDefault(number, "");

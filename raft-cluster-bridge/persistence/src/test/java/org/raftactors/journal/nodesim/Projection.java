@@ -183,7 +183,7 @@ final class Projection {
       History history = entities.historyOf(each.getKey());
       for (long n = numbers.getOrDefault(history.id, 0L) + 1; n <= each.getValue(); n++) {
         if (!history.mayBeRemoved(n)
-            && history.nameOf(n).contains(subject.tag())
+            && subject.surelySelects(history, n)
             && history.begunAt(n) > owedAfter) {
           return Optional.of(n + " of '" + history.id + "'");
         }

@@ -20,6 +20,8 @@ import org.raftactors.journal.nodesim.Hosts.Reads;
  */
 record Subject(String name, Predicate<String> ids, String tag, Query query) {
 
+  private static final String STATES_BY_TAG = "states by tag";
+
   /** A change that a query has emitted. */
   record Seen(String id, long number, String name, long offset) {
     static final Seen NOTHING = new Seen("", 0, "", 0);
@@ -28,6 +30,12 @@ record Subject(String name, Predicate<String> ids, String tag, Query query) {
   /** Begins a live or a current query after the last change that a consumer has stored. */
   interface Query {
     Source<Seen, NotUsed> open(Reads reads, Seen last, boolean isLive);
+  }
+
+  /** Tells whether a stored change is sure to have the tag that the query asks for, if any. */
+  boolean surelySelects(History history, long number) {
+    return history.nameOf(number).contains(tag)
+        && !(name.equals(STATES_BY_TAG) && history.mayDeleteAnErasedState(number));
   }
 
   static Subject byId(String id) {
@@ -70,7 +78,7 @@ record Subject(String name, Predicate<String> ids, String tag, Query query) {
 
   static Subject statesByTag() {
     return new Subject(
-        "states by tag",
+        STATES_BY_TAG,
         id -> id.startsWith(Entities.DURABLE),
         "",
         (reads, last, isLive) ->
