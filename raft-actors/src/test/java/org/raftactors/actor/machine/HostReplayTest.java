@@ -184,6 +184,7 @@ class HostReplayTest {
               (proxy, method, arguments) ->
                   switch (method.getName()) {
                     case "backlog" -> new Post.Backlog(1, 0, 0);
+                    case "forwarded" -> List.of();
                     case "scan" -> {
                       scans.incrementAndGet();
                       yield new Post.Page(List.of(), null);
