@@ -13,6 +13,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.raftactors.KeyNotOwnedException;
@@ -181,13 +182,15 @@ class RelayRandomTest {
 
   @Test
   void everyMessage_arrivesOnceAndInOrder() throws Exception {
-    var make = Posts.class.getDeclaredConstructor(long.class);
+    var make = Posts.class.getDeclaredConstructor(long.class, LongSupplier.class);
     make.setAccessible(true);
     var held = Posts.class.getDeclaredField("held");
     held.setAccessible(true);
     for (int seed = 0; seed < 100; seed++) {
       Random random = new Random(seed * 7919L);
-      Posts posts = make.newInstance(seed % 3 == 0 ? 1L << 20 : seed % 3 == 1 ? 1_500L : 200L);
+      Posts posts =
+          make.newInstance(
+              seed % 3 == 0 ? 1L << 20 : seed % 3 == 1 ? 1_500L : 200L, (LongSupplier) () -> 0);
       Scene scene = new Scene(random, posts);
       Map<List<String>, List<String>> sent = new HashMap<>();
       for (int i = 0; i < 300; i++) {
