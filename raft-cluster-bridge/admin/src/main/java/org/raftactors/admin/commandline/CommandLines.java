@@ -141,9 +141,14 @@ public final class CommandLines {
         : value;
   }
 
-  /** Every character of a key counts, because the key without it may exist, too. */
+  /**
+   * Every character of a key counts, because the key without it may exist, too. The option {@code
+   * --key} only selects a partition, and released scripts rely on it to ignore a line end.
+   */
   private static String asMeant(OptionSpec option, String value) {
-    return option.paramLabel().equals("KEY") ? value : withoutLineEnd(value);
+    return option.paramLabel().equals("KEY") && !option.longestName().equals("--key")
+        ? value
+        : withoutLineEnd(value);
   }
 
   private static boolean takesValue(@Nullable OptionSpec option) {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 class DoubtfulArgumentsTest {
   @Command(name = "try")
   static final class Trial implements Callable<Boolean> {
-    @Option(names = "--key", paramLabel = "KEY")
+    @Option(names = "--from", paramLabel = "KEY")
     String key = "";
 
     @Option(names = "--out", paramLabel = "FILE")
@@ -42,20 +42,20 @@ class DoubtfulArgumentsTest {
   @Test
   void key_isTakenExactly_withAWarningAboutWhatCannotBeSeen() throws Exception {
     for (String key : List.of("a\r", "a ", " a", "\ufeffa", "a\u00a0b")) {
-      assertThat(run("try", "--key", key))
+      assertThat(run("try", "--from", key))
           .contains(Columns.key(key) + " is taken exactly")
           .endsWith("0");
       assertThat(trial.key).isEqualTo(key);
     }
-    assertThat(run("try", "--key=b\r")).contains("$'b\\u000d'");
-    assertThat(run("try", "--key", "Z\u00fcrich 7")).isEqualTo("0");
+    assertThat(run("try", "--from=b\r")).contains("$'b\\u000d'");
+    assertThat(run("try", "--from", "Z\u00fcrich 7")).isEqualTo("0");
   }
 
   @Test
   void key_isRefused_whenTheLocaleHasDamagedIt() throws Exception {
     String before = System.setProperty("sun.jnu.encoding", "ANSI_X3.4-1968");
     try {
-      assertThat(run("try", "--key", "Z\ufffd\ufffdrich")).contains("LC_ALL").endsWith("2");
+      assertThat(run("try", "--from", "Z\ufffd\ufffdrich")).contains("LC_ALL").endsWith("2");
     } finally {
       System.setProperty("sun.jnu.encoding", before);
     }
