@@ -310,7 +310,10 @@ final class HostedRequests<C, R> {
   }
 
   private CompletionStage<HostedEnd> once(String key, Body body, RequestId id, Duration within) {
-    var unused = mayRenew(); // At level 4, the gate of a remote client asks for no more.
+    // Below this level the gate asks, unless it rejects the request. A remote gate then stops.
+    if (host.map().allows(Feature.KEY_OWNERS)) {
+      var unused = mayRenew();
+    }
     long keep = keepMillis(within);
     long fingerprint = id.boundTo(body).fingerprint(body.list());
     return send(
