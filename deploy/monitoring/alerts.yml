@@ -30,7 +30,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            Partition {{ $labels.partition }} has no leader and takes no writes, and `kv-admin explain {{
+            Partition {{ $labels.partition }} has no leader and takes no writes, and `raft-admin explain {{
             $labels.partition }}` tells why.
 
       - alert: RaftReplicaLeaderless
@@ -39,7 +39,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            A replica on {{ $labels.node }} knows no leader, and `kv-admin explain` tells which and why.
+            A replica on {{ $labels.node }} knows no leader, and `raft-admin explain` tells which and why.
 
       - alert: RaftNodeNotScraped
         expr: up == 0 and on (job) last_over_time(raft_leaders[7d])
@@ -64,7 +64,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            The nodes of {{ $labels.job }} are in two Pekko clusters, so entities may run twice, and `kv-admin
+            The nodes of {{ $labels.job }} are in two Pekko clusters, so entities may run twice, and `raft-admin
             explain` tells which members to restart.
 
       - alert: RaftReplicaFailed
@@ -333,7 +333,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: >-
-            Replicas have been moving for half an hour, so check with `kv-admin nodes` that they get on.
+            Replicas have been moving for half an hour, so check with `raft-admin nodes` that they get on.
 
       - alert: RaftClocksDiffer
         expr: increase(raft_clock_differences_total[90m]) > 0

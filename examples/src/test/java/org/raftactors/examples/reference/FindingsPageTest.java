@@ -15,7 +15,7 @@ class FindingsPageTest {
       """
       # Findings of explain
 
-      The command `kv-admin explain` asks all nodes for their state, and reports each problem as a *finding*. Use this page to
+      The command `raft-admin explain` asks all nodes for their state, and reports each problem as a *finding*. Use this page to
       look up the code of a finding, or a field of the JSON answer. [Troubleshooting](troubleshooting.md) shows how to run the
       command and what to do next. The list of findings is generated from the source code.
 
@@ -34,7 +34,7 @@ class FindingsPageTest {
 
       ## JSON
 
-      `kv-admin explain --json` and the [HTTP routes](http-routes.md) of `explain` answer with these fields. A value that is not
+      `raft-admin explain --json` and the [HTTP routes](http-routes.md) of `explain` answer with these fields. A value that is not
       known is left out.
 
       | Field | Content |

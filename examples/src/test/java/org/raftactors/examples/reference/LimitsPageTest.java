@@ -156,8 +156,8 @@ class LimitsPageTest {
 
       ## Exit codes of the commands
 
-      [Commands](commands.md) describes their options. `kv-admin explain` ends with 0 whatever it finds. `kv-admin ready` ends
-      with 1 if the cluster is not ready. `kv-admin standby status` ends with 1 if there is no good copy, or if the copy is older
+      [Commands](commands.md) describes their options. `raft-admin explain` ends with 0 whatever it finds. `raft-admin ready` ends
+      with 1 if the cluster is not ready. `raft-admin standby status` ends with 1 if there is no good copy, or if the copy is older
       than `--max-age` or dated more than a minute in the future.
       """
           .replace("REASONS", "pekko.coordinated-shutdown.reason-overrides");

@@ -49,19 +49,14 @@ class CommandsPageTest {
       # Commands
 
       This page lists the commands for operators with their options. Each command prints the same text when you add `--help`.
-      The example service has them in the script `examples/bin/kv-admin`, so this manual calls the program `kv-admin`. For your
-      own service, run the program from the jars of that service, which must include `raft-cluster-admin`:
+      The program `raft-admin` runs from the jars of your service, which must include `raft-cluster-admin`.
+      [HTTP for operators](operating.md#http-for-operators) shows how to start it.
 
-      ```sh
-      java -cp 'lib/*' org.raftactors.admin.cli.AdminTool nodes --nodes http://127.0.0.1:8558
-      ```
-
-      That program calls itself `raft-admin` in its help and messages, and takes its nodes from `RAFT_NODES` instead of
-      `KV_NODES`. The commands `get`, `log-archive restore` and `log-archive check` run your state machine. To use them, start
+      The commands `get`, `log-archive restore` and `log-archive check` run your state machine. To use them, start
       `AdminTool` from a program of your own, with `withGet` or `withApplications`. For the replicated journal, run
       [`journal-admin`](#journal-admin) instead.
 
-      The other scripts of the examples have [their own page](../examples/COMMANDS.md).
+      The scripts of the examples have [their own page](../examples/COMMANDS.md).
       """;
 
   private static final String SHARED_OPTIONS =
@@ -78,7 +73,7 @@ class CommandsPageTest {
 
       ## journal-admin
 
-      The program `org.raftactors.journal.JournalAdmin` calls itself `journal-admin`. It has all commands of `kv-admin`
+      The program `org.raftactors.journal.JournalAdmin` calls itself `journal-admin`. It has all commands of `raft-admin`
       except `get`, and takes its nodes from `RAFT_NODES`. It also has the following commands for the
       [replicated journal](journal.md). Run it with the class path, the configuration and the environment of your
       application. [Imports and exports](journal-import.md) have no command, because your application runs them.
@@ -90,14 +85,14 @@ class CommandsPageTest {
 
       This page lists the scripts in `examples/bin` with their options and exit statuses. The scripts print the same text
       when you add `--help`. If you are new here, first [run a cluster](../src-docs/start.md) with `kv-cluster`. Then read and
-      write keys with `kv`, and look at the cluster with `kv-admin`, which the manual describes.
+      write keys with `kv`, and look at the cluster with `kv-admin`, which the manual calls `raft-admin`.
 
       | Script | Use it to |
       |---|---|
       | [`kv-cluster`](#kv-cluster) | start three nodes of the example key-value service on one machine |
       | [`kv-node`](#kv-node) | run one node of that service |
       | [`kv`](#kv) | read and write keys |
-      | [`kv-admin`](../src-docs/commands.md#kv-admin) | look at, change, back up and recover a cluster |
+      | [`kv-admin`](../src-docs/commands.md#raft-admin) | look at, change, back up and recover a cluster |
       | [`shop`](#shop) | start three processes of a shop that uses Pekko Persistence |
       | [`demo`](#demo) | watch three nodes in one process replace their leader |
       | [`benchmark`](#benchmark) | measure speed on your machine |
@@ -137,9 +132,9 @@ class CommandsPageTest {
     String overview = printed(() -> KvHelp.admin(""));
     Map<String, String> commands = adminCommands("", overview);
     page.append(OPERATORS);
-    section("## kv-admin", overview);
+    section("## raft-admin", overview);
     sharedOptions(commands.values());
-    commands.forEach((command, help) -> section("### kv-admin " + command, help));
+    commands.forEach((command, help) -> section("### raft-admin " + command, help));
     page.append(JOURNAL);
     for (Row command : list("Commands", journalAdmin("--help"))) {
       if (!commands.containsKey(command.term())) {
