@@ -29,6 +29,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
 import org.raftactors.PlainCodecs;
@@ -57,6 +58,7 @@ class ArchivedLedgerIT {
   /** A payment, with its number among those of its payer, or with 0 if it was not acknowledged. */
   private record Payment(int payer, Instant began, Instant ended, long number) {}
 
+  @RegisterExtension final ProcessReport report = new ProcessReport();
   @TempDir private Path directory = Path.of("");
   private final SeaweedFs server = SeaweedFs.start();
   private final String archive = server.newLocation();
@@ -283,7 +285,7 @@ class ArchivedLedgerIT {
       server.configure(builder.environment());
       // A killed process would leave RocksDB's library among the temporary files.
       builder.environment().put("ROCKSDB_SHAREDLIB_DIR", own.toString());
-      nodes.add(builder.start());
+      nodes.add(report.watch(log, builder.start()));
     }
     for (int node = 0; node < 3; node++) {
       int asked = node;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -54,6 +55,7 @@ class HangingNodesIT {
       int fdatasync(int fd) { return hang(SYS_fdatasync, fd); }
       """;
 
+  @RegisterExtension final ProcessReport report = new ProcessReport();
   @TempDir private Path directory = Path.of("");
 
   /** The three ports for remoting, and then the three for HTTP. */
@@ -189,7 +191,7 @@ class HangingNodesIT {
       builder.environment().put("HANG_MARK", hangMark(node).toString());
       // A killed process would leave RocksDB's library among the temporary files.
       builder.environment().put("ROCKSDB_SHAREDLIB_DIR", own.toString());
-      nodes.add(builder.start());
+      nodes.add(report.watch(log, builder.start()));
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import org.raftactors.cluster.NodeHealth;
 import org.raftactors.examples.released.ReleasedShop;
 
 /**
@@ -43,7 +44,10 @@ public final class ShopMember {
       switch (path[1]) {
         case "add" -> answer(exchange, 200, shop.add(path[2], path[3]));
         case "tagged" -> answer(exchange, 200, shop.tagged(path[2]));
-        default -> answer(exchange, shop.isReady() ? 200 : 503, "");
+        default -> {
+          NodeHealth health = shop.health();
+          answer(exchange, health.ready() ? 200 : 503, health.problems().toString());
+        }
       }
     } catch (CompletionException e) {
       answer(exchange, 504, e.toString());

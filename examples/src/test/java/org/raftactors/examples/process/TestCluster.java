@@ -22,12 +22,15 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
  * Three nodes for one test, under {@code target/process-tests}, and those that join them later.
- * After the test they are killed, and if it failed, the ends of their logs are printed.
+ * After the test they are killed, and if it failed, the ends of their logs are printed. The
+ * failure's message has a {@link ProcessReport}.
  */
-final class TestCluster implements BeforeEachCallback, AfterEachCallback {
+final class TestCluster
+    implements BeforeEachCallback, AfterEachCallback, TestExecutionExceptionHandler {
 
   static final String HOST = "127.0.0.1";
   static final int PARTITIONS = 3;
@@ -42,6 +45,7 @@ final class TestCluster implements BeforeEachCallback, AfterEachCallback {
   private static final String UNBALANCED = "raft-actors.leader-balancing.enabled=off";
 
   final NodeClient client = new NodeClient();
+  private final ProcessReport report = new ProcessReport();
   private final String name;
   private Path root = Path.of("target", "process-tests");
   private final List<NodeProcess> nodes = new CopyOnWriteArrayList<>();
@@ -81,6 +85,23 @@ final class TestCluster implements BeforeEachCallback, AfterEachCallback {
       nodes.add(node);
       addresses.put(node, "n" + i + "@" + HOST + ":" + port(i));
     }
+  }
+
+  @Override
+  public void handleTestExecutionException(ExtensionContext context, Throwable failure)
+      throws Throwable {
+    report.handleTestExecutionException(context, failure);
+  }
+
+  private String stateOf(NodeProcess node) {
+    if (!node.isAlive()) {
+      return "not running";
+    }
+    if (node.standsStill()) {
+      return "paused";
+    }
+    Reply reply = client.get(node, "/health/ready");
+    return "alive, readiness %d %.500s".formatted(reply.status(), reply.body().strip());
   }
 
   @Override
@@ -175,6 +196,7 @@ final class TestCluster implements BeforeEachCallback, AfterEachCallback {
             arguments,
             root.resolve(log + ".log"));
     started.add(node);
+    report.watch(root.resolve(log + ".log"), () -> stateOf(node));
     return node;
   }
 
@@ -213,6 +235,7 @@ final class TestCluster implements BeforeEachCallback, AfterEachCallback {
 
   void awaitReady(NodeProcess node) {
     awaiting(node + " is ready")
+        .pollInterval(Duration.ofMillis(200)) // Each question slows down the start.
         .until(
             () -> {
               if (!node.isAlive()) {

@@ -245,7 +245,13 @@ class UpgradeIT {
                 cluster.port(3))
             .map(Object::toString)
             .toList();
-    return cluster.process("n" + number, TestCluster.HOST, http, arguments, "shop-" + number);
+    NodeProcess member =
+        cluster.process("n" + number, TestCluster.HOST, http, arguments, "shop-" + number);
+    // A slow machine must not get a running member downed.
+    member.javaOptions(
+        "-Dpekko.cluster.failure-detector.acceptable-heartbeat-pause=10s",
+        "-Dpekko.cluster.split-brain-resolver.down-all-when-unstable=off");
+    return member;
   }
 
   private Path script(String name, String classPath, Class<?> main) throws IOException {

@@ -23,6 +23,7 @@ import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
+import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.journal.RaftLease;
 import org.raftactors.journal.RaftPersistence;
@@ -58,6 +59,9 @@ public final class ReleasedShop implements AutoCloseable {
             raft-actors.persistence.rocksdb.store.directory = "%s"
             """
                 .formatted(ports.get(number - 1), number, bootstrap, directory));
+    if (number == 1) { // After a slow restart, it would otherwise form a second Pekko cluster.
+      settings.append("pekko.cluster.seed-node-timeout = 5m\n");
+    }
     for (int i = 0; i < ports.size(); i++) {
       settings.append(
           """
@@ -71,8 +75,8 @@ public final class ReleasedShop implements AutoCloseable {
             "shop", ConfigFactory.load(ConfigFactory.parseString(settings.toString())));
   }
 
-  public boolean isReady() {
-    return get(RaftNode.get(Adapter.toTyped(system)).health()).ready();
+  public NodeHealth health() {
+    return get(RaftNode.get(Adapter.toTyped(system)).health());
   }
 
   /** Recovers a cart, adds an item, and returns all its items with a comma after each. */

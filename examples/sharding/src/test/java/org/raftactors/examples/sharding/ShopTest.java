@@ -40,8 +40,11 @@ class ShopTest {
   private static final int MEMBERS = 8;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /** Below the ports of outgoing connections, which could take the port of a restarting member. */
-  private static final int FIRST_PORT = 17_300;
+  /**
+   * Below the ports of outgoing connections and of other tests, which could take the port of a
+   * restarting member.
+   */
+  private static final int FIRST_PORT = 7_400;
 
   @TempDir private Path directory = Path.of("");
   private final List<Integer> ports =

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the manual's steps for Kubernetes, with local processes in place of the containers. */
@@ -73,6 +75,12 @@ class KubernetesIT {
   private final List<Process> running = new ArrayList<>();
   private int shopPort;
 
+  @RegisterExtension
+  final TestExecutionExceptionHandler report =
+      (context, failure) -> {
+        throw LastWarnings.addedTo(failure, pods.stream().map(KubernetesIT::logOf));
+      };
+
   @BeforeEach
   void createObjects() throws Exception {
     int replicas = Pod.manifest("statefulset").at("/spec/replicas").asInt();
@@ -89,7 +97,7 @@ class KubernetesIT {
     resetSettings();
     shopPort =
         IntStream.range(0, 100)
-            .map(i -> 19_400 + 3 * i)
+            .map(i -> 5_600 + 3 * i)
             .filter(first -> IntStream.range(first, first + 3).allMatch(ShopIT::isFree))
             .findFirst()
             .orElseThrow();
@@ -257,7 +265,7 @@ class KubernetesIT {
   private Process start(Pod pod) throws IOException {
     String port = String.valueOf(shopPort + pod.ordinal());
     pod.create(objects, Map.of("SHOP_DATA", pod.mounted("/tmp"), "SHOP_HTTP_PORT", port));
-    File log = Path.of("target", "kubernetes-" + pod.name() + ".log").toFile();
+    File log = logOf(pod).toFile();
     Process process =
         new ProcessBuilder(pod.launcher().toString(), "java", Shop.class.getName())
             .redirectErrorStream(true)
@@ -265,6 +273,10 @@ class KubernetesIT {
             .start();
     running.add(process);
     return process;
+  }
+
+  private static Path logOf(Pod pod) {
+    return Path.of("target", "kubernetes-" + pod.name() + ".log");
   }
 
   private void awaitProbe(String kind, List<Pod> probed) {

@@ -20,11 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,8 +41,11 @@ class ShopIT {
   private static final int CARTS = 12;
   private static final String TEA = "/carts/bob/items/tea";
 
-  /** Below the ports of outgoing connections, which could take the port of a restarting process. */
-  private static final int FIRST_PORT = 18_400;
+  /**
+   * Below the ports of outgoing connections and of other tests, which could take the port of a
+   * restarting process.
+   */
+  private static final int FIRST_PORT = 6_100;
 
   /** A program, and the file with its output. */
   private record Run(Process process, Path log) {
@@ -67,6 +73,13 @@ class ShopIT {
           .filter(first -> IntStream.range(first, first + 9).allMatch(ShopIT::isFree))
           .findFirst()
           .orElseThrow();
+
+  @RegisterExtension
+  final TestExecutionExceptionHandler report =
+      (context, failure) -> {
+        throw LastWarnings.addedTo(
+            failure, Stream.of(1, 2, 3).map(i -> directory.resolve("the data/n" + i + ".log")));
+      };
 
   @AfterEach
   void endAll() throws InterruptedException {

@@ -73,13 +73,16 @@ public final class JournalNode {
     settings.put("raft-actors.node.initial-nodes", nodes);
     settings.put(joins ? "raft-actors.node.join" : "raft-actors.node.bootstrap", true);
     // All members have the same list, so only the first address can begin a Pekko cluster.
-    settings.put(
-        "pekko.cluster.seed-nodes",
+    List<String> seeds =
         Stream.concat(nodes.stream(), Stream.of(own))
             .map(node -> "pekko://accounts" + node.substring(node.indexOf('@')))
             .distinct()
             .sorted()
-            .toList());
+            .toList();
+    settings.put("pekko.cluster.seed-nodes", seeds);
+    if (seeds.get(0).endsWith(own)) { // After a slow restart, it must not begin a second cluster.
+      settings.put("pekko.cluster.seed-node-timeout", "60s");
+    }
     return ConfigFactory.parseMap(settings);
   }
 }

@@ -39,8 +39,11 @@ import org.raftactors.journal.testing.JournalNodes;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LeaseClusterTest {
 
-  /** Below the ports of outgoing connections, which could take the port of a restarting member. */
-  private static final int FIRST_PORT = 17_900;
+  /**
+   * Below the ports of outgoing connections and of other tests, which could take the port of a
+   * restarting member.
+   */
+  private static final int FIRST_PORT = 4_800;
 
   private static final String LONG_LEASE = "raft-actors.lease.heartbeat-timeout = 10m";
 
