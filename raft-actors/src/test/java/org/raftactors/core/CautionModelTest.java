@@ -122,7 +122,7 @@ class CautionModelTest {
     return rules;
   }
 
-  private static void require(String program) {
+  static void require(String program) {
     boolean found =
         Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
             .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
