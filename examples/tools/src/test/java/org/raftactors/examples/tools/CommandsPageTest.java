@@ -131,7 +131,9 @@ class CommandsPageTest {
   void manualPage_showsTheHelpOfEveryCommandForOperators() throws Throwable {
     String overview = printed(() -> KvHelp.admin(""));
     Map<String, String> commands = adminCommands("", overview);
-    page.append(OPERATORS);
+    assertThat(overview).as("commands without a group").doesNotContain("of this program:");
+assertThat(list("Commands", overview)).doesNotHaveDuplicates();
+page.append(OPERATORS);
     section("## raft-admin", overview);
     sharedOptions(commands.values());
     commands.forEach((command, help) -> section("### raft-admin " + command, help));
@@ -228,7 +230,7 @@ class CommandsPageTest {
       String link =
           "[`%s`](#%s-%1$s)"
               .formatted(row.term(), heading.replaceFirst("#+ ", "").replace(' ', '-'));
-      String term = title.equals("Commands") ? link : "`" + row.term() + "`";
+      String term = title.startsWith("Commands") ? link : "`" + row.term() + "`";
       page.append(
           "| %s | %s |\n"
               .formatted(term.replace("|", "\\|"), prose(row.text()).replace("|", "\\|")));
@@ -239,10 +241,10 @@ class CommandsPageTest {
     return List.of(help.strip().split("\n\n+", -1));
   }
 
-  /** Returns the rows of the list with this title, or no rows if the help has no such list. */
+  /** Returns the rows of the lists whose titles begin with a word, or no rows if the help has no such list. */
   private static List<Row> list(String title, String help) {
     return blocks(help).stream()
-        .filter(block -> block.startsWith(title + ":\n"))
+        .filter(block -> block.matches(title + "[ a-z]*:\n(?s).*"))
         .flatMap(block -> rows(block).stream())
         .toList();
   }

@@ -1,5 +1,7 @@
 package org.raftactors.admin.commandline;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -69,7 +71,30 @@ public final class CommandLines {
       var usage = each.getCommandSpec().usageMessage();
       usage.header(usage.description()[0].split("%n", 2)[0].lines().findFirst().orElseThrow());
     }
+    ResourceBundle texts = spec.resourceBundle();
+    if (spec.parent() == null && texts != null && texts.containsKey("groups")) {
+      spec.usageMessage().commandListHeading("");
+      command.getHelpSectionMap().put("commandList", help -> grouped(help, texts.getString("groups")));
+    }
     return command.getUsageMessage(CommandLine.Help.Ansi.OFF);
+  }
+
+  /** Lists the commands by task. The commands that a program has added come last. */
+  private static String grouped(CommandLine.Help help, String groups) {
+    Map<String, CommandLine.Help> left = new LinkedHashMap<>(help.subcommands());
+    String all = groups + ";Commands of this program: " + String.join(" ", left.keySet());
+    StringBuilder text = new StringBuilder();
+    for (String group : all.split(";", -1)) {
+      String[] titleAndNames = group.split(": ", 2);
+      Map<String, CommandLine.Help> own = new LinkedHashMap<>();
+      for (String name : titleAndNames[1].split(" ", -1)) {
+        own.computeIfAbsent(name, left::remove);
+      }
+      if (!own.isEmpty()) {
+        text.append("%n%s:%n%s".formatted(titleAndNames[0], help.commandList(own)));
+      }
+    }
+    return text.toString();
   }
 
   /**
