@@ -20,7 +20,17 @@ public enum Distribution {
   ARCHIVE_PAUSE,
 
   /** Nanoseconds from the instant of a round of the log archive until the round was stored. */
-  ARCHIVE_ROUND;
+  ARCHIVE_ROUND,
+  /** Nanoseconds from the admission of a write by a client until it was committed. */
+  COMMITTED_WRITE,
+  /** Nanoseconds from the admission of a write by a client until its final rejection. */
+  REJECTED_WRITE,
+  /** Nanoseconds from the admission of a write by a client until it ended as unknown. */
+  UNKNOWN_WRITE,
+  /** Nanoseconds from the admission of a read by a client until its answer. */
+  ANSWERED_READ,
+  /** Nanoseconds from the admission of a read by a client until its final rejection. */
+  REJECTED_READ;
 
   Histogram newHistogram() {
     return new Histogram(

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -162,7 +163,8 @@ final class NodeLifecycle {
         node -> balancing.inquire(system, state, addresses, node));
   }
 
-  CompletionStage<Started> start(NodeApplications applications) {
+  CompletionStage<Started> start(
+      NodeApplications applications, Supplier<CompletionStage<NodeHealth>> health) {
     if (!startCalled.compareAndSet(false, true)) {
       return CompletableFuture.failedStage(new NodeStartException(startedBefore()));
     }
@@ -180,6 +182,7 @@ final class NodeLifecycle {
         state,
         this::store,
         polls.placement()::facts,
+        health,
         settings.placement().reportInterval());
     // Not on a dispatcher that the application blocks, too: its threads may all wait for this node.
     return CompletableFuture.completedFuture(system)

@@ -19,6 +19,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.explain.Overview;
 import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.partitions.ChangeOutcomes;
 import org.raftactors.cluster.partitions.PartitionViews;
@@ -261,7 +262,7 @@ public final class RaftCluster {
    * @return within about six seconds, from the nodes that have answered by then
    */
   public CompletionStage<Explanation> explain() {
-    return reports.explain(Optional.empty());
+    return overview(Optional.empty()).thenApply(Overview::explanation);
   }
 
   /**
@@ -272,9 +273,25 @@ public final class RaftCluster {
    */
   public CompletionStage<Explanation> explain(PartitionId partition) {
     return state.map().partition(partition) == null
-        ? CompletableFuture.failedStage(
-            new IllegalArgumentException(PartitionViews.absence(state.map(), partition)))
-        : reports.explain(Optional.of(partition));
+        ? absent(partition)
+        : overview(Optional.of(partition)).thenApply(Overview::explanation);
+  }
+
+  private <T> CompletionStage<T> absent(PartitionId partition) {
+    return CompletableFuture.failedStage(
+        new IllegalArgumentException(PartitionViews.absence(state.map(), partition)));
+  }
+
+  /**
+   * {@return an explanation with the figures of the status page}
+   *
+   * @param only the partition to explain; empty for the cluster
+   */
+  @InternalApi
+  public CompletionStage<Overview> overview(Optional<PartitionId> only) {
+    return only.isPresent() && state.map().partition(only.get()) == null
+        ? absent(only.get())
+        : reports.explain(only);
   }
 
   /**

@@ -260,7 +260,7 @@ public final class RaftNode implements Extension {
    */
   public CompletionStage<Started> start(
       RaftApplication<?, ?, ?> application, List<? extends NamedApplication<?, ?, ?>> named) {
-    return lifecycle.start(new NodeApplications(application, named));
+    return lifecycle.start(new NodeApplications(application, named), local::health);
   }
 
   /**

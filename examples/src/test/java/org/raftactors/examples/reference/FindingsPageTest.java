@@ -41,9 +41,10 @@ class FindingsPageTest {
       |---|---|
       | `node`, `time`, `summary` | The node that asked the other nodes, the time on its clock, and the first line of the text answer. |
       | `cluster` | The id of that node's cluster. Nodes of release 0.2.0 leave it out. |
-      | `findings` | The findings, the most urgent first. Each has `code`, `severity`, `node`, `partitions`, `text`, `remedy` and `figures`. |
-      | `nodes` | The nodes. Each has `id`, `address`, `state`, `condition`, `drained`, `replicas`, `leaders`, `syncMicros` and `freeBytes`. |
-      | `partitions` | The partitions. Each has `id`, `leader`, `term`, `commitIndex`, `move` and `replicas`. A replica has `node`, `role` and its `lag` in entries. If you ask about one partition, its replicas also have their terms and indexes. |
+      | `findings` | The findings, the most urgent first. Each has `code`, `severity`, `node`, `partitions`, `text`, `remedy` and `figures`. Of equal findings of several replicas, the first lists the other nodes in `alsoOn`, and the others have `repeated`. |
+      | `nodes` | The nodes. Each has `id`, `address`, `state`, `condition`, `ready`, `appVersion`, `drained`, `replicas`, `leaders`, `syncMicros` and `freeBytes`. |
+      | `partitions` | The partitions. Each has `id`, `leader`, `term`, `commitIndex`, `bytes`, `move` and `replicas`. A replica has `node`, `role` and its `lag` in entries. If you ask about one partition, its replicas also have their terms and indexes. |
+      | `load` | Up to 30 periods of ten seconds, the newest first. Each has the `requestsPerSecond`, `failuresPerSecond` and `p99Micros` of the clients on the nodes that answered. |
       | `events` | The last 100 events. Each has `time`, `node`, `partition`, `kind` and `text`. |
       | `otherViews` | The `node`, `summary` and `findings` of each node that the first node does not reach. Only the command adds this field. |
       """;

@@ -98,6 +98,7 @@ class MetricsPageTest {
       replication_lag_entries Only the leader has this series. `follower` is the follower's node.
       follower_silence_seconds Only the leader has this series. `follower` is the follower's node.
       executor_rejections_total Clients retry most of these requests, so some `not_leader` is normal.
+      client_request_duration_seconds Requests that the client refuses at once are left out. Beyond 5,000 values a second, or for each scrape of a client without a replica, a series gets an even sample. So take rates from `raft_client_requests_total`.
       commit_latency_seconds Each batch counts once.
       lease_reads_total These reads need no round of heartbeats.
       replicas Replicas that have not been needed yet do not count.

@@ -1,9 +1,13 @@
 package org.raftactors.metrics;
 
+import java.util.List;
 import java.util.function.DoubleSupplier;
 import org.raftactors.RejectReason;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.client.ClientCounters;
+import org.raftactors.monitoring.Distribution;
+import org.raftactors.monitoring.Histogram;
+import org.raftactors.monitoring.Monitor;
 
 /** Meters of the outcomes that the node's clients give to the application. */
 final class ClientMeters {
@@ -26,6 +30,24 @@ final class ClientMeters {
       requests(
           meters, "write", "unknown", Meters.label(reason), () -> clients.unknownWrites(reason));
     }
+  }
+
+  /** Registers the histograms of durations, and returns the step that refreshes them. */
+  static Runnable durations(Meters meters, Monitor monitor) {
+    List<HistogramFeed> feeds =
+        List.of(
+            duration(meters, "write", "ok", monitor.histogram(Distribution.COMMITTED_WRITE)),
+            duration(meters, "write", "rejected", monitor.histogram(Distribution.REJECTED_WRITE)),
+            duration(meters, "write", "unknown", monitor.histogram(Distribution.UNKNOWN_WRITE)),
+            duration(meters, "read", "ok", monitor.histogram(Distribution.ANSWERED_READ)),
+            duration(meters, "read", "rejected", monitor.histogram(Distribution.REJECTED_READ)));
+    return () -> feeds.forEach(HistogramFeed::refreshBySample);
+  }
+
+  private static HistogramFeed duration(Meters meters, String kind, String outcome, Histogram of) {
+    String help = "Time from a request to its outcome, with all retries";
+    return meters.timer(
+        "raft.client.request.duration", help, of::buckets, "kind", kind, "outcome", outcome);
   }
 
   private static void requests(

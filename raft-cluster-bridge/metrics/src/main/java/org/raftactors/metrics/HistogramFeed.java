@@ -1,5 +1,6 @@
 package org.raftactors.metrics;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -14,6 +15,9 @@ final class HistogramFeed {
 
   /** Most values from before the binding that are carried over; a longer history is left out. */
   static final long MAX_HISTORY = 500_000;
+
+  /** The approximate number of values that {@link #refreshBySample} carries over at most. */
+  static final long SAMPLE = 5_000;
 
   private final Supplier<List<Histogram.Bucket>> source;
   private final LongConsumer meter;
@@ -30,7 +34,17 @@ final class HistogramFeed {
   }
 
   void refresh() {
+    carry(source.get(), 1);
+  }
+
+  /** Bounds the work by thinning all buckets alike. A bucket that has grown keeps a value. */
+  void refreshBySample() {
     List<Histogram.Bucket> buckets = source.get();
+    long all = buckets.stream().mapToLong(Histogram.Bucket::count).sum();
+    carry(buckets, 1 + (all - Arrays.stream(counts).sum() - 1) / SAMPLE);
+  }
+
+  private void carry(List<Histogram.Bucket> buckets, long stride) {
     for (int i = 0; i < buckets.size(); i++) {
       Histogram.Bucket bucket = buckets.get(i);
       long lowest = i == 0 ? 0 : buckets.get(i - 1).upperBound() + 1;
@@ -39,8 +53,9 @@ final class HistogramFeed {
         long mean = (bucket.sum() - sums[i]) / (bucket.count() - counts[i]);
         long value = Math.max(lowest, Math.min(bucket.upperBound(), mean));
         meter.accept(value);
-        counts[i]++;
-        sums[i] += value;
+        long covered = Math.min(stride, bucket.count() - counts[i]);
+        counts[i] += covered;
+        sums[i] += covered * value;
       }
     }
   }

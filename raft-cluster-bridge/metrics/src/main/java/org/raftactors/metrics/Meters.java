@@ -70,11 +70,12 @@ final class Meters {
             .register(registry));
   }
 
-  HistogramFeed timer(String name, String help, Supplier<List<Histogram.Bucket>> nanos) {
+  HistogramFeed timer(
+      String name, String help, Supplier<List<Histogram.Bucket>> nanos, String... tags) {
     Timer timer =
         Timer.builder(name)
             .description(help)
-            .tags(common)
+            .tags(common.and(tags))
             .serviceLevelObjectives(
                 bounds(nanos.get()).mapToObj(Duration::ofNanos).toArray(Duration[]::new))
             .register(registry);

@@ -23,6 +23,7 @@ final class NodeMeters {
   private final ActorSystem<?> system;
   private final RaftNode node;
   private final Meters meters;
+  private final Runnable durations;
   private final ProtocolMeters protocol;
   private final ReplicaMeters replicas;
   private final StateStoreMeters stateStore;
@@ -39,6 +40,7 @@ final class NodeMeters {
     this.replicas = new ReplicaMeters(meters, node::nodeOf);
     this.stateStore = new StateStoreMeters(meters, Monitor.get(system));
     this.peers = new MeterFamily<>(meters, NodeMeters::registerPeer);
+    this.durations = ClientMeters.durations(meters, Monitor.get(system));
     registerOfAnyProcess(meters, system);
     TableMeters.register(meters, system);
     MessageMeters.register(meters, system);
@@ -108,6 +110,7 @@ final class NodeMeters {
   }
 
   void refresh() {
+    durations.run();
     protocol.refresh();
     stateStore.refresh();
     replicas.update(Monitor.get(system), node.partitionIds().size());

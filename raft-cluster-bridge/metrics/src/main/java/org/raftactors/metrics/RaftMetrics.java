@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * ms, and the first binding and scrape take 0.7 s. The meters hold 12 MB of heap.
  *
  * <p>To reduce the cost, give your registry a {@code MeterFilter} that denies all meters with the
- * tag {@code partition}. About 200 series remain, but some of the supplied alerts and dashboard
+ * tag {@code partition}. About 350 series remain, but some of the supplied alerts and dashboard
  * panels then stop working.
  */
 public final class RaftMetrics implements MeterBinder, AutoCloseable {

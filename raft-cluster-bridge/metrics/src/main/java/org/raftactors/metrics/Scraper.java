@@ -10,6 +10,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.monitoring.Monitor;
 
 /**
  * Gives the meters of a process and of its JVM in the text format of Prometheus. Its registry is
@@ -22,7 +23,10 @@ final class Scraper implements Supplier<String> {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
   /** The binder of a node, or the meters of a client, which Micrometer holds only weakly. */
+  @SuppressWarnings({"UnusedVariable", "FieldCanBeLocal"})
   private final Object bound;
+
+  private final Runnable refresh;
 
   /** Binds the meters of a node, or of a client without a replica. */
   Scraper(ActorSystem<?> system) {
@@ -31,10 +35,12 @@ final class Scraper implements Supplier<String> {
       String name = self.getHost().orElse("") + ":" + self.getPort().orElse(0);
       Meters meters = new Meters(registry, Tags.of("node", name));
       NodeMeters.registerOfAnyProcess(meters, system);
+      refresh = ClientMeters.durations(meters, Monitor.get(system));
       bound = meters;
     } else {
       RaftMetrics metrics = RaftMetrics.of(system);
       metrics.bindTo(registry);
+      refresh = metrics::refresh;
       bound = metrics;
     }
     new JvmMemoryMetrics().bindTo(registry);
@@ -45,9 +51,7 @@ final class Scraper implements Supplier<String> {
 
   @Override
   public String get() {
-    if (bound instanceof RaftMetrics metrics) {
-      metrics.refresh();
-    }
+    refresh.run();
     return registry.scrape();
   }
 }

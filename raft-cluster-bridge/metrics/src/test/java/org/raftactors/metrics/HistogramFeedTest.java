@@ -44,4 +44,23 @@ class HistogramFeedTest {
     feed.refresh();
     assertThat(recorded).containsExactly(70L);
   }
+
+  @Test
+  void sample_isBoundedAndKeepsProportionsAndRareValues() {
+    between10And100(0, 0);
+    HistogramFeed feed = new HistogramFeed(() -> buckets, recorded::add);
+    buckets =
+        List.of(
+            new Histogram.Bucket(10, 180_000, 900_000), new Histogram.Bucket(100, 20_000, 400_000));
+    feed.refreshBySample();
+    assertThat(recorded).hasSize(5_000).filteredOn(value -> value == 20).hasSize(500);
+
+    buckets =
+        List.of(
+            new Histogram.Bucket(10, 360_000, 1_800_000),
+            new Histogram.Bucket(100, 20_001, 400_077));
+    feed.refreshBySample();
+    feed.refreshBySample();
+    assertThat(recorded).hasSizeLessThan(10_000).containsOnlyOnce(77L);
+  }
 }

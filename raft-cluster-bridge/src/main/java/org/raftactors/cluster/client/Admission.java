@@ -110,8 +110,8 @@ final class Admission {
     return Math.max(1, bound / RESERVE_DIVISOR);
   }
 
-  /** Notes that an admitted request has its outcome. */
-  synchronized void release(PartitionId partition, int size) {
+  /** Notes that an admitted request has its outcome. Returns the time, to save a reading. */
+  synchronized long release(PartitionId partition, int size) {
     Share share = Objects.requireNonNull(shares.get(partition));
     share.bytes -= charge(size);
     if (--share.requests == 0) {
@@ -119,7 +119,9 @@ final class Admission {
     }
     bytes -= charge(size);
     requests.decrementAndGet();
-    rate.drained(1, clock.getAsLong());
+    long now = clock.getAsLong();
+    rate.drained(1, now);
+    return now;
   }
 
   /** The rejection of a request that found no room, with the pause that it suggests. */

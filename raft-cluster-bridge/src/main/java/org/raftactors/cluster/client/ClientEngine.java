@@ -1,5 +1,7 @@
 package org.raftactors.cluster.client;
 
+import static org.raftactors.cluster.client.ClientCounters.AT_ONCE;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -149,13 +151,12 @@ public final class ClientEngine {
     long now = environment.now();
     Rejection refusal = admit(owner, command.length, RejectCause.COMMAND_TOO_LARGE);
     if (refusal != null) {
-      return CompletableFuture.completedFuture(counted(owner, refusal.asProposalResult()))
+      return CompletableFuture.completedFuture(counted(owner, refusal.asProposalResult(), AT_ONCE))
           .thenApply(decoder);
     }
     CompletableFuture<T> stage = new CompletableFuture<>();
     var proposal =
-        new Proposal<>(
-            keys, position, partition, payload, now + deadline.toNanos(), owner, decoder, stage);
+        new Proposal<>(keys, position, partition, payload, now, deadline, owner, decoder, stage);
     if (rounds == null) {
       routing.propose(proposal);
     } else {
@@ -168,6 +169,7 @@ public final class ClientEngine {
    * An admitted proposal. It completes its caller's stage itself, since each further stage costs.
    */
   private final class Proposal<T> extends PendingProposal {
+    private final long began;
     private final PartitionId owner;
     private final Function<ProposalResult<byte[]>, T> decoder;
 
@@ -179,11 +181,13 @@ public final class ClientEngine {
         long position,
         @Nullable PartitionId partition,
         Payload command,
-        long deadline,
+        long began,
+        Duration deadline,
         PartitionId owner,
         Function<ProposalResult<byte[]>, T> decoder,
         CompletableFuture<T> stage) {
-      super(keys, position, partition, command, deadline);
+      super(keys, position, partition, command, began + deadline.toNanos());
+      this.began = began;
       this.owner = owner;
       this.decoder = decoder;
       this.stage = stage;
@@ -197,8 +201,8 @@ public final class ClientEngine {
         if (rounds != null) {
           rounds.answered(this);
         }
-        release(owner, command.length(), result);
-        waiting.complete(decoder.apply(counted(owner, result)));
+        long nanos = release(owner, command.length(), result) - began;
+        waiting.complete(decoder.apply(counted(owner, result, nanos)));
       } catch (Throwable e) { // The stage fails as it would in thenApply.
         waiting.completeExceptionally(
             e instanceof CompletionException ? e : new CompletionException(e));
@@ -217,20 +221,21 @@ public final class ClientEngine {
       return Optional.empty();
     }
     ProposalResult<R> refusal = admission.refusal(partition).asProposalResult();
-    counters.count(refusal);
+    counters.count(refusal, AT_ONCE);
     return Optional.of(refusal);
   }
 
-  private ProposalResult<byte[]> counted(PartitionId partition, ProposalResult<byte[]> result) {
+  private ProposalResult<byte[]> counted(
+      PartitionId partition, ProposalResult<byte[]> result, long nanos) {
     if (!ClusterMap.SYSTEM.equals(partition)) {
-      counters.count(result);
+      counters.count(result, nanos);
     }
     return result;
   }
 
-  private ReadResult<byte[]> counted(PartitionId partition, ReadResult<byte[]> result) {
+  private ReadResult<byte[]> counted(PartitionId partition, ReadResult<byte[]> result, long nanos) {
     if (!ClusterMap.SYSTEM.equals(partition)) {
-      counters.count(result);
+      counters.count(result, nanos);
     }
     return result;
   }
@@ -276,17 +281,18 @@ public final class ClientEngine {
     Rejection refusal = admit(owner, bytes, RejectCause.COMMAND_TOO_LARGE);
     if (refusal != null) {
       return CompletableFuture.completedFuture(
-          new HostedEnd.Unanswered(counted(owner, refusal.asProposalResult())));
+          new HostedEnd.Unanswered(counted(owner, refusal.asProposalResult(), AT_ONCE)));
     }
+    long began = environment.now();
     CompletableFuture<HostedEnd> answer = new CompletableFuture<>();
     sender.submit(
         new HostedCall(
             scope,
             keys -> keys.equals(present) ? made : entry.apply(keys),
-            environment.now() + deadline.toNanos(),
+            began + deadline.toNanos(),
             end -> {
-              release(owner, bytes, end instanceof HostedEnd.Unanswered no ? no.result() : end);
-              counters.count(end);
+              Object outcome = end instanceof HostedEnd.Unanswered no ? no.result() : end;
+              counters.count(end, release(owner, bytes, outcome) - began);
               answer.complete(end);
             }));
     return answer;
@@ -312,16 +318,16 @@ public final class ClientEngine {
     int bytes = read.query.length();
     Rejection refusal = admit(owner, bytes, RejectCause.QUERY_TOO_LARGE);
     if (refusal != null) {
-      return CompletableFuture.completedFuture(counted(owner, refusal.asReadResult()));
+      return CompletableFuture.completedFuture(counted(owner, refusal.asReadResult(), AT_ONCE));
     }
+    long began = environment.now();
     reads.add(read);
     CompletionStage<ReadResult<byte[]>> answer =
         read.answer.thenApply(
             result -> {
               reads.remove(read);
               read.ended();
-              release(owner, bytes, result);
-              return counted(owner, result);
+              return counted(owner, result, release(owner, bytes, result) - began);
             });
     read.follow().run();
     if (closed) {
@@ -399,11 +405,13 @@ public final class ClientEngine {
     return admission.admit(owner, bytes) ? null : admission.refusal(owner);
   }
 
-  private void release(PartitionId owner, int bytes, Object outcome) {
-    admission.release(owner, bytes);
+  /** Returns the time of the release. */
+  private long release(PartitionId owner, int bytes, Object outcome) {
+    long now = admission.release(owner, bytes);
     if (outcome instanceof Rejection rejection) {
       log(owner, rejection);
     }
+    return now;
   }
 
   /** The node's own requests to the system partition are reported by those who make them. */

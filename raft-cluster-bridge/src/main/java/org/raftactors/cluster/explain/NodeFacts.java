@@ -29,6 +29,7 @@ import org.raftactors.post.Forwarding;
  * @param messages empty from releases before 0.4.0
  * @param archive empty if the node neither has a log archive nor hears of one
  * @param backupFailure empty unless its periodic backups keep failing; release 0.3.0 leaves it out
+ * @param service empty from releases before 0.5.0, and in a look at the system partition alone
  */
 public record NodeFacts(
     NodeId node,
@@ -47,7 +48,8 @@ public record NodeFacts(
     Optional<SettingFacts> settings,
     Optional<Messages> messages,
     Optional<Archive> archive,
-    Optional<String> backupFailure) {
+    Optional<String> backupFailure,
+    Optional<ServiceFacts> service) {
 
   /**
    * The log archive as the node sees it. Each text is the reason for an alarm, or is empty.
@@ -313,6 +315,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -331,6 +334,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         belonging,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

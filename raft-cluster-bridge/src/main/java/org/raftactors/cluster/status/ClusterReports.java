@@ -19,10 +19,9 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.ClusterReadiness;
-import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.DirectAsk;
-import org.raftactors.cluster.explain.Diagnosis;
+import org.raftactors.cluster.explain.Overview;
 import org.raftactors.cluster.explain.Survey;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.Addresses;
@@ -96,8 +95,8 @@ public final class ClusterReports {
   }
 
   /** Asks all nodes for their facts, about one partition or all, and explains them. */
-  public CompletionStage<Explanation> explain(Optional<PartitionId> only) {
-    return survey(only).thenApplyAsync(all -> Diagnosis.of(all, only), system.executionContext());
+  public CompletionStage<Overview> explain(Optional<PartitionId> only) {
+    return survey(only).thenApplyAsync(all -> Overview.of(all, only), system.executionContext());
   }
 
   /** Asks all nodes for their facts, about one partition or all. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -20,6 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.explain.FactsFormat;
 import org.raftactors.cluster.explain.NodeFacts;
 import org.raftactors.cluster.explain.PlacementFacts;
@@ -65,6 +67,7 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(FactsActor.class));
   private final OwnFacts own;
   private final OwnReports reports;
+  private final RecentRequests requests;
   private final List<Request> waiting = new ArrayList<>();
   private final NavigableMap<Long, List<byte[]>> kept = new TreeMap<>();
   private final Deque<Long> overloaded = new ArrayDeque<>();
@@ -74,6 +77,7 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
     super(context);
     this.own = own;
     this.reports = new OwnReports(own);
+    this.requests = new RecentRequests(own.requests());
     overloaded.add(own.overloaded());
   }
 
@@ -89,6 +93,7 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
       NodeState state,
       Supplier<@Nullable RocksDbStore> store,
       Supplier<PlacementFacts> placement,
+      Supplier<CompletionStage<NodeHealth>> health,
       Duration reportInterval) {
     Behavior<Command> behavior =
         Behaviors.setup(
@@ -97,7 +102,8 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
                     timers -> {
                       timers.startTimerWithFixedDelay(new Tick(), READ_EVERY);
                       timers.startTimerWithFixedDelay(new Measure(), reportInterval);
-                      return new FactsActor(context, new OwnFacts(system, state, store, placement));
+                      return new FactsActor(
+                          context, new OwnFacts(system, state, store, placement, health));
                     }));
     system.systemActorOf(
         Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()), NAME, Props.empty());
@@ -126,7 +132,8 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
       if (waiting.stream().noneMatch(other -> other.partition().equals(partition))) {
         getContext()
             .pipeToSelf(
-                own.look(partition, overloaded.getFirst()).thenApply(FactsFormat::write),
+                own.look(partition, overloaded.getFirst(), requests.newestFirst())
+                    .thenApply(FactsFormat::write),
                 (parts, failure) -> new Looked(partition, parts, failure));
       }
       waiting.add(request);
@@ -178,6 +185,7 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
   }
 
   private Behavior<Command> onTick() {
+    requests.add(own.requests());
     overloaded.addLast(own.overloaded());
     if (overloaded.size() > READINGS) {
       overloaded.removeFirst();

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -18,6 +19,7 @@ import org.raftactors.Alarms;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectReason;
+import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.archive.ArchiveWatch;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.disk.DiskVerdict;
@@ -26,6 +28,8 @@ import org.raftactors.cluster.explain.Diagnosis;
 import org.raftactors.cluster.explain.NodeFacts;
 import org.raftactors.cluster.explain.PlacementFacts;
 import org.raftactors.cluster.explain.ReplicaFacts;
+import org.raftactors.cluster.explain.ServiceFacts;
+import org.raftactors.cluster.explain.ServiceFacts.Period;
 import org.raftactors.cluster.explain.SettingFacts;
 import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.state.NodeState;
@@ -57,7 +61,10 @@ record OwnFacts(
     ActorSystem<?> system,
     NodeState state,
     Supplier<@Nullable RocksDbStore> store,
-    Supplier<PlacementFacts> placement) {
+    Supplier<PlacementFacts> placement,
+    Supplier<CompletionStage<NodeHealth>> health) {
+
+  private static final Duration HEALTH_PATIENCE = Duration.ofMillis(1_500);
 
   /** Age up to which a refused connection is told: nodes try again more often than this. */
   private static final Duration REFUSALS = Duration.ofMinutes(1);
@@ -81,10 +88,12 @@ record OwnFacts(
    * @param only the partition to look at, beside the system partition; empty for all
    * @param overloadedBefore an earlier reading of {@link #overloaded}
    */
-  CompletionStage<NodeFacts> look(Optional<PartitionId> only, long overloadedBefore) {
+  CompletionStage<NodeFacts> look(
+      Optional<PartitionId> only, long overloadedBefore, List<Period> periods) {
     return replicas(only)
-        .thenApply(
-            replicas ->
+        .thenCombine(
+            service(only, periods),
+            (replicas, service) ->
                 new NodeFacts(
                     state.presence().self(),
                     life(overloadedBefore),
@@ -114,7 +123,34 @@ record OwnFacts(
                         SettingFacts.of(system.settings().config(), state.doubtfulSettings())),
                     Optional.of(messages()),
                     ArchiveWatch.get(system).facts(),
-                    Monitor.get(system).backupFailure()));
+                    Monitor.get(system).backupFailure(),
+                    service));
+  }
+
+  /** A look at the system partition alone serves checks that need none of this. */
+  private CompletionStage<Optional<ServiceFacts>> service(
+      Optional<PartitionId> only, List<Period> periods) {
+    if (only.equals(Optional.of(ClusterMap.SYSTEM))) {
+      return CompletableFuture.completedStage(Optional.empty());
+    }
+    Monitor monitor = Monitor.get(system);
+    Map<Long, Long> sizes = new TreeMap<>();
+    state.actors().keySet().stream()
+        .filter(id -> only.orElse(id).equals(id) && monitor.leads(id))
+        .forEach(id -> monitor.size(id).ifPresent(it -> sizes.put(id.value(), it.totalBytes())));
+    return ProcessEnvironment.of(system)
+        .orTimeout(health.get().thenApply(NodeHealth::ready).toCompletableFuture(), HEALTH_PATIENCE)
+        .exceptionally(late -> false)
+        .thenApply(ready -> Optional.of(new ServiceFacts(ready, sizes, periods)));
+  }
+
+  /** Returns all requests so far, with the reading of the monotonic clock. */
+  Period requests() {
+    ClientCounters clients = ClientCounters.get(system);
+    long millis = ProcessEnvironment.of(system).nanoTime() / 1_000_000;
+    long failures = clients.failures();
+    long all = failures + clients.committedWrites() + clients.answeredReads();
+    return new Period(millis, all, failures, clients.durations());
   }
 
   private NodeFacts.Messages messages() {

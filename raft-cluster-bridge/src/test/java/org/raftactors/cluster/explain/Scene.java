@@ -142,6 +142,7 @@ final class Scene {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         node.clockAheadMillis);
   }

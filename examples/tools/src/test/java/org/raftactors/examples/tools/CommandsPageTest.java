@@ -132,8 +132,8 @@ class CommandsPageTest {
     String overview = printed(() -> KvHelp.admin(""));
     Map<String, String> commands = adminCommands("", overview);
     assertThat(overview).as("commands without a group").doesNotContain("of this program:");
-assertThat(list("Commands", overview)).doesNotHaveDuplicates();
-page.append(OPERATORS);
+    assertThat(list("Commands", overview)).doesNotHaveDuplicates();
+    page.append(OPERATORS);
     section("## raft-admin", overview);
     sharedOptions(commands.values());
     commands.forEach((command, help) -> section("### raft-admin " + command, help));
@@ -241,7 +241,10 @@ page.append(OPERATORS);
     return List.of(help.strip().split("\n\n+", -1));
   }
 
-  /** Returns the rows of the lists whose titles begin with a word, or no rows if the help has no such list. */
+  /**
+   * Returns the rows of the lists whose titles begin with a word, or no rows if the help has no
+   * such list.
+   */
   private static List<Row> list(String title, String help) {
     return blocks(help).stream()
         .filter(block -> block.matches(title + "[ a-z]*:\n(?s).*"))

@@ -48,12 +48,19 @@ final class ExplanationText {
   }
 
   private void finding(JsonNode finding) {
+    if (finding.has("repeated")) {
+      return;
+    }
     lines.add("");
     lines.add(
         finding.path("severity").asText().toUpperCase(Locale.ROOT)
             + " "
             + finding.path("code").asText());
     paragraph(finding.path("text").asText());
+    List<String> others = JsonArrays.stream(finding.path("alsoOn")).map(JsonNode::asText).toList();
+    if (!others.isEmpty()) {
+      paragraph("The same holds on " + String.join(", ", others) + ".");
+    }
     paragraph("To do: " + finding.path("remedy").asText());
   }
 

@@ -1,12 +1,12 @@
 package org.raftactors.admin.commandline;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.ListResourceBundle;
+import java.util.Map;
 import java.util.ResourceBundle;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -74,7 +74,9 @@ public final class CommandLines {
     ResourceBundle texts = spec.resourceBundle();
     if (spec.parent() == null && texts != null && texts.containsKey("groups")) {
       spec.usageMessage().commandListHeading("");
-      command.getHelpSectionMap().put("commandList", help -> grouped(help, texts.getString("groups")));
+      command
+          .getHelpSectionMap()
+          .put("commandList", help -> grouped(help, texts.getString("groups")));
     }
     return command.getUsageMessage(CommandLine.Help.Ansi.OFF);
   }

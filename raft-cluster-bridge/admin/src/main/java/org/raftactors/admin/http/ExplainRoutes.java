@@ -52,12 +52,10 @@ record ExplainRoutes(OperatedNode node) {
                     completeWithFuture(
                         node.explain(partition)
                             .thenApply(
-                                explanation ->
+                                overview ->
                                     AdminRoutes.json(
                                         StatusCodes.OK,
-                                        PartitionJson.complete(
-                                            ExplanationJson.of(explanation, partition.isPresent()),
-                                            node)))
+                                        OverviewJson.of(overview, partition.isPresent(), node)))
                             .exceptionally(ExplainRoutes::failed))));
   }
 

@@ -12,10 +12,10 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.ClusterPartition;
-import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.StorageStatus;
+import org.raftactors.cluster.explain.Overview;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 
@@ -65,7 +65,7 @@ interface OperatedNode {
    * @param status joining, up, leaving, ...
    * @param reachable true if this node believes that it can be reached
    */
-  record Member(String address, String status, boolean reachable) {}
+  record Member(String address, String status, boolean reachable, String appVersion) {}
 
   /** Status of the data on this node, empty before the node has begun to start. */
   Optional<StorageStatus> storage();
@@ -83,7 +83,7 @@ interface OperatedNode {
   CompletionStage<List<ClusterNode>> nodes();
 
   /** Explains one partition, or the cluster; fails for a partition that does not exist. */
-  CompletionStage<Explanation> explain(Optional<PartitionId> partition);
+  CompletionStage<Overview> explain(Optional<PartitionId> partition);
 
   /** Lets a node go, if need be with fewer replicas of each partition. */
   CompletionStage<ClusterChange> leave(NodeId node, boolean force);

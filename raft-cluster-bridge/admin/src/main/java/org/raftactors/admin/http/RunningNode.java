@@ -20,12 +20,12 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.ClusterPartition;
-import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.StorageStatus;
 import org.raftactors.cluster.archive.ArchiveWatch;
+import org.raftactors.cluster.explain.Overview;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 
@@ -97,8 +97,8 @@ final class RunningNode implements OperatedNode {
   }
 
   @Override
-  public CompletionStage<Explanation> explain(Optional<PartitionId> partition) {
-    return partition.map(node.cluster()::explain).orElseGet(node.cluster()::explain);
+  public CompletionStage<Overview> explain(Optional<PartitionId> partition) {
+    return node.cluster().overview(partition);
   }
 
   @Override
@@ -116,7 +116,8 @@ final class RunningNode implements OperatedNode {
                 new Member(
                     member.address().toString(),
                     member.status().toString().toLowerCase(Locale.ROOT),
-                    !unreachable.contains(member)))
+                    !unreachable.contains(member),
+                    member.appVersion().version()))
         .toList();
   }
 

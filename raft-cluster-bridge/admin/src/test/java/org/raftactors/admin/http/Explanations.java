@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
@@ -65,6 +66,32 @@ public final class Explanations {
                     List.of(
                         new Explanation.Event(
                             Instant.EPOCH, N2, Optional.of(last), "failure", message))));
+  }
+
+  /** Three nodes that run, on each of which p1 has failed at the given entry. */
+  public static Explanation failedAt(int... entries) {
+    List<NodeId> ids = List.of(N1, N2, N3);
+    PartitionId p1 = new PartitionId(1);
+    String text = "The replica of p1 on %s has stopped: p1/r%d cannot apply entry %d/2.";
+    return new Explanation(
+        N1,
+        Instant.EPOCH,
+        "n1 reaches 3 of 3 nodes.",
+        IntStream.range(0, entries.length)
+            .mapToObj(
+                i ->
+                    new Finding(
+                        "replica-failed",
+                        Severity.CRITICAL,
+                        Optional.of(ids.get(i)),
+                        List.of(p1),
+                        text.formatted(ids.get(i), i + 1, entries[i]),
+                        "Deploy a fix.",
+                        Map.of()))
+            .toList(),
+        ids.stream().map(id -> node(id, "running")).toList(),
+        List.of(partition(p1, false)),
+        List.of());
   }
 
   /** Four ranges, of which two merge, and a partition with a name. */

@@ -28,6 +28,8 @@ import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.StorageStatus;
+import org.raftactors.cluster.explain.Overview;
+import org.raftactors.cluster.explain.ServiceFacts;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.persistence.rocksdb.JournalDamage;
@@ -37,6 +39,10 @@ import org.raftactors.persistence.rocksdb.StoreVerdict;
 
 /** A node with a replica of one partition that is as a test wants it. */
 public final class FakeNode implements OperatedNode {
+
+  volatile Map<NodeId, ServiceFacts> services = Map.of();
+  volatile List<Member> members =
+      List.of(new Member("pekko://kv@127.0.0.1:2551", "up", true, "0.0.0"));
 
   /** The cluster that it belongs to. */
   public volatile String clusterId = "c";
@@ -160,8 +166,8 @@ public final class FakeNode implements OperatedNode {
   }
 
   @Override
-  public CompletionStage<Explanation> explain(Optional<PartitionId> partition) {
-    return explanations.apply(partition);
+  public CompletionStage<Overview> explain(Optional<PartitionId> partition) {
+    return explanations.apply(partition).thenApply(each -> new Overview(each, services));
   }
 
   @Override
@@ -231,7 +237,7 @@ public final class FakeNode implements OperatedNode {
 
   @Override
   public List<Member> members() {
-    return List.of(new Member("pekko://kv@127.0.0.1:2551", "up", true));
+    return members;
   }
 
   @Override

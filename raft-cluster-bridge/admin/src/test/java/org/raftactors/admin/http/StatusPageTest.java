@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.Http;
@@ -39,6 +40,9 @@ import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.explain.ServiceFacts;
+import org.raftactors.cluster.explain.ServiceFacts.Period;
+import org.raftactors.monitoring.Histogram.Bucket;
 
 /** The status page in a real browser. Pictures of it are left in {@code target/screenshots}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -89,6 +93,38 @@ class StatusPageTest {
     node.explanations = Explanations.troubled(1_000, MARKUP);
     node.layout = Explanations.layout(MARKUP);
     node.zones = Map.of(new NodeId("n1"), "eu-1a", new NodeId("n2"), "eu-1b");
+    node.members =
+        List.of(new OperatedNode.Member("pekko://kv@n2.example:2551", "up", true, "1.4.2"));
+    List<Period> periods =
+        IntStream.range(0, 26)
+            .mapToObj(
+                age ->
+                    new Period(
+                        10_000,
+                        9_000 - 100L * age,
+                        age == 3 ? 70 : 0,
+                        List.of(
+                            new Bucket(1_000_000, 99, 0), new Bucket(2_500_000, 1 + age % 5, 0))))
+            .toList();
+    node.services =
+        Map.of(
+            new NodeId("n1"), new ServiceFacts(true, Map.of(1L, 37L << 20, 2L, 4_000L), periods),
+            new NodeId("n2"), new ServiceFacts(false, Map.of(), periods));
+  }
+
+  @Test
+  void page_showsLoadSizesVersionsAndOnlyReadyNodesAsGreen() {
+    node.explanations = only -> CompletableFuture.completedStage(Explanations.failedAt(7, 7, 8));
+    browser.get(address);
+    shows("#load", "Requests a second\n1,800");
+    shows("#load .critical", "peak 14");
+    shows("#load", "1.0 ms");
+    shows("#nodes tbody tr:nth-child(2)", "not ready");
+    shows("#nodes tbody tr:nth-child(2)", "1.4.2");
+    shows("#findings", "The same holds on n2.");
+    assertThat(browser.findElements(By.cssSelector("#findings article"))).hasSize(2);
+    assertThat(browser.findElements(By.cssSelector("#nodes .ok"))).hasSize(1);
+    assertThat(find("#partitions").getDomProperty("textContent")).contains("37 MiB");
   }
 
   @AfterAll

@@ -4,7 +4,7 @@ import {element, table} from './dom.js';
 
 const SEVERITIES = ['critical', 'warning', 'info', 'ok'];
 const VERDICTS = {critical: 'Needs action now', warning: 'Needs attention', ok: 'Healthy'};
-const CONDITIONS = {running: 'ok', 'older-release': 'info', unreachable: 'critical', stopped: 'critical'};
+const CONDITIONS = {ready: 'ok', running: '', 'older-release': 'info', unreachable: 'critical', stopped: 'critical'};
 const ROLES = {leader: 'leader', follower: '', deferred: '', learner: 'info', failed: 'critical', unknown: 'critical'};
 const MOST_LINKS = 4;
 const MOST_SEGMENTS = 100;
@@ -20,11 +20,16 @@ const millis = micros => micros === undefined ? UNKNOWN : `${(micros / 1000).toF
 function size(bytes) {
   if (bytes === undefined) {
     return UNKNOWN;
+  } else if (bytes < 2 ** 20) {
+    return `${Math.ceil(bytes / 2 ** 10)} KiB`;
   }
   return bytes < 2 ** 30 ? `${Math.round(bytes / 2 ** 20)} MiB` : `${(bytes / 2 ** 30).toFixed(1)} GiB`;
 }
 
-const worst = data => data.findings.find(finding => finding.severity !== 'info')?.severity ?? 'ok';
+// A node of an earlier release does not say whether it is ready.
+const condition = node => node.condition !== 'running' || node.ready === undefined ? node.condition : node.ready ? 'ready' : 'not ready';
+const worst = data => data.findings.find(finding => finding.severity !== 'info')?.severity
+  ?? (data.nodes.some(node => node.ready === false) ? 'warning' : 'ok');
 
 export const verdictWords = data => VERDICTS[worst(data)];
 
@@ -46,23 +51,41 @@ function shape(partition) {
   const {first, name, generation, replicationFactor} = partition;
   return generation && element('p', {class: 'muted'},
     first ? `Holds ${bounds(partition)}, ${percent(partition)} of all keys.` : `Has the name ${name}.`,
-    ` Generation ${generation}, replication factor ${replicationFactor}.`);
+    ` Generation ${generation}, replication factor ${replicationFactor}, size ${size(partition.bytes)}.`);
 }
 
 export function findings(data) {
-  return data.findings.map(finding => element('article', {class: `card finding ${finding.severity}`},
+  return data.findings.filter(finding => !finding.repeated).map(finding => element('article', {class: `card finding ${finding.severity}`},
     element('div', {class: 'bar'},
       tag(finding.severity, finding.severity),
       element('code', {}, finding.code),
       finding.partitions.slice(0, MOST_LINKS).map(link),
       finding.partitions.length > MOST_LINKS && `+${number(finding.partitions.length - MOST_LINKS)}`),
-    element('p', {}, finding.text),
+    element('p', {}, finding.text, finding.alsoOn && ` The same holds on ${finding.alsoOn.join(', ')}.`),
     element('p', {class: 'muted'}, element('strong', {}, 'To do: '), withCommands(finding.remedy))));
+}
+
+// One bar for each period of ten seconds, the newest at the right.
+function chart(title, tone, values, words) {
+  const most = Math.max(...values.map(value => value ?? 0));
+  const bar = value => element('span', {title: words(value), style: {height: value ? `max(1px, ${100 * value / most}%)` : 0}});
+  return element('div', {class: `card ${tone}`},
+    element('div', {class: 'bar'}, title, element('strong', {}, words(values[0]))),
+    element('div', {class: 'chart'}, values.map(bar)),
+    element('small', {class: 'bar muted'}, 'Whole cluster, 5 minutes', element('span', {}, `peak ${words(most)}`)));
+}
+
+export function load({load = []}) {
+  const rate = value => number(Number(value.toFixed(value < 10 ? 1 : 0)));
+  return load.length === 0 ? [] : [
+    chart('Requests a second', 'info', load.map(each => each.requestsPerSecond), rate),
+    chart('Failures a second', 'critical', load.map(each => each.failuresPerSecond), rate),
+    chart('Duration, p99', 'info', load.map(each => each.p99Micros), millis)];
 }
 
 export function nodes(data) {
   const state = node => [
-    tag(CONDITIONS[node.condition] ?? 'warning', node.condition),
+    tag(CONDITIONS[condition(node)] ?? 'warning', condition(node)),
     node.state !== 'up' && tag('info', node.state),
     node.drained && tag('info', 'drained'),
     node.zone && element('div', {class: 'narrow muted wraps'}, node.zone),
@@ -71,10 +94,11 @@ export function nodes(data) {
     ['Node', node => element('strong', {}, node.id)],
     ['State', state],
     ...data.nodes.some(node => node.zone) ? [['Zone', node => node.zone ?? UNKNOWN, 'wraps wide']] : [],
+    ['Version', node => node.appVersion ?? UNKNOWN, 'wraps'],
     ['Address', node => node.address, 'wide'],
     ['Replicas', node => number(node.replicas), 'number wide'],
     ['Leads', node => number(node.leaders), 'number'],
-    ['Sync', node => millis(node.syncMicros), 'number'],
+    ['Sync', node => millis(node.syncMicros), 'number wide'],
     ['Free disk', node => size(node.freeBytes), 'number'],
   ], data.nodes)];
 }
@@ -146,6 +170,7 @@ export function partitions(rows) {
     ['State', row => tag(row.finding?.severity ?? 'ok', row.finding?.code ?? 'ok')],
     ['Leader', row => row.leader ?? 'none'],
     ['Replicas', row => row.replicas.map(replicaTag), 'wide'],
+    ['Size', row => size(row.bytes), 'number wide'],
     ['Term', row => number(row.term), 'number wide'],
     ['Commit', row => number(row.commitIndex), 'number wide'],
     ['Lag', row => number(row.lag), 'number'],
