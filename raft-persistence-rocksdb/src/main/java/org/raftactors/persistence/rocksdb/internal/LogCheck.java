@@ -63,7 +63,9 @@ final class LogCheck {
     }
     for (Path log : logs(settings.directory())) {
       if (followsFailedWrite(log)) {
-        try (FileChannel channel = FileChannel.open(log, StandardOpenOption.WRITE)) {
+        try (FileChannel channel =
+            FileChannel.open(log, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+          TornEnds.keep(log, channel, 0, false);
           channel.truncate(0).force(true);
         }
       }
@@ -72,8 +74,8 @@ final class LogCheck {
 
   /**
    * Tells whether a log has no batch and overstates the size of its predecessor, which RocksDB
-   * takes for damage. A flush that has waited behind a failing write begins such a log. The
-   * predecessor is then really the last log, so the high-water mark decides about its end.
+   * takes for damage. A flush that has waited behind a failing write begins such a log. But the
+   * predecessor may also have lost acknowledged writes, so its end counts as unreadable.
    */
   static boolean followsFailedWrite(Path log) throws IOException {
     if (Files.size(log) != UNUSED_SIZE || LogScan.of(log).hasBatches()) {

@@ -48,7 +48,11 @@ final class ReadOnlyChecks {
     LogScan lastScan = null;
     for (Path log : LogCheck.logs(directory)) {
       LogScan scan = LogScan.of(log);
-      unreadableLog |= LogCheck.followsFailedWrite(log);
+      if (LogCheck.followsFailedWrite(log)) {
+        unreadableLog = true;
+        mayLackItsEnd = true;
+        problems.add(tornEnd(log, 0, false));
+      }
       if (scan.isDamaged()) {
         unreadableLog = true;
         problems.add(new Problem(log, true, LogCheck.gap(log, scan)));
@@ -75,7 +79,7 @@ final class ReadOnlyChecks {
     unreadableLog = true;
     tornLog = log;
     tornAt = scan.unreadableFrom();
-    mayLackItsEnd = !scan.isShort();
+    mayLackItsEnd |= !scan.isShort();
     problems.add(tornEnd(log, tornAt, scan.isShort()));
   }
 

@@ -117,7 +117,7 @@ class SeveralLogsTest {
     }
   }
 
-  /** A flush that has waited behind a failing write leaves these files. */
+  /** A flush that has waited behind a failing write leaves these files, and so does a real loss. */
   @ParameterizedTest
   @ValueSource(ints = {0, 20})
   void failedWriteBeforeAnUnusedLog_isAccepted_unlessTheMarkCoversIt(int bytesWritten)
@@ -149,9 +149,11 @@ class SeveralLogsTest {
 
     try (ReadOnlyStore files = ReadOnlyStore.open(unmarked, unmarked)) {
       assertThat(files.problems()).noneMatch(ReadOnlyStore.Problem::damage);
+      assertThat(files.mayLackItsEnd()).isTrue();
     }
     try (TestStore store = new TestStore(unmarked)) {
       assertThat(store.replay("p")).containsExactly("acknowledged");
+      assertThat(store.engine.mayLackItsEnd()).isTrue();
     }
   }
 
