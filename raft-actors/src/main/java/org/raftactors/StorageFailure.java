@@ -43,7 +43,7 @@ public final class StorageFailure extends RuntimeException {
    * Makes a failure with a cause.
    *
    * @param message names the storage and what is wrong with it
-   * @param cause the exception of the storage
+   * @param cause the exception of the storage, which is logged without its message
    */
   public StorageFailure(String message, @Nullable Throwable cause) {
     super(message, cause);

@@ -34,7 +34,7 @@ public final class ApplicationFailures {
   }
 
   /**
-   * Finds the failure of local storage that has caused an exception.
+   * Finds the failure of local storage that has caused an exception, and makes it fit for the log.
    *
    * @param thrown the failure of a call into the application
    * @return null if neither that exception nor one of its causes is a {@link StorageFailure}
@@ -43,7 +43,7 @@ public final class ApplicationFailures {
     Throwable cause = thrown;
     for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
       if (cause instanceof StorageFailure failure) {
-        return failure;
+        return LogText.redactCause(failure);
       }
       cause = cause.getCause();
     }

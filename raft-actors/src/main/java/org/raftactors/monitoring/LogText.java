@@ -3,6 +3,7 @@ package org.raftactors.monitoring;
 import java.util.Objects;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.StorageFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,6 +92,17 @@ public final class LogText {
    */
   public static Throwable redact(Throwable failure) {
     return payloads.isTraceEnabled() ? failure : redact(failure, MAX_DEPTH);
+  }
+
+  /** The exceptions of an application's database may quote rows. Those of the state store don't. */
+  static StorageFailure redactCause(StorageFailure failure) {
+    Throwable cause = failure.getCause();
+    if (cause == null || OwnMessages.author(failure).startsWith("state.")) {
+      return failure;
+    }
+    var shown = new StorageFailure(String.valueOf(failure.getMessage()), redact(cause));
+    shown.setStackTrace(failure.getStackTrace());
+    return shown;
   }
 
   private static Throwable redact(Throwable failure, int depth) {

@@ -64,8 +64,13 @@ final class OwnMessages {
         || (failure.getClass() == EOFException.class && failure.getMessage() == null)) {
       return true;
     }
+    return AUTHORS.contains(author(failure));
+  }
+
+  /** Names the class of the library that has made an exception, or returns an empty text. */
+  static String author(Throwable failure) {
     StackTraceElement[] trace = failure.getStackTrace();
     String author = trace.length == 0 ? "" : trace[0].getClassName().split("\\$", 2)[0];
-    return author.startsWith(ROOT) && AUTHORS.contains(author.substring(ROOT.length()));
+    return author.startsWith(ROOT) ? author.substring(ROOT.length()) : "";
   }
 }

@@ -7,6 +7,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.raftactors.CborCodec;
 import org.raftactors.PlainCodecs;
+import org.raftactors.StorageFailure;
 
 /** What the log shows of an exception of the application. */
 class LogTextTest {
@@ -49,5 +50,16 @@ class LogTextTest {
 
     assertThat(own).hasMessageContaining("secret");
     assertThat(LogText.redact(own)).hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void storageFailure_hidesOnlyTheMessageOfItsDatabase() {
+    var thrown = new StorageFailure("cannot commit", new IllegalStateException("row secret"));
+
+    assertThat(ApplicationFailures.storageFailureIn(thrown))
+        .hasMessage("cannot commit")
+        .cause()
+        .hasMessageStartingWith("java.lang.IllegalStateException")
+        .hasMessageNotContaining("secret");
   }
 }
