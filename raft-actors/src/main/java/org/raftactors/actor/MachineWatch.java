@@ -12,6 +12,8 @@ import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.actor.machine.UnansweredRequests;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
+import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.monitoring.SnapshotEffort;
 import org.raftactors.monitoring.StuckReplicas;
 import org.raftactors.monitoring.ThrottledLog;
 
@@ -22,15 +24,19 @@ import org.raftactors.monitoring.ThrottledLog;
 final class MachineWatch {
 
   private final ThrottledLog log;
+  private final SnapshotEffort effort;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final UnansweredRequests unanswered;
   private ShellMessage.@Nullable MachineBlocked blocked;
   private ShellMessage.@Nullable SourceMissing missing;
   private Optional<Boolean> divisible = Optional.empty();
+  private long restoredParts = -1;
+  private long progressAt;
 
   MachineWatch(
-      ReplicaBlueprint<?, ?, ?> blueprint, UnansweredRequests unanswered, ThrottledLog log) {
-    this.log = log;
+      ReplicaBlueprint<?, ?, ?> blueprint, UnansweredRequests unanswered, ReplicaMonitor monitor) {
+    this.log = monitor.failures();
+    this.effort = monitor.snapshotEffort();
     this.blueprint = blueprint;
     this.unanswered = unanswered;
   }
@@ -99,7 +105,7 @@ final class MachineWatch {
     MachineCondition condition = core.machineCondition(now);
     return switch (condition) {
       case SERVING -> "";
-      case STARTING -> stepOfStart.get();
+      case STARTING -> unlessHanging(stepOfStart.get(), now);
       case MISSING ->
           missing == null
               ? "its state is lost, and it asks the leader for a snapshot"
@@ -111,6 +117,18 @@ final class MachineWatch {
               + " ms or more (raft-actors.partition.apply-stall-timeout)";
       case BLOCKED -> blocked == null ? StuckReplicas.BLOCKED : words(blocked, blocked.why());
     };
+  }
+
+  /** A start may take any time while it reads its snapshot, so only a long standstill counts. */
+  private String unlessHanging(String step, long now) {
+    long parts = step.startsWith("restoring") ? effort.sample().parts() : -1;
+    progressAt = parts < 0 || parts != restoredParts ? now : progressAt;
+    restoredParts = parts;
+    long seconds =
+        Math.max(60, blueprint.settings().core().applyStallTimeout() / 1_000_000_000 * 6);
+    return (now - progressAt) / 1_000_000_000 < seconds
+        ? step
+        : StuckReplicas.HANGS + seconds + " s or more, or its start is very slow";
   }
 
   private static String words(ShellMessage.MachineBlocked message, String why) {

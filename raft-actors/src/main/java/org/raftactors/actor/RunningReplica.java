@@ -137,7 +137,7 @@ final class RunningReplica<C, Q, R> {
             blueprint,
             new ReplicaLog(context, incarnation, core, this::durable, hosted::progress),
             unanswered.progress());
-    this.machineWatch = new MachineWatch(blueprint, unanswered, monitor.failures());
+    this.machineWatch = new MachineWatch(blueprint, unanswered, monitor);
     this.digests =
         new Digests(blueprint, peers, AlarmCounters.get(context.getSystem()), monitor.failures());
     this.writeChecks = new WriteChecks(context, incarnation, core, peers, recovered.durable());

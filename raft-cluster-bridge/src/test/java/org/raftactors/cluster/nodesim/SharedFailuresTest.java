@@ -89,6 +89,24 @@ class SharedFailuresTest {
   }
 
   @Test
+  @Tag("long")
+  void fix_isDeployed_whenAllStateMachinesHangAtTheirStart() {
+    start(3);
+    for (Machine each : cluster.site.machines()) {
+      each.kill();
+      each.application().spoil(new Defect(Symptom.HANGS, "create"::equals, false));
+    }
+    cluster.start();
+    cluster.pass(20);
+    assertThat(cluster.site.machines()).noneMatch(this::isReady);
+
+    cluster.pass(60);
+
+    assertAllAreReady();
+    deployTheFix();
+  }
+
+  @Test
   void badDeployment_ends_atItsFirstNode() {
     start(3);
     spoil(List.of(cluster.node(1)), Symptom.THROWS, "apply");
