@@ -10,12 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import org.raftactors.util.PosixFiles;
 
@@ -51,13 +51,13 @@ record DirectoryStore(Path directory) implements BackupStore, SizedListing {
   }
 
   @Override
-  public void forEachSize(String prefix, String after, ObjLongConsumer<String> action)
-      throws IOException {
+  public void forEachSize(String prefix, String after, Visitor action) throws IOException {
     forEachName(
         name -> {
           try {
             if (name.startsWith(prefix) && name.compareTo(after) > 0) {
-              action.accept(name, Files.size(directory.resolve(name)));
+              var file = Files.readAttributes(directory.resolve(name), BasicFileAttributes.class);
+              action.accept(name, file.size(), file.lastModifiedTime().toMillis());
             }
           } catch (NoSuchFileException e) {
             // It was deleted during the listing.

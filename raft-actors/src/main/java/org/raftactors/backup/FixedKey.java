@@ -39,13 +39,17 @@ public record FixedKey(BackupStore store, String name) {
     } catch (NoSuchFileException | FileNotFoundException e) {
       return Optional.empty();
     } catch (IOException | RuntimeException e) {
-      // The store of an application may report a missing object by any exception.
-      AtomicBoolean isListed = new AtomicBoolean();
-      store.forEachName(each -> isListed.compareAndSet(false, each.equals(name)));
-      if (isListed.get()) {
+      if (isListed(store, name)) {
         throw e;
       }
       return Optional.empty();
     }
+  }
+
+  /** The store of an application may report a missing object by any exception. */
+  public static boolean isListed(BackupStore store, String name) throws IOException {
+    AtomicBoolean isListed = new AtomicBoolean();
+    store.forEachName(each -> isListed.compareAndSet(false, each.equals(name)));
+    return isListed.get();
   }
 }

@@ -33,7 +33,7 @@ import org.raftactors.backup.BackupName;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.cluster.archive.NewestPoint;
+import org.raftactors.cluster.archive.Pointer;
 import org.raftactors.examples.embedding.Counters;
 import org.raftactors.examples.process.FreePorts;
 import org.raftactors.journal.RaftPersistence;
@@ -111,7 +111,7 @@ class OperatedJournalTest {
     Instant before = Instant.now();
     assertThat(add(node, "apple")).isEqualTo("apple");
     join(CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.unknownReason()));
-    assertThat(NewestPoint.of(BackupStore.inDirectory(archive), cluster).orElseThrow())
+    assertThat(Pointer.newestPoint(BackupStore.inDirectory(archive), cluster).orElseThrow())
         .isAfter(before);
   }
 

@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.SizedListing;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
@@ -64,7 +63,7 @@ final class S3Store implements BackupStore, SizedListing {
 
   @Override
   public void forEachName(Consumer<String> action) throws IOException {
-    forEachSize("", "", (name, size) -> action.accept(name));
+    forEachSize("", "", (name, size, millis) -> action.accept(name));
   }
 
   /**
@@ -72,8 +71,7 @@ final class S3Store implements BackupStore, SizedListing {
    * calls a page with delete markers the last one, so the listing asks again after the highest key.
    */
   @Override
-  public void forEachSize(String beginning, String before, ObjLongConsumer<String> action)
-      throws IOException {
+  public void forEachSize(String beginning, String before, Visitor action) throws IOException {
     String prefix = location.prefix();
     ListObjectsV2Request.Builder next =
         ListObjectsV2Request.builder().bucket(location.bucket()).prefix(prefix).delimiter("/");
@@ -98,7 +96,8 @@ final class S3Store implements BackupStore, SizedListing {
         if (object.key().compareTo(after) > 0
             && name.compareTo(before) > 0
             && name.startsWith(beginning)) {
-          action.accept(name, Objects.requireNonNullElse(object.size(), Long.MAX_VALUE));
+          long millis = object.lastModified() == null ? 0 : object.lastModified().toEpochMilli();
+          action.accept(name, Objects.requireNonNullElse(object.size(), Long.MAX_VALUE), millis);
         }
       }
       if (Boolean.FALSE.equals(page.isTruncated())) {

@@ -125,11 +125,12 @@ class SeaweedStoreTest {
     assertThat(store.list()).containsExactlyInAnyOrderElementsOf(names);
     assertThat(inner.list()).containsExactly("a");
     Map<String, Long> sizes = new TreeMap<>();
-    ((SizedListing) store).forEachSize("n", "n0", sizes::put);
+    ((SizedListing) store).forEachSize("n", "n0", (name, size, millis) -> sizes.put(name, size));
     assertThat(sizes).containsOnlyKeys(names.subList(1, names.size()));
     sizes.clear();
-    ((SizedListing) store).forEachSize("n10", "n108.", sizes::put);
-    ((SizedListing) inner).forEachSize("a", "", sizes::put);
+    ((SizedListing) store)
+        .forEachSize("n10", "n108.", (name, size, millis) -> sizes.put(name, size));
+    ((SizedListing) inner).forEachSize("a", "", (name, size, millis) -> sizes.put(name, size));
     assertThat(sizes).isEqualTo(Map.of("n109", 0L, "a", 1L));
     assertThat(BackupStore.at("s3://" + BUCKET).list()).containsExactly("ready");
   }

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.backup.SizedListing;
 import org.raftactors.cluster.settings.ArchiveSettings;
@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether the store still has what the newest table needs. An audit lists these objects,
- * which shows all that are lost or empty. It also reads some of them, in turn, which shows other
- * damage. One audit runs at a time, and nothing is durable.
+ * which shows all that are lost, empty or rewritten. It reads the rewritten objects, and some
+ * others in turn. One audit runs at a time, and nothing is durable.
  */
 final class Auditor {
 
@@ -59,8 +59,7 @@ final class Auditor {
     /** Goes by the names alone, and shows each needed segment to a visitor, the newest first. */
     static Audit of(Inventory inventory, Table stored, Consumer<SegmentName> needed)
         throws IOException {
-      Set<BaseName> lost = new HashSet<>();
-      bases(stored).forEach(start -> lost.add(start.base()));
+      Set<BaseName> lost = stored.bases().keySet();
       inventory.forEach(lost::remove);
       // An upload that seemed to fail may be whole. Until the next segment names its predecessor,
       // the chain may end with that copy, which has the same stamp and the same content.
@@ -93,11 +92,16 @@ final class Auditor {
   private final Archive archive;
   private final Tenure tenure;
   private final List<SegmentName> toRead = new ArrayList<>();
+  private final Set<String> changed = new HashSet<>();
+  private final Set<SegmentName> rewritten = new LinkedHashSet<>();
+  private @Nullable Table audited;
+  private long auditedMillis = Long.MAX_VALUE;
+  private long listedMillis;
   private BackOff pause;
   private String listAfter = "";
   private long readBelow = Long.MAX_VALUE;
   private long newestFull;
-  private int nextBase;
+  private int turnOfBases;
   private long names;
   private long bytesLeft;
   private int attempts;
@@ -152,13 +156,15 @@ final class Auditor {
       Audit listed = list(stored, listAfter);
       // A loss costs new bases, so a listing of all segments must confirm it.
       listed = listed.showsLoss(stored) ? list(stored, "") : listed;
-      if (listed.unbrokenFrom() > stored.name().number() && isWhole(stored.name())) {
-        throw new IOException("the listing does not lead to " + stored.name() + ", which exists");
+      if (listed.unbrokenFrom() > stored.name().number()) {
+        var unused = new Pointer(stored.name(), 0).loss(archive); // Throws if the listing is wrong.
       }
       Audit audit = read(listed, stored);
       // A store that keeps losing objects must not get all bases again every few minutes.
       pause = audit.showsLoss(stored) ? pause.doubled() : pause.reset();
       problem = "";
+      audited = stored;
+      auditedMillis = listedMillis;
       result = audit;
     } catch (IOException | RuntimeException e) {
       problem = Problems.describe(e);
@@ -169,31 +175,19 @@ final class Auditor {
     dueAt = process.nanoTime() + Math.max(pause.duration().toNanos(), names * NANOS_PER_NAME);
   }
 
-  private boolean isWhole(SegmentName name) {
-    try {
-      var unused = archive.segment(name);
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
-  private static List<Start> bases(Table table) {
-    return table.lines().values().stream()
-        .map(Line::start)
-        .filter(it -> it.base() != null)
-        .toList();
-  }
-
   private Audit list(Table stored, String after) throws IOException {
     String prefix = archive.cluster() + ".";
     Map<String, Long> sizes = new HashMap<>();
-    bases(stored).forEach(start -> sizes.put(prefix + start.base(), start.bytes()));
+    stored.bases().forEach((base, size) -> sizes.put(prefix + base, size));
     Inventory.Source source =
         action -> {
-          ObjLongConsumer<String> unlessShort =
-              (name, size) -> {
+          SizedListing.Visitor unlessShort =
+              (name, size, millis) -> {
                 names++;
+                listedMillis = Math.max(listedMillis, millis);
+                if (millis > auditedMillis && changed.size() < READS * READS) {
+                  changed.add(name);
+                }
                 if (size >= sizes.getOrDefault(name, 1L)) {
                   action.accept(name);
                 }
@@ -202,11 +196,14 @@ final class Auditor {
             store.forEachSize(prefix + "base.", "", unlessShort);
             store.forEachSize(prefix + "segment.", after, unlessShort);
           } else {
-            archive.store().forEachName(name -> unlessShort.accept(name, Long.MAX_VALUE));
+            archive.store().forEachName(name -> unlessShort.accept(name, Long.MAX_VALUE, 0));
           }
         };
     names = 0;
+    listedMillis = 0;
     toRead.clear();
+    changed.clear();
+    rewritten.clear();
     return Audit.of(Inventory.ofNode(archive, process).listedBy(source), stored, this::needs);
   }
 
@@ -214,7 +211,9 @@ final class Auditor {
     String name = archive.cluster() + "." + segment;
     listAfter = name.substring(0, name.length() - 1);
     newestFull = Math.max(newestFull, segment.isFull() ? segment.number() : 0);
-    if (segment.number() < readBelow && toRead.size() < READS) {
+    if (audited != null && segment.number() <= audited.name().number() && changed.contains(name)) {
+      rewritten.add(segment);
+    } else if (segment.number() < readBelow && toRead.size() < READS) {
       toRead.add(segment);
     }
   }
@@ -223,38 +222,40 @@ final class Auditor {
     attempts = ATTEMPTS;
     bytesLeft = WHOLE_BYTES;
     long unbrokenFrom = listed.unbrokenFrom();
-    for (SegmentName name : toRead) {
+    for (SegmentName name : Stream.concat(rewritten.stream(), toRead.stream()).toList()) {
       if (name.number() >= unbrokenFrom && !canRead(() -> read(name), stored)) {
         unbrokenFrom = name.number() + 1;
       }
     }
     bytesLeft = WHOLE_BYTES;
     Set<BaseName> lost = new HashSet<>(listed.lostBases());
-    List<Start> bases = bases(stored);
-    int end = Math.min(bases.size(), nextBase + READS);
-    for (Start start : bases.subList(Math.min(nextBase, end), end)) {
-      BaseName name = Objects.requireNonNull(start.base());
-      if (!lost.contains(name) && !canRead(() -> read(name, start.bytes()), stored)) {
+    Map<BaseName, Long> known = audited == null ? Map.of() : audited.bases();
+    int place = 0;
+    for (var base : stored.bases().entrySet()) {
+      BaseName name = base.getKey();
+      boolean whole = known.containsKey(name) && changed.contains(archive.cluster() + "." + name);
+      boolean isDue = (place++ / READS == turnOfBases || whole) && !lost.contains(name);
+      if (isDue && !canRead(() -> read(name, base.getValue(), whole), stored)) {
         lost.add(name);
       }
     }
     readBelow = toRead.size() < READS ? Long.MAX_VALUE : toRead.get(READS - 1).number();
-    nextBase = end < bases.size() ? end : 0;
+    turnOfBases = (turnOfBases + 1) * READS < place ? turnOfBases + 1 : 0;
     return new Audit(lost, unbrokenFrom, listed.hasFullSegment() && newestFull >= unbrokenFrom);
   }
 
   private void read(SegmentName name) throws IOException {
-    if (bytesLeft > 0) {
+    if (bytesLeft > 0 || rewritten.contains(name)) {
       archive.segment(name).pages().forEach(page -> bytesLeft -= page.bytes().length);
     } else {
       var unused = archive.table(name);
     }
   }
 
-  private void read(BaseName name, long size) throws IOException {
+  private void read(BaseName name, long size, boolean whole) throws IOException {
     try (SnapshotStore.Content content = archive.base(name, size)) {
       ForeignSnapshot base = archive.open(name, content);
-      if (size <= bytesLeft) {
+      if (size <= bytesLeft || whole) {
         base.verify();
         bytesLeft -= size;
       }

@@ -51,13 +51,6 @@ final class Inventory {
     return new Inventory(archive, (int) Math.min(Integer.MAX_VALUE, limit));
   }
 
-  /** Takes all names from an earlier listing of the store, without a limit. */
-  static Inventory of(Archive archive, List<String> names) {
-    Inventory inventory = new Inventory(archive, Integer.MAX_VALUE);
-    inventory.all = names.stream().flatMap(name -> inventory.parse(name).stream()).toList();
-    return inventory;
-  }
-
   /** Passes over all names, in any order. */
   void forEach(Visitor visitor) throws IOException {
     Consumer<Object> visit =

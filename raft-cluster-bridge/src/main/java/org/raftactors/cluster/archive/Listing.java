@@ -31,7 +31,7 @@ record Listing(
   }
 
   static Listing of(Archive archive, List<String> names) throws IOException {
-    Inventory inventory = Inventory.of(archive, names);
+    Inventory inventory = new Inventory(archive, Integer.MAX_VALUE).listedBy(names::forEach);
     Set<BaseName> bases = new LinkedHashSet<>();
     inventory.forEach(
         name -> {
@@ -40,11 +40,7 @@ record Listing(
           }
         });
     Listing all = newest(inventory);
-    return new Listing(archive, bases, all.chain, all.skipped, 1);
-  }
-
-  Listing readingAhead() {
-    return new Listing(archive, bases, chain, skipped, ReadAhead.widthForTools());
+    return new Listing(archive, bases, all.chain, all.skipped, ReadAhead.widthForTools());
   }
 
   @Nullable SegmentName head() {

@@ -88,7 +88,12 @@ public final class LogArchive {
     List<String> names = store.list();
     Progress told = new Progress(progress);
     Set<String> listed = new TreeSet<>();
-    Set<String> named = new TreeSet<>(Pointer.lastCluster(store, told).stream().toList());
+    Set<String> named = new TreeSet<>();
+    try {
+      Pointer.lastCluster(store).ifPresent(named::add);
+    } catch (IOException | RuntimeException e) {
+      told.warn("the name of the newest cluster cannot be read: " + Problems.describe(e));
+    }
     for (String name : names) {
       String cluster = name.substring(0, Math.max(0, name.indexOf(".segment.")));
       // File managers and copy programs leave files whose names contain the name of a segment.
@@ -103,7 +108,7 @@ public final class LogArchive {
     }
     SortedMap<String, LogArchive> archives = new TreeMap<>();
     for (String cluster : named.stream().filter(clusters).toList()) {
-      var found = Omissions.of(Listing.of(new Archive(store, cluster), names).readingAhead(), told);
+      var found = Omissions.of(Listing.of(new Archive(store, cluster), names), told);
       if (listed.contains(cluster) || found.pointer().isPresent()) {
         archives.put(cluster, new LogArchive(found, new Progress(progress)));
       }
@@ -147,15 +152,10 @@ public final class LogArchive {
    *
    * @param at empty for the last point of the chain
    * @param uneven true to continue each log beyond the point, up to a gap or a change of its range
+   * @param verification a new one, which gets the outcome of the comparisons
    * @throws IOException also if that point is more than a minute before the time, or the replay has
    *     other writes than the replicas
    */
-  public BackupContents restore(Optional<Instant> at, boolean uneven, Means means, Path file)
-      throws IOException {
-    return restore(at, uneven, means, file, new Verification(false));
-  }
-
-  /** Does the same, and leaves the outcome of its comparisons in a new verification. */
   public BackupContents restore(
       Optional<Instant> at, boolean uneven, Means means, Path file, Verification verification)
       throws IOException {
@@ -185,7 +185,7 @@ public final class LogArchive {
     }
     if (table.isEmpty() && place >= 0) {
       // A listing can show a new segment, and miss an object that was stored just before it.
-      listing = Listing.of(listing.archive()).readingAhead();
+      listing = Listing.of(listing.archive());
       table = wholeTable(listing.chain().indexOf(chain.get(place)));
     }
     if (table.isPresent()) {
@@ -203,8 +203,7 @@ public final class LogArchive {
 
   private String lostBases(int place) throws IOException {
     return listing.tableAt(place).stream()
-        .flatMap(table -> table.lines().values().stream())
-        .flatMap(line -> Stream.ofNullable(line.start().base()))
+        .flatMap(table -> table.bases().keySet().stream())
         .filter(base -> !listing.bases().contains(base))
         .map(base -> "; " + base + " is missing")
         .collect(Collectors.joining());

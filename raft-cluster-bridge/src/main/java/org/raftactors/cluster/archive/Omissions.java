@@ -27,8 +27,7 @@ record Omissions(Listing listing, Optional<Pointer> pointer) {
       progress.warn("the name of the newest segment cannot be read: " + Problems.describe(e));
     }
     boolean isBehind = pointer.isPresent() && pointer.get().isAfter(listing.head());
-    return new Omissions(
-        isBehind ? Listing.of(listing.archive()).readingAhead() : listing, pointer);
+    return new Omissions(isBehind ? Listing.of(listing.archive()) : listing, pointer);
   }
 
   /**

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.archive;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,7 +18,7 @@ import org.raftactors.backup.StoreProvider;
  *
  * @param pointMillis the time of the newest restore point, or 0
  */
-record Pointer(SegmentName segment, long pointMillis) {
+public record Pointer(SegmentName segment, long pointMillis) {
 
   private static final String LAST_CLUSTER = "newest-cluster";
 
@@ -29,13 +30,26 @@ record Pointer(SegmentName segment, long pointMillis) {
   }
 
   /** Returns the cluster that has stored the last full segment. Its objects may be gone. */
-  static Optional<String> lastCluster(BackupStore store, Progress progress) {
-    try {
-      return new FixedKey(store, LAST_CLUSTER).read().filter(StoreProvider::isName);
-    } catch (IOException | RuntimeException e) {
-      progress.warn(LAST_CLUSTER + " cannot be read, and is skipped: " + Problems.describe(e));
+  static Optional<String> lastCluster(BackupStore store) throws IOException {
+    return new FixedKey(store, LAST_CLUSTER).read().filter(StoreProvider::isName);
+  }
+
+  /** Tells whether that cluster still has a pointer, whatever a listing says. */
+  public static boolean existsIn(BackupStore store) throws IOException {
+    Optional<String> cluster = lastCluster(store);
+    return cluster.isPresent() && read(new Archive(store, cluster.get())).isPresent();
+  }
+
+  /** Finds the newest point with three reads, unless the archiver has found a loss since then. */
+  public static Optional<Instant> newestPoint(BackupStore store, String id) throws IOException {
+    Archive archive = new Archive(store, id);
+    Pointer pointer = read(archive).orElse(null);
+    if (pointer == null) {
       return Optional.empty();
     }
+    Table table = archive.table(pointer.segment);
+    return Optional.of(Instant.ofEpochMilli(pointer.pointMillis))
+        .filter(any -> table.name().isPoint() || table.gapMillis() < pointer.pointMillis);
   }
 
   static Optional<Pointer> read(Archive archive) throws IOException {

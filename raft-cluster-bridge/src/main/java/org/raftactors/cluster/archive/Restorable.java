@@ -2,11 +2,8 @@ package org.raftactors.cluster.archive;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,14 +74,8 @@ final class Restorable {
   }
 
   private static boolean showsAllNewBases(Table first, Table next) {
-    Set<BaseName> added = bases(next);
-    added.removeAll(bases(first));
+    Set<BaseName> added = next.bases().keySet();
+    added.removeAll(first.bases().keySet());
     return added.size() == next.namedBases() - first.namedBases();
-  }
-
-  private static Set<BaseName> bases(Table table) {
-    return table.lines().values().stream()
-        .flatMap(line -> Stream.ofNullable(line.start().base()))
-        .collect(Collectors.toCollection(HashSet::new));
   }
 }

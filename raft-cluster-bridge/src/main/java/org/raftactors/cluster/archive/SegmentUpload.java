@@ -1,11 +1,10 @@
 package org.raftactors.cluster.archive;
 
 import java.io.IOException;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.backup.FixedKey;
 
 /**
  * The attempts to store one segment, which leave one object. After a failure, the object is read
@@ -43,7 +42,9 @@ final class SegmentUpload {
       var unused = archive.segment(name);
       return true;
     } catch (IOException | RuntimeException e) {
-      if (!(e instanceof DamagedObjectException) && isListed(name) && ++reads < MOST_READS) {
+      if (!(e instanceof DamagedObjectException)
+          && FixedKey.isListed(archive.store(), archive.cluster() + "." + name)
+          && ++reads < MOST_READS) {
         throw e;
       }
     }
@@ -53,12 +54,5 @@ final class SegmentUpload {
       // The points must go on in a store that forbids deletions. Pruning retries, and reports.
     }
     return false;
-  }
-
-  /** A store of the user may throw any exception for a missing object. */
-  private boolean isListed(SegmentName name) throws IOException {
-    Set<Object> unlisted = new HashSet<>(Set.of(name));
-    new Inventory(archive, 0).forEach(unlisted::remove);
-    return unlisted.isEmpty();
   }
 }

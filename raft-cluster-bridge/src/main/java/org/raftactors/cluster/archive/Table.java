@@ -1,5 +1,7 @@
 package org.raftactors.cluster.archive;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +53,14 @@ record Table(
         .filter(since -> since > 0)
         .min()
         .orElse(Long.MAX_VALUE);
+  }
+
+  /** Returns a new map of the bases that the lines begin with, and their sizes. */
+  Map<BaseName, Long> bases() {
+    Map<BaseName, Long> bases = new LinkedHashMap<>();
+    lines.values().forEach(line -> bases.put(line.start().base(), line.start().bytes()));
+    bases.remove(null);
+    return bases;
   }
 
   private Table with(SortedMap<PartitionId, Line> other) {

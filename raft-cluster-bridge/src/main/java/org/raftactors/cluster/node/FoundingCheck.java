@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.cluster.archive.Pointer;
 import org.raftactors.cluster.bootstrap.NodeIdentity;
 import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.pekko.Internals;
@@ -71,7 +72,7 @@ final class FoundingCheck {
               answer.accept(refusal(own, store));
             }
           });
-      answer.accept("");
+      answer.accept(Pointer.existsIn(store) ? refusal(own, store) : "");
     } finally {
       if (store instanceof AutoCloseable closeable) {
         closeable.close();

@@ -7,9 +7,12 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.settings.ArchiveSettings;
 import org.raftactors.process.ProcessEnvironment;
@@ -47,18 +50,23 @@ class AuditorTest {
     }
   }
 
-  @Test
-  void emptyFile_isFoundByTheNextListing(@TempDir Path directory) throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"emptied", "flipped", "copied"})
+  void changedFile_isJudgedByTheNextAudit(String change, @TempDir Path directory) throws Exception {
     Table stored = storeSegments();
     for (var object : history.store.objects.entrySet()) {
-      Files.write(directory.resolve(object.getKey()), object.getValue());
+      Path file = Files.write(directory.resolve(object.getKey()), object.getValue());
+      Files.setLastModifiedTime(file, FileTime.fromMillis(1000));
     }
     Auditor auditor = auditorOf(BackupStore.inDirectory(directory));
     assertThat(unbrokenFrom(auditor, stored)).isOne();
 
-    Files.write(directory.resolve("c." + history.written.get(4)), new byte[0]);
+    Path file = directory.resolve("c." + history.written.get(4));
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length - 33] ^= (byte) (change.equals("flipped") ? 1 : 0);
+    Files.write(file, change.equals("emptied") ? new byte[0] : bytes);
 
-    assertThat(unbrokenFrom(auditor, stored)).isEqualTo(6);
+    assertThat(unbrokenFrom(auditor, stored)).isEqualTo(change.equals("copied") ? 1 : 6);
   }
 
   @Test

@@ -19,7 +19,8 @@ class MissingPointsTest {
     LogArchive archive =
         Objects.requireNonNull(LogArchive.in(history.store, any -> true, text -> {}).get("c"));
     var means = new LogArchive.Means(name -> Optional.empty(), Path.of("unused"));
-    assertThatThrownBy(() -> archive.restore(at, false, means, Path.of("unused")))
+    assertThatThrownBy(
+            () -> archive.restore(at, false, means, Path.of("unused"), new Verification(false)))
         .hasMessageContainingAll(words);
   }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.raftactors.cluster.archive.NewestPoint;
+import org.raftactors.cluster.archive.Pointer;
 
 /** A store that takes all uploads, and fails in another way. */
 @Tag("long")
@@ -68,21 +68,21 @@ class ArchiveHealthTest {
   void lostPoint_raisesTheAlarmAndFailsTheCheapCheck_untilItIsReplaced() throws IOException {
     try (var archived = start(Map.of(SETTINGS + "every", "1s"))) {
       String id = archived.cluster.any().clusterId();
-      assertThat(NewestPoint.of(archived.store, id)).isPresent();
+      assertThat(Pointer.newestPoint(archived.store, id)).isPresent();
       archived.store.refuses = call -> call.matches("get .*base.*");
       archived.store.objects.clear();
       archived.cluster.pass(18);
 
       assertThat(archived.alarms())
           .anyMatch(it -> it.matches("log-archive-behind.*cannot be restored.*"));
-      assertThat(NewestPoint.of(archived.store, id)).isEmpty();
+      assertThat(Pointer.newestPoint(archived.store, id)).isEmpty();
       assertThat(archived.store.named(".base.")).isEmpty();
 
       archived.store.refuses = call -> false;
       archived.awaitPoint();
       assertThat(archived.alarms()).noneMatch(it -> it.startsWith("log-archive-behind"));
       int listings = archived.store.listings;
-      assertThat(NewestPoint.of(archived.store, id)).isPresent();
+      assertThat(Pointer.newestPoint(archived.store, id)).isPresent();
       assertThat(archived.store.listings).isEqualTo(listings);
     }
   }

@@ -18,6 +18,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.archive.LogArchive;
 import org.raftactors.cluster.archive.MemoryStore;
 import org.raftactors.cluster.archive.PointRequest;
+import org.raftactors.cluster.archive.Verification;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -122,7 +123,7 @@ final class ArchivedCluster implements AutoCloseable {
   /** Restores a point, and returns the values of all keys in it. */
   Map<String, String> values(Optional<Instant> at, boolean uneven) throws IOException {
     Path file = scratch.resolve("backup");
-    archive().restore(at, uneven, means(), file);
+    archive().restore(at, uneven, means(), file, new Verification(false));
     Map<String, String> values = new TreeMap<>();
     BackupFile.read(
         file,

@@ -80,6 +80,11 @@ class FoundingCheckTest {
       startWithoutData(cluster, cluster.site.machines());
       assertThat(refusals).singleElement().asString().contains("archive in bucket already holds");
 
+      store.intact().unlisted = any -> true;
+      startWithoutData(cluster, cluster.site.machines());
+      assertThat(refusals).singleElement().asString().contains("archive in bucket already holds");
+      store.intact().unlisted = any -> false;
+
       var death = new FaultyStore.Trouble(null, 1, 0, Duration.ZERO);
       for (var trouble :
           List.of(death, new FaultyStore.Trouble(null, 0, 0, Duration.ofDays(1000)))) {
@@ -92,7 +97,7 @@ class FoundingCheckTest {
         store.remove(trouble);
       }
 
-      store.intact().objects.clear();
+      store.intact().objects.keySet().retainAll(List.of("newest-cluster"));
       store.add(death);
       cluster.world.after(Duration.ofSeconds(15), () -> store.remove(death));
       cluster.start();

@@ -28,6 +28,7 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.archive.LogArchive;
 import org.raftactors.cluster.archive.MemoryStore;
+import org.raftactors.cluster.archive.Verification;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
@@ -105,7 +106,14 @@ class LogArchiveScenariosTest {
             files -> {
               Path work = Files.createDirectories(files.getPath("/work"));
               var means = new LogArchive.Means(name -> Optional.of(ArchivedCluster.LEDGER), work);
-              archived.archive().restore(Optional.empty(), false, means, work.resolve("backup"));
+              archived
+                  .archive()
+                  .restore(
+                      Optional.empty(),
+                      false,
+                      means,
+                      work.resolve("backup"),
+                      new Verification(false));
               return Files.readAllBytes(work.resolve("backup"));
             });
     Restoring.atOnce(fresh, backup);

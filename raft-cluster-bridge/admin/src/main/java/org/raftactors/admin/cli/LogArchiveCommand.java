@@ -22,7 +22,7 @@ import org.raftactors.backup.StoreProvider;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.archive.ArchiveWatch;
 import org.raftactors.cluster.archive.LogArchive;
-import org.raftactors.cluster.archive.NewestPoint;
+import org.raftactors.cluster.archive.Pointer;
 import org.raftactors.cluster.archive.Verification;
 import org.raftactors.cluster.settings.ArchiveSettings;
 import picocli.CommandLine.Command;
@@ -90,7 +90,7 @@ final class LogArchiveCommand {
     }
     BackupStore store = open(source);
     try {
-      Instant point = NewestPoint.of(store, cluster).orElse(Instant.EPOCH);
+      Instant point = Pointer.newestPoint(store, cluster).orElse(Instant.EPOCH);
       if (Duration.between(point, Instant.now()).abs().compareTo(ArchiveWatch.BEHIND) > 0) {
         output.complain(
             "%s names no whole restore point of the cluster %s from the last five minutes. See explain, and status without --quick"

@@ -20,6 +20,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.archive.LogArchive;
+import org.raftactors.cluster.archive.Verification;
 import org.raftactors.cluster.nodesim.archive.FaultyStore;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Ledger;
@@ -156,7 +157,7 @@ final class Points implements FaultyStore.Observer {
     Path scratch = Files.createDirectories(files.getPath("/scratch"));
     Path file = files.getPath("/backup");
     var means = new LogArchive.Means(name -> Optional.ofNullable(all.get(name)), scratch);
-    archive.restore(Optional.of(point), false, means, file);
+    archive.restore(Optional.of(point), false, means, file, new Verification(false));
     byte[] bytes = Files.readAllBytes(file);
     Files.delete(file);
     Bounds instant = bounds.get(point);
