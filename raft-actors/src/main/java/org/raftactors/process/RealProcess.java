@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -31,7 +32,16 @@ final class RealProcess extends ProcessEnvironment {
 
   private final RandomGenerator random = () -> ThreadLocalRandom.current().nextLong();
   private final RandomGenerator secureRandom = new SecureRandom();
-  private final Executor executor = new CompletableFuture<Void>().defaultExecutor();
+
+  /**
+   * The application may block the common pool, which can have a single thread. Idle threads end.
+   */
+  private final Executor executor =
+      new ForkJoinPool(
+          Math.max(8, Runtime.getRuntime().availableProcessors()),
+          ForkJoinPool.defaultForkJoinWorkerThreadFactory,
+          null,
+          /* asyncMode= */ true);
 
   /** Loads the JVM's management classes only if they are needed. */
   private static final class Allocations {

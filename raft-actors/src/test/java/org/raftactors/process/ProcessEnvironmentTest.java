@@ -12,7 +12,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
@@ -181,6 +185,30 @@ class ProcessEnvironmentTest {
     @Override
     public ActorSystem<Void> newActorSystem(String name, Config config) {
       throw new UnsupportedOperationException();
+    }
+  }
+
+  @Test
+  void timersAndTasks_run_whileTheApplicationBlocksTheCommonPool() throws InterruptedException {
+    int threads = ForkJoinPool.getCommonPoolParallelism();
+    CountDownLatch blocked = new CountDownLatch(threads);
+    Semaphore release = new Semaphore(0);
+    try {
+      for (int i = 0; i < threads; i++) {
+        ForkJoinPool.commonPool()
+            .execute(
+                () -> {
+                  blocked.countDown();
+                  release.acquireUninterruptibly();
+                });
+      }
+      assertThat(blocked.await(60, TimeUnit.SECONDS)).isTrue();
+
+      ProcessEnvironment real = ProcessEnvironment.real();
+      assertThat(real.timer(1).thenRunAsync(() -> {}, real.executor()))
+          .succeedsWithin(Duration.ofSeconds(60));
+    } finally {
+      release.release(threads);
     }
   }
 }

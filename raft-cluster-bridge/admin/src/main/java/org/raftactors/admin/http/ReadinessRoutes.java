@@ -34,6 +34,7 @@ import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.core.Role;
+import org.raftactors.process.Stages;
 
 /** Routes for rolling restarts and load balancers: majorities, and the leader of one partition. */
 final class ReadinessRoutes {
@@ -116,8 +117,9 @@ final class ReadinessRoutes {
     return replica.isEmpty()
         ? complete(leadership(partition, Optional.empty()))
         : completeWithFuture(
-            AskPattern.<RaftPartition.Command, PartitionStatus>ask(
-                    replica.get(), Describe::new, PATIENCE, system.scheduler())
+            Stages.plain(
+                    AskPattern.<RaftPartition.Command, PartitionStatus>ask(
+                        replica.get(), Describe::new, PATIENCE, system.scheduler()))
                 .handle((status, silence) -> leadership(partition, Optional.ofNullable(status))));
   }
 
