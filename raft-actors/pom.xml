@@ -14,6 +14,8 @@
 
   <properties>
     <module.name>raft.actors</module.name>
+    <!-- Most of these tests wait rather than work. -->
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
@@ -87,8 +89,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Most of these tests wait rather than work. -->
-          <forkCount>3</forkCount>
           <!-- Long tests first: those of the testkit. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>

@@ -14,6 +14,8 @@
 
   <properties>
     <module.name>raft.cluster.bridge</module.name>
+    <!-- Most of these tests wait rather than work. -->
+    <forkCount>5</forkCount>
   </properties>
 
   <dependencies>
@@ -90,8 +92,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Most of these tests wait rather than work. -->
-          <forkCount>5</forkCount>
           <!-- Long tests first: those of whole nodes, in the top package. -->
           <runOrder>alphabetical</runOrder>
         </configuration>

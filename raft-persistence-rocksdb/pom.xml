@@ -14,6 +14,8 @@
 
   <properties>
     <module.name>raft.persistence.rocksdb</module.name>
+    <!-- Most of these tests wait rather than work. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -15,6 +15,8 @@
 
   <properties>
     <module.name>raft.cluster.persistence</module.name>
+    <!-- Most of these tests wait rather than work. -->
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>

@@ -15,6 +15,8 @@
 
   <properties>
     <module.name>raft.cluster.testkit</module.name>
+    <!-- Later modules wait for these tests. -->
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

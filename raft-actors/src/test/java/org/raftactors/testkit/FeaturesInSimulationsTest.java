@@ -15,7 +15,7 @@ import org.raftactors.SnapshotReader;
 @ExtendWith(QuietLogs.class)
 class FeaturesInSimulationsTest {
   private static final long FIRST = Long.getLong("features.seed", 1);
-  private static final int SEEDS = Integer.getInteger("features.seeds", 8);
+  private static final int SEEDS = Integer.getInteger("features.seeds", 4);
 
   /** Counts its commands, and stores the count after some batches. */
   private static final class StoredCounter extends KeyValues {

@@ -32,7 +32,7 @@ final class CartLoad implements AutoCloseable {
 
   CartLoad(List<NodeProcess> members) {
     this.members = members;
-    this.writer = thread.scheduleWithFixedDelay(this::addNext, 0, 50, TimeUnit.MILLISECONDS);
+    this.writer = thread.scheduleWithFixedDelay(this::addNext, 0, 150, TimeUnit.MILLISECONDS);
   }
 
   private void addNext() {

@@ -65,8 +65,14 @@ final class TestCluster
     this.settings = Stream.concat(Stream.of(UNBALANCED), settings.stream()).toList();
   }
 
+  /**
+   * Asks less often as a wait goes on, because each question takes processor time from the nodes.
+   */
   static ConditionFactory awaiting(String what) {
-    return await(what).atMost(CEILING).pollInterval(Duration.ofMillis(50)).pollDelay(Duration.ZERO);
+    return await(what)
+        .atMost(CEILING)
+        .pollInterval((count, previous) -> Duration.ofMillis(Math.min(50L * count, 400)))
+        .pollDelay(Duration.ZERO);
   }
 
   @Override
@@ -235,7 +241,6 @@ final class TestCluster
 
   void awaitReady(NodeProcess node) {
     awaiting(node + " is ready")
-        .pollInterval(Duration.ofMillis(200)) // Each question slows down the start.
         .until(
             () -> {
               if (!node.isAlive()) {

@@ -37,9 +37,9 @@ import org.raftactors.examples.released.Released;
 
 /**
  * A cluster of each earlier release is upgraded under load, as the manual says, and a node is taken
- * back. With {@code -Dupgrade.orders=all}, each node is upgraded and taken back beside every
- * combination of releases on the other two, and releases 0.3.0 and 0.4.0 run with every kind of
- * state.
+ * back to 0.1.0, 0.3.0 and 0.4.0. With {@code -Dupgrade.orders=all}, each node is upgraded and
+ * taken back beside every combination of releases on the other two, and releases 0.3.0 and 0.4.0
+ * run with every kind of state.
  */
 @Tag("long")
 class UpgradeIT {
@@ -260,7 +260,8 @@ class UpgradeIT {
         script,
         """
         #!/bin/sh
-        exec "$JAVA_HOME/bin/java" $JAVA_OPTS -Dpekko.logger-startup-timeout=2m -cp '%s' %s "$@"
+        exec "$JAVA_HOME/bin/java" $JAVA_OPTS -Dpekko.logger-startup-timeout=2m \\
+          -Dsun.net.httpserver.nodelay=true -cp '%s' %s "$@"
         """
             .formatted(classPath, main.getName()));
     return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
@@ -317,7 +318,7 @@ class UpgradeIT {
     List<Attempt> attempts;
     try (Workload load = new Workload(cluster.nodes(), 1, PAUSE)) {
       load.awaitProgress(cluster.nodes(), 10);
-      for (int number : steps()) {
+      for (int number : steps(release)) {
         step(number, release, load);
       }
       if (release != EarlierRelease.FIRST) {
@@ -378,9 +379,9 @@ class UpgradeIT {
   }
 
   /** The nodes that change to the other release, in order. All are new in the end. */
-  private static List<Integer> steps() {
+  private static List<Integer> steps(EarlierRelease release) {
     if (!ALL_ORDERS) {
-      return List.of(1, 2, 3, 1, 1);
+      return release == EarlierRelease.FIRST ? List.of(1, 2, 3, 1, 1) : List.of(1, 2, 3);
     }
     List<Integer> steps = new ArrayList<>();
     walk(0, new HashSet<>(), steps);

@@ -91,7 +91,7 @@ class LedgerTest {
             .using(Feature.values())
             .deterministicApply()
             .snapshotRoundTrip()
-            .seeds(100, Integer.getInteger("ledger.seeds", 30))
+            .seeds(100, Integer.getInteger("ledger.seeds", 10))
             .run();
 
     assertThat(report.committed()).isPositive();

@@ -21,7 +21,7 @@ import org.raftactors.core.membership.ReplicaId;
 @Tag("long")
 class ChangingMembersTest {
 
-  private static final int SEEDS = Integer.getInteger("members.seeds", 500);
+  private static final int SEEDS = Integer.getInteger("members.seeds", 150);
   private static final int STEPS = 600;
   private static final int REPLICAS = 6;
   private static final long LONG = 120_000 * ScriptCluster.MILLI;

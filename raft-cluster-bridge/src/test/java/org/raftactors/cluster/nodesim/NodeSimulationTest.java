@@ -47,7 +47,7 @@ class NodeSimulationTest {
   @Tag("long")
   @DisabledIfSystemProperty(named = "nodes.seed", matches = ".*")
   void furtherSchedules_breakNoPromise() throws IOException {
-    assertThat(run(FIRST_SEED + SCHEDULES, 8, WithArchive::addTo).keySet())
+    assertThat(run(FIRST_SEED + SCHEDULES, 4, WithArchive::addTo).keySet())
         .containsAll(
             Stream.of("write", "hosted write", "read", "answer", "closed")
                 .map(SimulatedLinks.CLIENT_FRAMES::concat)

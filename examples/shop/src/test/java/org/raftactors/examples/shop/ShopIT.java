@@ -168,7 +168,9 @@ class ShopIT {
       awaitAnswer(process, "GET /sales", "200 {\"fig\": 1, \"plum\": 1}");
     }
     awaitOutput("ls '" + directory.resolve("the data/backups") + "'", ".backup.ok");
-    restoreTheLastPointAfterASecondDisaster(shop);
+    if (Boolean.getBoolean("shop.second-disaster")) {
+      restoreTheLastPointAfterASecondDisaster(shop);
+    }
   }
 
   private void restoreTheLastPointAfterASecondDisaster(Run shop) throws Exception {

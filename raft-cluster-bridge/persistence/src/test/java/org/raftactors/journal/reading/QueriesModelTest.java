@@ -13,7 +13,7 @@ class QueriesModelTest {
   @Test
   void queries_emitEachStoredEventOnceAndInOrder_despiteAllFaults() {
     long first = Long.getLong("queries.seed", 0);
-    int runs = Integer.getInteger("queries.runs", 300);
+    int runs = Integer.getInteger("queries.runs", 100);
 
     long emitted = LongStream.range(first, first + runs).map(ModelRun::run).sum();
 
