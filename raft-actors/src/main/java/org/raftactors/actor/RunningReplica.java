@@ -72,6 +72,7 @@ final class RunningReplica<C, Q, R> {
   private final CoreAnswers answers;
   private final Peers peers;
   private final TailBudget tails;
+  private final LogMemory memory;
   private final UnansweredRequests unanswered = new UnansweredRequests();
   private final RaftCore core;
   private final ReplicaWatch watch;
@@ -123,6 +124,7 @@ final class RunningReplica<C, Q, R> {
     incarnation.deferredSince().ifPresent(since -> watch.omitFirstElection());
     core.observe(watch);
     this.firstElection = new FirstElection(incarnation, core);
+    this.memory = new LogMemory(context.getSystem(), blueprint.settings().core());
     this.sleep = new SleepReports(core, blueprint.environment().lookup(), tails);
     this.awaitsDiscard = RecoveredStateMachine.discards(blueprint, recovered.durable());
     this.peerMessageGate = new PeerMessageGate(context.getSystem(), blueprint.logStore());
@@ -435,6 +437,7 @@ final class RunningReplica<C, Q, R> {
     purge.stepEnded();
     core.expectReaders(logReaders.areThere());
     core.limitTail(tails.share());
+    memory.stepEnded(core);
     // A sleeper has no later step that would publish this one.
     boolean sleepIsNews = sleep.stepEnded() || core.asleep() != null;
     if (watch.stepEnded(now) || sleepIsNews || serviceIsNews) {
@@ -462,6 +465,7 @@ final class RunningReplica<C, Q, R> {
     effects.end();
     Leaderships.get(context.getSystem()).ended(incarnation);
     sleep.stop();
+    memory.stop();
     logReaders.stop();
     hosted.stop();
     writeChecks.stop();

@@ -1,12 +1,11 @@
 package org.raftactors.actor;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.settings.SettingsReader;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 
 /**
  * The memory that the replicas of an actor system have for the tails of their logs: an equal share
@@ -18,23 +17,19 @@ public final class TailBudget implements Extension {
   private static final class Id extends ExtensionId<TailBudget> {
     @Override
     public TailBudget createExtension(ActorSystem<?> system) {
-      return new TailBudget(
-          system.settings().config(), ProcessEnvironment.of(system).maxHeapBytes());
+      return new TailBudget(MemoryPlan.get(system).check().share(HeapUse.TAILS).size());
     }
   }
 
   private static final Id ID = new Id();
-  private static final String PATH = "raft-actors.tails";
   private static final long LEAST_SHARE = 64 << 10;
-  private static final int PART_OF_HEAP = 8;
 
   private final long memory;
   private int replicas;
   private volatile long share;
 
-  private TailBudget(Config config, long heapBytes) {
-    long auto = heapBytes / PART_OF_HEAP;
-    this.memory = SettingsReader.ofExtension(config, PATH).sizeOrAuto("memory", LEAST_SHARE, auto);
+  private TailBudget(long memory) {
+    this.memory = memory;
     this.share = memory;
   }
 

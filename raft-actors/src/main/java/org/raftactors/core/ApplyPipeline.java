@@ -35,6 +35,7 @@ final class ApplyPipeline {
   private long handedBytes;
   private long appliedIndex;
   private boolean fetching;
+  private int fetchingBytes;
   private boolean installing;
 
   /** When a read-back that failed is tried again: also if nothing else ever happens (rule 9). */
@@ -90,6 +91,11 @@ final class ApplyPipeline {
 
   long handedIndex() {
     return handedIndex;
+  }
+
+  /** Includes what is being read back, since many replicas may begin to read at once. */
+  long handedBytes() {
+    return handedBytes + (fetching ? fetchingBytes : 0);
   }
 
   int waitingReads() {
@@ -227,12 +233,13 @@ final class ApplyPipeline {
         && !state.machine.isStarting()
         && !state.machine.isBlocked()
         && retryAt == ReplicaState.NEVER
-        && handedBytes < state.settings.maxApplyBacklogBytes()) {
+        && handedBytes < state.maxApplyBacklogBytes()) {
       long from = handedIndex + 1;
       if (from < state.log.firstInMemory()) {
         long to = Math.min(limit, state.log.firstInMemory() - 1);
         fetching = true;
-        state.effect(new Effect.Fetch(null, from, to, fetchBytes()));
+        fetchingBytes = fetchBytes();
+        state.effect(new Effect.Fetch(null, from, to, fetchingBytes));
       } else {
         hand(state.log.slice(from, limit, state.settings.maxApplyBatchBytes()));
       }
@@ -243,7 +250,7 @@ final class ApplyPipeline {
   /** As much as the backlog has room for, within bounds; nothing is handed over meanwhile. */
   private int fetchBytes() {
     long batch = state.settings.maxApplyBatchBytes();
-    long room = state.settings.maxApplyBacklogBytes() - handedBytes;
+    long room = state.maxApplyBacklogBytes() - handedBytes;
     long wanted = Math.max(batch, Math.min(BATCHES_PER_FETCH.get() * batch, room));
     return (int) Math.min(wanted, Integer.MAX_VALUE);
   }

@@ -139,8 +139,8 @@ final class Proposals {
     }
     long underWay = bytesAhead + uncommittedBytes();
     boolean overloaded =
-        (underWay > 0 && underWay + size(length) > state.settings.maxUncommittedBytes())
-            || applying.backlogBytes() > state.settings.maxApplyBacklogBytes();
+        (underWay > 0 && underWay + size(length) > state.maxUncommittedBytes())
+            || applying.backlogBytes() > state.maxApplyBacklogBytes();
     return overloaded || queue.isFull(gathered.size() + ahead, state.now())
         ? Refusal.OVERLOADED
         : null;

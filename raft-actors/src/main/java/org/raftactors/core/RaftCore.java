@@ -508,6 +508,28 @@ public final class RaftCore {
   }
 
   /**
+   * Lowers the bounds for uncommitted and for unapplied entries, as many replicas share a process.
+   *
+   * @param bytes at least 1; counts if it is less than the settings allow
+   */
+  public void limitBacklog(long bytes) {
+    state.limitBacklog(bytes);
+  }
+
+  /** {@return the memory of proposals and unapplied entries, apart from a follower's tail} */
+  public long backlogBytes() {
+    long waiting = state.log.bytesBetween(replica.applying.handedIndex(), state.commitIndex());
+    return replica.proposals.uncommittedBytes()
+        + replica.applying.handedBytes()
+        + Math.max(0, state.isLeader() ? waiting : waiting - state.tailBytes());
+  }
+
+  /** {@return the size of the entries that the log has in memory} */
+  public long bytesInMemory() {
+    return state.log.bytesInMemory();
+  }
+
+  /**
    * Keeps the last applied entries in memory, however small the tail is.
    *
    * @param expected true while streams or other readers follow the log

@@ -485,7 +485,10 @@ final class Replica {
     // refuses proposals would not see what they pushed out.
     long uncommitted = state.log.bytesBetween(state.commitIndex(), state.log.lastIndex());
     // Many state machines may be starting at once: what they will apply is read back.
-    long backlog = state.machine.isStarting() ? 0 : state.settings.maxApplyBacklogBytes();
+    // A leader keeps what it has admitted, since only entries in memory make it refuse proposals.
+    long most =
+        state.isLeader() ? state.settings.maxApplyBacklogBytes() : state.maxApplyBacklogBytes();
+    long backlog = state.machine.isStarting() ? 0 : most;
     state.log.evict(state.pipeline.durableIndex(), tail + backlog + uncommitted);
   }
 

@@ -80,6 +80,8 @@ final class ReplicaState {
   /** Bytes that the tail of the log may take in memory; never more than the settings allow. */
   private long tailBytes;
 
+  private long backlogLimit = Long.MAX_VALUE;
+
   /** Bytes of the tail for applied entries that no other replica needs. */
   private long spareBytes;
 
@@ -143,6 +145,18 @@ final class ReplicaState {
     spareBytes = Math.min(settings.maxAppendBytes(), bytes / SPARE_PART);
     tailBytes = Math.min(settings.tailBytes(), Math.max(bytes, settings.maxAppendBytes()));
     return tailBytes < before || spareBytes < spareBefore;
+  }
+
+  void limitBacklog(long bytes) {
+    backlogLimit = bytes;
+  }
+
+  long maxUncommittedBytes() {
+    return Math.min(settings.maxUncommittedBytes(), backlogLimit);
+  }
+
+  long maxApplyBacklogBytes() {
+    return Math.min(settings.maxApplyBacklogBytes(), backlogLimit);
   }
 
   long spareBytes() {

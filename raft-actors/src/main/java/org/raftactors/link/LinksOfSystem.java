@@ -12,6 +12,8 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.raftactors.loop.Loops;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 import org.raftactors.security.NodeTls;
 import org.raftactors.security.Security;
 import org.slf4j.Logger;
@@ -80,6 +82,7 @@ public final class LinksOfSystem implements Extension {
               settings,
               tls,
               blocking,
+              MemoryPlan.share(system, HeapUse.LINK_FRAMES),
               () -> Loops.offeredToLinks(system.classicSystem().settings()));
       system.getWhenTerminated().thenRun(made::close);
       return made;

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import org.raftactors.memory.HeapShare;
 
 /**
  * Bounds the memory of the long frames that are arriving on all incoming links. A link that finds
@@ -18,23 +19,22 @@ final class LongFrames {
 
   private record Claim(int bytes, long since) {}
 
-  private final long maxBytes;
+  private final HeapShare heap;
   private final long timeoutNanos;
 
   /** By link, the oldest first. */
   private final Map<Channel, Claim> claims = new LinkedHashMap<>();
 
   private final Set<Channel> waiting = new LinkedHashSet<>();
-  private long claimedBytes;
 
   /**
    * Makes a budget of which nothing is used.
    *
-   * @param maxBytes for all frames together; a single frame may be longer
+   * @param heap for all frames together; a single frame may be longer
    * @param timeout after which an unfinished frame gives way to a waiting frame
    */
-  LongFrames(long maxBytes, Duration timeout) {
-    this.maxBytes = maxBytes;
+  LongFrames(HeapShare heap, Duration timeout) {
+    this.heap = heap;
     this.timeoutNanos = timeout.toNanos();
   }
 
@@ -49,7 +49,7 @@ final class LongFrames {
     if (waiting.isEmpty() || !waiting.iterator().next().equals(link)) {
       return false;
     }
-    while (!claims.isEmpty() && claimedBytes + bytes > maxBytes) {
+    while (!claims.isEmpty() && heap.used() + bytes > heap.limit()) {
       Map.Entry<Channel, Claim> oldest = claims.entrySet().iterator().next();
       if (now - oldest.getValue().since() < timeoutNanos) {
         return false;
@@ -59,7 +59,7 @@ final class LongFrames {
     }
     waiting.remove(link);
     claims.put(link, new Claim(bytes, now));
-    claimedBytes += bytes;
+    heap.add(bytes);
     return true;
   }
 
@@ -67,7 +67,7 @@ final class LongFrames {
   synchronized void release(Channel link) {
     Claim claim = claims.remove(link);
     if (claim != null) {
-      claimedBytes -= claim.bytes();
+      heap.add(-claim.bytes());
     }
   }
 }

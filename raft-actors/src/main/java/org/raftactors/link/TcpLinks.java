@@ -18,6 +18,7 @@ import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.loop.Loops;
+import org.raftactors.memory.HeapShare;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.security.NodeTls;
 import org.slf4j.Logger;
@@ -61,10 +62,12 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
   private @Nullable Loops ownLoop;
   private boolean closed;
 
-  /** Listens, and reads the incoming links with a loop of its own. */
+  /**
+   * Listens, and reads the incoming links with a loop of its own and without a plan of the heap.
+   */
   TcpLinks(String host, LinkSettings settings, @Nullable NodeTls tls, Executor blocking)
       throws IOException {
-    this(host, settings, tls, blocking, () -> null);
+    this(host, settings, tls, blocking, HeapShare.of(Long.MAX_VALUE), () -> null);
   }
 
   /**
@@ -74,6 +77,7 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
    * @param settings of the links
    * @param tls null for plain text
    * @param blocking runs what may block
+   * @param heap for the long frames that are arriving
    * @param offeredLoops returns the loops that are to read a new incoming link, or null
    * @throws IOException if it cannot listen
    */
@@ -82,11 +86,12 @@ final class TcpLinks implements ReplicaLinks, LinkLoop.Acceptor, AutoCloseable {
       LinkSettings settings,
       @Nullable NodeTls tls,
       Executor blocking,
+      HeapShare heap,
       Supplier<@Nullable Loops> offeredLoops)
       throws IOException {
     this.offeredLoops = offeredLoops;
     this.settings = settings;
-    this.longFrames = new LongFrames(HEAP_BYTES / 8, settings.timeout());
+    this.longFrames = new LongFrames(heap, settings.timeout());
     ServerSocketChannel server = ServerSocketChannel.open();
     try {
       server.bind(new InetSocketAddress(settings.bindHost(), settings.port()));

@@ -1,17 +1,16 @@
 package org.raftactors.monitoring;
 
-import com.typesafe.config.Config;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.hosted.TableUsage;
-import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.settings.SettingsReader;
+import org.raftactors.memory.HeapShare;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 
 /**
  * The heap that all replicas of an actor system, leaders and followers, have for request ids,
@@ -39,35 +38,26 @@ public final class TableBudget implements Extension {
   private static final class Id extends ExtensionId<TableBudget> {
     @Override
     public TableBudget createExtension(ActorSystem<?> system) {
-      return new TableBudget(
-          bytesOf(system.settings().config(), ProcessEnvironment.of(system).maxHeapBytes()));
+      return new TableBudget(MemoryPlan.share(system, HeapUse.TABLES));
     }
   }
 
-  private static final String PATH = "raft-actors.tables";
-
   /** The name of the setting. */
-  public static final String SETTING = PATH + ".memory";
+  public static final String SETTING = "raft-actors.tables.memory";
 
   private static final Id ID = new Id();
-  private static final int PART_OF_HEAP = 4;
-  private static final long LEAST_BYTES = 64 << 10;
 
   /** The last part of the budget is kept for replicas that hold less than an equal share. */
   private static final int RESERVED_PART = 10;
 
   private final long bytes;
   private final Set<Share> shares = ConcurrentHashMap.newKeySet();
-  private final AtomicLong usedBytes = new AtomicLong();
+  private final HeapShare heap;
   private final LongAdder refusals = new LongAdder();
 
-  TableBudget(long bytes) {
-    this.bytes = bytes;
-  }
-
-  static long bytesOf(Config config, long heapBytes) {
-    long auto = heapBytes / PART_OF_HEAP;
-    return SettingsReader.ofExtension(config, PATH).sizeOrAuto("memory", LEAST_BYTES, auto);
+  TableBudget(HeapShare heap) {
+    this.heap = heap;
+    this.bytes = heap.size();
   }
 
   /**
@@ -91,7 +81,7 @@ public final class TableBudget implements Extension {
 
   /** {@return the estimated heap that the tables of all replicas take} */
   public long usedBytes() {
-    return usedBytes.get();
+    return heap.used();
   }
 
   /** {@return the sum of the tables of all replicas} */
@@ -125,7 +115,7 @@ public final class TableBudget implements Extension {
    * @param own the size of the replica's table
    */
   public boolean isFullFor(TableUsage own) {
-    long used = usedBytes.get();
+    long used = heap.used();
     return used >= bytes - bytes / RESERVED_PART
         && (used >= bytes || own.bytes() * shares.size() >= bytes);
   }
@@ -160,7 +150,7 @@ public final class TableBudget implements Extension {
      * @param now the present size
      */
     public void hold(TableUsage now) {
-      usedBytes.addAndGet(now.bytes() - usage.bytes());
+      heap.add(now.bytes() - usage.bytes());
       usage = now;
     }
 

@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.Identify;
@@ -27,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.memory.HeapShare;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
@@ -42,15 +44,14 @@ import scala.util.Try;
  * <p>Parts for a replica go to the replica itself, so that later messages do not overtake them.
  * Parts of an answer go to an actor of the asker's system, since an ask takes only one message.
  *
- * <p>All large results that a node is sending may together take an eighth of its heap, and at most
- * 128 MiB. Beyond that, writes end with {@code RESULT_LOST}. The results of reads may take only a
- * quarter of this memory, and the client retries a read that finds no room. Answers to reads that
- * fit one frame have another quarter for each client process, and twice as much in all.
+ * <p>All large results that a node is sending have one share of the {@link MemoryPlan}. Beyond
+ * that, writes end with {@code RESULT_LOST}. The results of reads may take only a quarter of this
+ * memory, and the client retries a read that finds no room.
  *
- * <p>Results of writes that fit one frame may take an eighth of the heap while they wait for the
- * network to one client process, and a quarter for all processes. Beyond that, a plain write ends
- * with {@code RESULT_LOST}. A request with an id or in a session is sent again, and gets its result
- * if the partition has kept it.
+ * <p>Results of writes that fit one frame have another share while they wait for the network, and
+ * so have such answers to reads. One client process gets half of each. Beyond that, a plain write
+ * ends with {@code RESULT_LOST}. A request with an id or in a session is sent again, and gets its
+ * result if the partition has kept it.
  */
 public final class LargeMessages implements Extension {
 
@@ -64,6 +65,7 @@ public final class LargeMessages implements Extension {
   private static final Id ID = new Id();
   private static final String RECEIVER = "raft-large-answers";
   private static final String ARTERY = "pekko.remote.artery.";
+  private static final int PART_FOR_READS = 4;
 
   /** Fits Pekko's default frame, which the other side may have. */
   private static final StepBound MAX_PART_BYTES =
@@ -80,11 +82,6 @@ public final class LargeMessages implements Extension {
   private static final StepBound SAMPLE_BYTES =
       new StepBound("bytes in a sample of answers", 256 << 10, 1);
 
-  /** Bound of the answers on their way out, and again of the messages that have partly arrived. */
-  private final long maxBytes;
-
-  private final long maxReadBytes;
-
   /** Time after which a message counts as lost, and its memory as free. */
   private static final Duration LOST_AFTER = Duration.ofSeconds(20);
 
@@ -97,18 +94,16 @@ public final class LargeMessages implements Extension {
   private final QueuedAnswers queuedReads;
   private final QueuedAnswers queuedResults;
   private final QueuedAnswers queuedRequests;
-  private final AtomicLong leavingBytes = new AtomicLong();
+  private final HeapShare leaving;
 
   private LargeMessages(ActorSystem<?> system) {
     this.system = system;
     this.process = ProcessEnvironment.of(system);
-    this.maxBytes = Math.min(128 << 20, process.maxHeapBytes() / 8);
-    this.maxReadBytes = maxBytes / 4;
-    this.arriving = new Reassembly(maxBytes);
-    this.queuedReads = new QueuedAnswers(2 * maxReadBytes);
-    // A result that finds no room may be lost, so this room is ample and has no upper limit.
-    this.queuedResults = new QueuedAnswers(process.maxHeapBytes() / 4);
-    this.queuedRequests = new QueuedAnswers(maxBytes / 2);
+    this.leaving = MemoryPlan.share(system, HeapUse.LARGE_RESULTS);
+    this.arriving = new Reassembly(MemoryPlan.share(system, HeapUse.ARRIVING_PARTS));
+    this.queuedReads = new QueuedAnswers(MemoryPlan.share(system, HeapUse.QUEUED_READS));
+    this.queuedResults = new QueuedAnswers(MemoryPlan.share(system, HeapUse.QUEUED_RESULTS));
+    this.queuedRequests = new QueuedAnswers(MemoryPlan.share(system, HeapUse.RELAYED_REQUESTS));
     Config config = system.settings().config();
     boolean remoting = system.address().hasGlobalScope();
     this.frameRoom = remoting ? room(config, "maximum-frame-size") : Long.MAX_VALUE;
@@ -222,7 +217,7 @@ public final class LargeMessages implements Extension {
    * @param lost sent instead if the other side takes no parts, or too much is on its way
    */
   public <T> void answerCommand(ActorRef<T> to, T answer, long payloadBytes, T lost) {
-    if (!answer(to, answer, payloadBytes, lost, maxBytes)) {
+    if (!answer(to, answer, payloadBytes, lost, 1)) {
       log.warn(
           "a result of {} bytes for {} is lost: too many large ones are on their way",
           payloadBytes,
@@ -245,7 +240,7 @@ public final class LargeMessages implements Extension {
     boolean isSent =
         isCounted(to, payloadBytes)
             ? answerInAFrame(to, answer, payloadBytes, queuedReads)
-            : answer(to, answer, payloadBytes, tooLarge, maxReadBytes);
+            : answer(to, answer, payloadBytes, tooLarge, PART_FOR_READS);
     if (!isSent) {
       to.tell(busy);
     }
@@ -307,7 +302,7 @@ public final class LargeMessages implements Extension {
    * @return false if too much is on its way
    */
   public boolean hasRoomForRead(long payloadBytes) {
-    return fits(leavingBytes.get(), payloadBytes, maxReadBytes);
+    return fits(leaving.used(), payloadBytes, leaving.limit() / PART_FOR_READS);
   }
 
   /** One answer alone always has room. */
@@ -316,14 +311,14 @@ public final class LargeMessages implements Extension {
   }
 
   /** Returns false if nothing is sent for want of room. */
-  private <T> boolean answer(ActorRef<T> to, T answer, long bytes, T tooLarge, long room) {
+  private <T> boolean answer(ActorRef<T> to, T answer, long bytes, T tooLarge, int partOfShare) {
     if (!needsParts(to, bytes)) {
       to.tell(answer);
       return true;
     }
-    long before = leavingBytes.getAndAdd(bytes);
-    if (!fits(before, bytes, room)) {
-      leavingBytes.addAndGet(-bytes);
+    long before = leaving.add(bytes) - bytes;
+    if (!fits(before, bytes, leaving.limit() / partOfShare)) {
+      leaving.add(-bytes);
       return false;
     }
     var unused =
@@ -354,7 +349,7 @@ public final class LargeMessages implements Extension {
                 system.executionContext())
             .whenCompleteAsync(
                 (receiver, failure) -> {
-                  leavingBytes.addAndGet(-bytes);
+                  leaving.add(-bytes);
                   if (failure != null) {
                     log.warn(
                         "an answer of {} bytes may not have reached {}: {}",

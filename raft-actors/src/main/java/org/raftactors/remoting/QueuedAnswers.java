@@ -3,6 +3,7 @@ package org.raftactors.remoting;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.pekko.actor.Address;
+import org.raftactors.memory.HeapShare;
 
 /**
  * The bytes of answers that fit a frame, and have not reached their askers yet. Remoting bounds its
@@ -12,27 +13,26 @@ import org.apache.pekko.actor.Address;
  */
 final class QueuedAnswers {
 
-  private final long maxBytes;
+  private final HeapShare heap;
   private final Map<Address, Long> bytesTo = new HashMap<>();
-  private long total;
 
-  QueuedAnswers(long maxBytes) {
-    this.maxBytes = maxBytes;
+  QueuedAnswers(HeapShare heap) {
+    this.heap = heap;
   }
 
   /** An asker for whom nothing is queued always has room, however slow other askers are. */
   synchronized boolean hasRoom(Address asker) {
     Long bytes = bytesTo.get(asker);
-    return bytes == null || (bytes < maxBytes / 2 && total < maxBytes);
+    return bytes == null || (bytes < heap.limit() / 2 && heap.used() < heap.limit());
   }
 
   synchronized void add(Address asker, long bytes) {
-    total += bytes;
+    heap.add(bytes);
     bytesTo.merge(asker, bytes, Long::sum);
   }
 
   synchronized void remove(Address asker, long bytes) {
-    total -= bytes;
+    heap.add(-bytes);
     bytesTo.computeIfPresent(asker, (same, before) -> before == bytes ? null : before - bytes);
   }
 }

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.MessagePart;
+import org.raftactors.memory.HeapShare;
 
 /**
  * Messages of which some parts have arrived. Remoting keeps their order, so a gap means that the
@@ -20,22 +21,21 @@ final class Reassembly {
     }
   }
 
-  private final long maxBytes;
+  private final HeapShare heap;
   private final Map<Long, Partial> partials = new LinkedHashMap<>();
-  private long bytes;
 
-  Reassembly(long maxBytes) {
-    this.maxBytes = maxBytes;
+  Reassembly(HeapShare heap) {
+    this.heap = heap;
   }
 
   /** Takes a part; returns the whole message with its last one, else null. */
   synchronized byte @Nullable [] add(MessagePart part) {
     if (part.offset() == 0 && !partials.containsKey(part.id())) {
-      while (!partials.isEmpty() && bytes + part.total() > maxBytes) {
+      while (!partials.isEmpty() && heap.used() + part.total() > heap.limit()) {
         forget(partials.keySet().iterator().next());
       }
       partials.put(part.id(), new Partial(part.total()));
-      bytes += part.total();
+      heap.add(part.total());
     }
     Partial partial = partials.get(part.id());
     if (partial == null
@@ -64,7 +64,7 @@ final class Reassembly {
   synchronized void forget(long id) {
     Partial partial = partials.remove(id);
     if (partial != null) {
-      bytes -= partial.bytes.length;
+      heap.add(-partial.bytes.length);
     }
   }
 }

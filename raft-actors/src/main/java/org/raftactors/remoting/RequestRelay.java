@@ -43,7 +43,7 @@ import org.raftactors.pekko.VirtualPaths;
  * <p>Each message is passed on at most once, and in order. So a relay can only lose or delay
  * messages, as the network can. The replica gets an ordinary request, and may run any release. If
  * too many bytes wait for the replica's node, the relay rejects a request instead of passing it on.
- * Waiting requests may take a sixteenth of the heap, and at most 64 MiB. The requests for one node
+ * Waiting requests have their own share of the heap, of at most 64 MiB. The requests for one node
  * get half of that. Only requests of 4 KiB or more are rejected.
  */
 public final class RequestRelay {

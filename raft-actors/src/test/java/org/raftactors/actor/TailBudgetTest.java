@@ -59,7 +59,7 @@ class TailBudgetTest {
 
   @Test
   void auto_isAPartOfTheHeap() {
-    assertThat(tails("auto").share()).isEqualTo(Runtime.getRuntime().maxMemory() / 8);
+    assertThat(tails("auto").share()).isEqualTo(Runtime.getRuntime().maxMemory() / 32);
   }
 
   @Test

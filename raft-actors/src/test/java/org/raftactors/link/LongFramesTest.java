@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.channels.Channel;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.raftactors.memory.HeapShare;
 
 class LongFramesTest {
 
@@ -25,7 +26,7 @@ class LongFramesTest {
     }
   }
 
-  private final LongFrames frames = new LongFrames(100, Duration.ofNanos(TIMEOUT));
+  private final LongFrames frames = new LongFrames(HeapShare.of(100), Duration.ofNanos(TIMEOUT));
   private final Link first = new Link();
   private final Link second = new Link();
   private final Link third = new Link();

@@ -40,6 +40,7 @@ import org.raftactors.core.message.AppendAccepted;
 import org.raftactors.core.message.AppendRequest;
 import org.raftactors.loop.Loops;
 import org.raftactors.loop.SocketReader.Next;
+import org.raftactors.memory.HeapShare;
 
 class TcpLinksTest {
 
@@ -155,7 +156,7 @@ class TcpLinksTest {
 
   @Test
   void longFrame_holdsUpItsLinkButNoThread_untilThereIsRoom() throws Exception {
-    LongFrames room = new LongFrames(1, Duration.ofHours(1));
+    LongFrames room = new LongFrames(HeapShare.of(1), Duration.ofHours(1));
     LongFramesTest.Link other = new LongFramesTest.Link();
     room.claim(other, 1, System.nanoTime());
     List<PeerMessage> arrived = new CopyOnWriteArrayList<>();

@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.raftactors.codec.MessagePart;
+import org.raftactors.memory.HeapShare;
 
 class ReassemblyTest {
 
-  private final Reassembly reassembly = new Reassembly(6);
+  private final Reassembly reassembly = new Reassembly(HeapShare.of(6));
 
   /** One byte of a message of three. */
   private static MessagePart part(int id, int offset) {

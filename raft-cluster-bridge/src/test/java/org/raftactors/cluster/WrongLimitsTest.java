@@ -26,6 +26,7 @@ class WrongLimitsTest {
     "raft-actors.tables, memory, 64",
     "raft-actors.kept-results, memory, 25%",
     "raft-actors.tails, memory, 25%",
+    "raft-actors.heap, memory, 25%",
     "raft-actors.starts, max-concurrent, auto",
     "raft-actors.snapshots, send-bytes-per-second, 10 MB/s",
     "raft-actors.replication-link, timeout, 2 sec"

@@ -76,8 +76,8 @@ class ConfigurationPageTest {
               "partition\\.|replication-link"),
           new Job(
               "Memory",
-              "These budgets bound the heap that the replicas use.",
-              "partition\\.(tail|kept)|tails|kept-results|tables"),
+              "See [the shares of the heap](limits.md#the-heap).",
+              "partition\\.(tail|kept)|heap|tails|kept-results|tables"),
           new Job(
               "Snapshots and the length of the log",
               "See [snapshots](snapshots.md) and [streams](streams.md).",

@@ -12,6 +12,9 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.raftactors.memory.HeapShare;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 
 /** Generates the reference of limits and exit codes from constants, defaults and the commands. */
 class LimitsPageTest {
@@ -30,6 +33,22 @@ class LimitsPageTest {
       code of a process means. The page is generated from the constants and defaults in the source code. If a row names a
       setting, it gives the default, which you can change in the [configuration](configuration.md). The other limits are fixed.
 
+      ## The heap
+
+      The library divides `raft-actors.heap.memory`, by default three quarters of the heap, into these shares. The table gives
+      MiB. Data in transit may borrow three quarters of what `tables` leaves unused, up to the sizes in brackets. If you raise the
+      setting of one share, the others except `tables` shrink, but at most to half.
+
+      | Share | What it holds | Heap of 256 MiB | Heap of 1 GiB | Largest default |
+      |---|---|---|---|---|
+      SHARES
+
+      One command or result always has room, and so has one batch in each partition. Kept results can take twice their share,
+      and a follower with a slow disk can exceed `backlog` by `max-inflight-bytes` for each partition.
+      The rest of the heap must hold your own objects, the connections, the clients of further applications, and the buffers with a fixed setting: the store's
+      `max-queued-bytes`, each link's `max-pending-bytes`, and the journal's `buffer-size`. It also holds what you add to
+      the defaults of `max-uncommitted-bytes` and `max-apply-backlog-bytes`.
+
       ## Commands and results
 
       | What | Limit | Beyond the limit |
@@ -37,8 +56,8 @@ class LimitsPageTest {
       | Size of a command or query | {raft-actors.partition.max-entry-bytes} (`max-entry-bytes`), which can be raised to {MessagePart#MAX_PAYLOAD_BYTES bytes} | The request is rejected with `TOO_LARGE`. |
       | Size of a command while a node runs release 0.1.0 | 252 KiB, which fits one frame of Pekko's remoting | The command is rejected with `TOO_LARGE`. Larger results do not reach that node. |
       | Size of a result that goes to another node | {MessagePart#MAX_PAYLOAD_BYTES bytes} | A write gets `RESULT_LOST`, and a read gets `answer-too-large`. |
-      | Large results on their way to other nodes | an eighth of the heap, and at most 128 MiB; reads may use a quarter of that | A write gets `RESULT_LOST`, and a read is retried. |
-      | Results that fit a frame and wait for the network | an eighth of the heap for each receiving process, and a quarter in all | A plain write gets `RESULT_LOST`, and a request with an id or in a session is retried. |
+      | Large results on their way to other nodes | the [share](#the-heap) `large_results`; reads may use a quarter of that | A write gets `RESULT_LOST`, and a read is retried. |
+      | Results that fit a frame and wait for the network | the share `queued_results`, and half of it for each receiving process | A plain write gets `RESULT_LOST`, and a request with an id or in a session is retried. |
       | Size of one write to the store | {raft-actors.persistence.rocksdb.store.max-queued-bytes} (`max-queued-bytes`) | The store fails the write with `TOO_LARGE`. |
       | Type name of a command | {hosted/Command#MAX_TYPE_BYTES} bytes of UTF-8 | The name is refused. |
       | Deadline of a request | {RaftClient#LONGEST} | The deadline is shortened to the limit. |
@@ -50,7 +69,7 @@ class LimitsPageTest {
       | What | Limit | Setting |
       |---|---|---|
       | Requests of one client | {raft-actors.node.client.max-in-flight} | `max-in-flight` |
-      | Bytes of these requests | an eighth of the heap, and at most 64 MiB | `max-in-flight-bytes` |
+      | Bytes of these requests | four fifths of the [share](#the-heap) `client` | `max-in-flight-bytes` |
       | Expected waiting time of a write at its leader | {raft-actors.partition.max-queue-time} | `max-queue-time` |
       | Writes of a partition that are not committed | {raft-actors.partition.max-uncommitted-bytes} | `max-uncommitted-bytes` |
       | Committed entries of a partition that are not applied | {raft-actors.partition.max-apply-backlog-bytes} | `max-apply-backlog-bytes` |
@@ -68,8 +87,8 @@ class LimitsPageTest {
       | Request ids, including the calls for timers | {HostedTable#MAX_IDS} | A new id is rejected with `OVERLOADED`. |
       | Tickets that are open or have a kept outcome | {HostedTable#MAX_TICKETS}, and {HostedTable#MAX_DEFERRED_BYTES bytes} of commands | A new ticket is rejected with `OVERLOADED`. |
       | Pending timers | {HostedTable#MAX_TIMERS}, and {HostedTable#MAX_DEFERRED_BYTES bytes} of commands | A new timer is rejected with `OVERLOADED`. |
-      | Heap for all of these on one node | a quarter of the heap (`raft-actors.tables.memory`) | New requests are rejected, and retries are still answered. |
-      | Results that are kept for retries | {raft-actors.partition.kept-results-bytes} (`kept-results-bytes`), and an eighth of the heap on one node (`raft-actors.kept-results.memory`) | Large and old results are dropped, and a retry gets `Unknown(RESULT_LOST)`. |
+      | Heap for all of these on one node | the [share](#the-heap) `tables` (`raft-actors.tables.memory`) | New requests are rejected, and retries are still answered. |
+      | Results that are kept for retries | {raft-actors.partition.kept-results-bytes} (`kept-results-bytes`), and the share `kept_results` on one node (`raft-actors.kept-results.memory`) | Large and old results are dropped, and a retry gets `Unknown(RESULT_LOST)`. |
       | Time to live of a ticket | {HostedRequests#LONGEST_TICKET} | The call is refused. |
 
       ## Streams
@@ -107,7 +126,7 @@ class LimitsPageTest {
       | Time for a new connection | {pekko.remote.artery.advanced.handshake-timeout} (`handshake-timeout`) | 5 s |
       | Other incoming connections | {RemotingConnections#MAX_ESTABLISHED}, and at most 4 for each MiB of heap | 1,024, and at most 1 for each 2 MiB of heap |
       | Length of a frame | {RemotingGate#LEAST_FRAME_LIMIT bytes}, or the largest frame size that is configured for remoting | {LinkSettings#LEAST_FRAME_LIMIT bytes}, or remoting's `maximum-frame-size` if that is larger |
-      | Unfinished frames of all connections | an eighth of the heap, but at least 8 MiB and four frames of the largest configured size | an eighth of the heap, but at least one frame |
+      | Unfinished frames of all connections | the [share](#the-heap) `remoting_frames`, but at least 8 MiB and four frames of the largest configured size | the share `link_frames`, but at least one frame |
 
       ## The server for operators
 
@@ -170,7 +189,7 @@ class LimitsPageTest {
             .withFallback(ConfigFactory.defaultReference())
             .resolve();
     StringBuilder page = new StringBuilder();
-    Matcher value = VALUE.matcher(PAGE);
+    Matcher value = VALUE.matcher(PAGE.replace("SHARES\n", shares()));
     while (value.find()) {
       String text =
           value.group(2) == null
@@ -179,6 +198,50 @@ class LimitsPageTest {
       value.appendReplacement(page, text);
     }
     ReferencePage.check("limits.md", getClass(), value.appendTail(page) + exitCodesOfCommands());
+  }
+
+  private static String shares() {
+    StringBuilder rows = new StringBuilder();
+    for (HeapUse use : HeapUse.values()) {
+      String most = share(use, 1L << 40);
+      rows.append(
+          "| `%s` | %s | %s | %s | %s |\n"
+              .formatted(
+                  use.name().toLowerCase(Locale.ROOT),
+                  contents(use),
+                  share(use, 256 << 20),
+                  share(use, 1 << 30),
+                  most.equals(share(use, 1L << 41)) ? most : ""));
+    }
+    return rows.toString();
+  }
+
+  private static String share(HeapUse use, long heap) {
+    HeapShare share = new MemoryPlan(ConfigFactory.defaultReference(), heap).share(use);
+    return (share.size() >> 20)
+        + (share.limit() > share.size() ? " (" + (share.limit() >> 20) + ")" : "");
+  }
+
+  private static String contents(HeapUse use) {
+    return switch (use) {
+      case TABLES -> "request ids, tickets, timers and sessions";
+      case KEPT_RESULTS -> "results that are kept for retries";
+      case BACKLOG -> "proposals and entries that are not yet applied";
+      case TAILS -> "recent entries, for lagging replicas";
+      case BATCHES -> "changed rows and results of the commands that are being run";
+      case ROW_CACHE -> "recently read rows of up to {RowCache#LARGEST_ROW bytes}";
+      case MESSAGES -> "messages between keys";
+      case CLIENT -> "the requests of a client, including its reserve";
+      case LARGE_RESULTS -> "outgoing results that exceed a frame";
+      case QUEUED_RESULTS -> "smaller outgoing results of writes";
+      case QUEUED_READS -> "smaller outgoing results of reads";
+      case RELAYED_REQUESTS -> "requests that are passed on to another node";
+      case ARRIVING_PARTS -> "incoming requests and results that exceed a frame";
+      case LINK_FRAMES -> "unfinished frames of links";
+      case REMOTING_FRAMES -> "unfinished frames of remoting";
+      case ARCHIVE_PAGES -> "entries on their way to the log archive";
+      case ARCHIVE_NAMES -> "listings of the log archive";
+    };
   }
 
   private static String setting(String text) {

@@ -5,7 +5,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.core.step.StepBound;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.memory.HeapShare;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 
 /**
  * The memory that the replicas of an actor system have for what their open batches have produced,
@@ -27,26 +29,23 @@ public final class BatchBudget implements Extension {
   static final StepBound WAITING_BYTES =
       new StepBound("bytes of the waiting rows of a replica", 1 << 20, 1);
 
-  private static final int PART_OF_HEAP = 8;
-  private static final long MOST_BYTES = 256 << 20;
-
   private static final ExtensionId<BatchBudget> ID =
       new ExtensionId<>() {
         @Override
         public BatchBudget createExtension(ActorSystem<?> system) {
-          long heap = ProcessEnvironment.of(system).maxHeapBytes();
-          return new BatchBudget(Math.min(MOST_BYTES, heap / PART_OF_HEAP));
+          return new BatchBudget(MemoryPlan.share(system, HeapUse.BATCHES));
         }
       };
 
   private final long memory;
-  private final AtomicLong used = new AtomicLong();
+  private final HeapShare heap;
 
   /** It is counted exactly, since thousands of replicas may have waiting changes at once. */
   private final AtomicLong allWaiting = new AtomicLong();
 
-  BatchBudget(long memory) {
-    this.memory = memory;
+  BatchBudget(HeapShare heap) {
+    this.heap = heap;
+    this.memory = heap.size();
   }
 
   static BatchBudget get(ActorSystem<?> system) {
@@ -55,7 +54,7 @@ public final class BatchBudget implements Extension {
 
   /** Returns the share of a state machine that runs outside of any node. */
   public static Share withoutNode() {
-    return new BatchBudget(BatchContext.BYTES_WITHOUT_NODE).join();
+    return new BatchBudget(HeapShare.of(BatchContext.BYTES_WITHOUT_NODE)).join();
   }
 
   Share join() {
@@ -63,7 +62,7 @@ public final class BatchBudget implements Extension {
   }
 
   private long held() {
-    return used.get() + allWaiting.get();
+    return heap.used();
   }
 
   /** The memory of one replica. Belongs to the thread that applies its entries. */
@@ -102,6 +101,7 @@ public final class BatchBudget implements Extension {
         allWaiting.addAndGet(-more);
         return false;
       }
+      heap.add(more);
       waiting = bytes;
       return true;
     }
@@ -109,6 +109,7 @@ public final class BatchBudget implements Extension {
     void endWaiting() {
       if (waiting > 0) {
         allWaiting.addAndGet(-waiting);
+        heap.add(-waiting);
         waiting = 0;
       }
     }
@@ -116,7 +117,7 @@ public final class BatchBudget implements Extension {
     private void count() {
       long held = (rows + results) / STEP_BYTES.get() * STEP_BYTES.get();
       if (held != counted) {
-        used.addAndGet(held - counted);
+        heap.add(held - counted);
         counted = held;
       }
     }

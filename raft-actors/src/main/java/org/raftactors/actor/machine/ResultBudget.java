@@ -1,14 +1,13 @@
 package org.raftactors.actor.machine;
 
-import com.typesafe.config.Config;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.core.hosted.ResultMemory;
-import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.settings.SettingsReader;
+import org.raftactors.memory.HeapShare;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 
 /**
  * The memory that the replicas of an actor system have for the results of requests that may be sent
@@ -20,22 +19,19 @@ public final class ResultBudget implements Extension {
   private static final class Id extends ExtensionId<ResultBudget> {
     @Override
     public ResultBudget createExtension(ActorSystem<?> system) {
-      return new ResultBudget(
-          system.settings().config(), ProcessEnvironment.of(system).maxHeapBytes());
+      return new ResultBudget(MemoryPlan.share(system, HeapUse.KEPT_RESULTS));
     }
   }
 
   private static final Id ID = new Id();
-  private static final String PATH = "raft-actors.kept-results";
-  private static final int PART_OF_HEAP = 8;
 
   private final long memory;
   private final AtomicInteger replicas = new AtomicInteger();
-  private final AtomicLong usedBytes = new AtomicLong();
+  private final HeapShare heap;
 
-  private ResultBudget(Config config, long heapBytes) {
-    long auto = heapBytes / PART_OF_HEAP;
-    this.memory = SettingsReader.ofExtension(config, PATH).sizeOrAuto("memory", 0, auto);
+  private ResultBudget(HeapShare heap) {
+    this.heap = heap;
+    this.memory = heap.size();
   }
 
   public static ResultBudget get(ActorSystem<?> system) {
@@ -54,13 +50,13 @@ public final class ResultBudget implements Extension {
 
     @Override
     public synchronized long allowance() {
-      return Math.max(memory / Math.max(1, replicas.get()), memory - (usedBytes.get() - heldBytes));
+      return Math.max(memory / Math.max(1, replicas.get()), memory - (heap.used() - heldBytes));
     }
 
     @Override
     public synchronized void hold(long bytes) {
       if (bytes != heldBytes && !left) {
-        usedBytes.addAndGet(bytes - heldBytes);
+        heap.add(bytes - heldBytes);
         heldBytes = bytes;
       }
     }

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.raftactors.memory.HeapShare;
 
 class BatchBudgetTest {
 
   private static final long MIB = 1 << 20;
 
-  private final BatchBudget budget = new BatchBudget(32 * MIB);
+  private final BatchBudget budget = new BatchBudget(HeapShare.of(32 * MIB));
 
   @Test
   void batch_isFull_byItsRowsAndResultsTogether() {

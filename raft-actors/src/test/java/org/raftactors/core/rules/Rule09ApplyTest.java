@@ -73,4 +73,16 @@ class Rule09ApplyTest {
     assertThat(script.run("full given r1 base=2/1 log=1,1,1 term=1 commit=4"))
         .containsExactly("r1 apply [3/1 e3.1, 4/1 e4.1]");
   }
+
+  @Test
+  void leader_refusesEarly_whileItsNodeIsShortOfMemory() {
+    for (String slow : new String[] {"apply", "disk"}) {
+      ScriptRunner script = ScriptRunner.of("cluster 1", "elect r1", "limit-backlog r1 100");
+      script.run(slow + " r1 manual");
+      assertThat(script.run("propose r1 a*1000")).noneMatch(line -> line.contains("rejected"));
+      assertThat(script.run("propose r1 b")).contains("b rejected OVERLOADED leader=r1");
+      script.run("limit-backlog r1 2000");
+      assertThat(script.run("propose r1 c")).noneMatch(line -> line.contains("rejected"));
+    }
+  }
 }

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.storage.StorageSettings;
+import org.raftactors.memory.HeapShare;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
@@ -43,6 +46,16 @@ final class NodeMeters {
     this.durations = ClientMeters.durations(meters, Monitor.get(system));
     registerOfAnyProcess(meters, system);
     TableMeters.register(meters, system);
+    for (HeapUse use : HeapUse.values()) {
+      HeapShare share = MemoryPlan.share(system, use);
+      String[] tag = {"share", Meters.label(use)};
+      meters.gauge("raft.heap.share.bytes", "Size of a share of the heap", share::size, tag);
+      meters.gauge(
+          "raft.heap.used.bytes",
+          "Estimated use of a share of the heap, including what it has borrowed",
+          share::used,
+          tag);
+    }
     MessageMeters.register(meters, system);
     meters.time(
         "raft.backup.overdue",

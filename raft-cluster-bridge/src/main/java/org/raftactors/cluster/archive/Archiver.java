@@ -18,6 +18,9 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.memory.HeapShare;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Distribution;
 import org.raftactors.monitoring.Monitor;
@@ -51,8 +54,8 @@ final class Archiver implements LogCopy.Sink {
   private static final StepBound MOST_SEGMENT_BYTES =
       new StepBound("bytes in a segment of the archive", 32 << 20, 4096);
 
-  /** A segment is in memory twice while it is read back. */
-  private static final int PART_OF_HEAP = 16;
+  /** A segment is in memory twice while it is read back, and {@link LogCopy} needs as much. */
+  private static final int PART_OF_SHARE = 4;
 
   /** The nodes refuse a pause that comes much sooner after the last pause. */
   private static final Duration SPACING = Duration.ofSeconds(1);
@@ -68,6 +71,8 @@ final class Archiver implements LogCopy.Sink {
   private final Monitor monitor;
   private final Archive archive;
   private final Tenure tenure;
+  private final HeapShare names;
+  private final HeapShare.Holding held;
   final Upkeep upkeep;
   final Auditor auditor;
   final Demands demands;
@@ -97,13 +102,23 @@ final class Archiver implements LogCopy.Sink {
     this.archive = archive;
     this.tenure = tenure;
     this.upkeep = new Upkeep(node, archive, tenure);
-    this.auditor = new Auditor(archive, tenure, settings);
+    this.names = MemoryPlan.share(node.system(), HeapUse.ARCHIVE_NAMES);
+    this.held = MemoryPlan.share(node.system(), HeapUse.ARCHIVE_PAGES).hold();
+    this.auditor = new Auditor(archive, tenure, settings, names);
     this.demands = new Demands(process.secureRandom().nextLong() | 1);
     this.map = node.state().map();
   }
 
   void run() throws InterruptedException {
-    retry(this::resume);
+    try (var listed = names.hold()) {
+      retry(() -> resume(Inventory.ofNode(archive, listed)));
+    }
+    try (held) {
+      runRounds();
+    }
+  }
+
+  private void runRounds() throws InterruptedException {
     resumedAt = process.nanoTime();
     while (!tenure.isOver() && ahead.isEmpty()) {
       Layout before = Layout.of(node.state().map());
@@ -154,9 +169,8 @@ final class Archiver implements LogCopy.Sink {
                 .formatted(archive.store(), evidence));
   }
 
-  private void resume() throws IOException {
+  private void resume(Inventory inventory) throws IOException {
     Optional<Pointer> pointer = Pointer.read(archive);
-    Inventory inventory = Inventory.ofNode(archive, process);
     Listing listing = Listing.newest(inventory);
     List<SegmentName> chain = listing.chain();
     SegmentName head = chain.isEmpty() ? null : chain.get(chain.size() - 1);
@@ -262,7 +276,8 @@ final class Archiver implements LogCopy.Sink {
     lines.copied(page.partition(), entries, end, nextStamp().number(), instantMillis);
     pages.add(page);
     pageBytes += page.bytes().length;
-    if (pageBytes >= Math.min(MOST_SEGMENT_BYTES.get(), process.maxHeapBytes() / PART_OF_HEAP)) {
+    held.set(PART_OF_SHARE * pageBytes);
+    if (pageBytes >= Math.min(MOST_SEGMENT_BYTES.get(), held.room() / PART_OF_SHARE)) {
       store(false);
     }
   }
@@ -305,6 +320,7 @@ final class Archiver implements LogCopy.Sink {
     }
     pages.clear();
     pageBytes = 0;
+    held.set(0);
   }
 
   /** A store that refuses the pointer, such as one that allows no deletion, still gets points. */

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.backup.SizedListing;
 import org.raftactors.cluster.settings.ArchiveSettings;
+import org.raftactors.memory.HeapShare;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.ForeignSnapshot;
@@ -90,6 +91,7 @@ final class Auditor {
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(Auditor.class));
   private final ProcessEnvironment process;
   private final Archive archive;
+  private final HeapShare heap;
   private final Tenure tenure;
   private final List<SegmentName> toRead = new ArrayList<>();
   private final Set<String> changed = new HashSet<>();
@@ -110,7 +112,8 @@ final class Auditor {
   private volatile String problem = "";
   private volatile @Nullable Audit result;
 
-  Auditor(Archive archive, Tenure tenure, ArchiveSettings settings) {
+  Auditor(Archive archive, Tenure tenure, ArchiveSettings settings, HeapShare heap) {
+    this.heap = heap;
     this.process = tenure.process();
     this.archive = archive;
     this.tenure = tenure;
@@ -204,7 +207,9 @@ final class Auditor {
     toRead.clear();
     changed.clear();
     rewritten.clear();
-    return Audit.of(Inventory.ofNode(archive, process).listedBy(source), stored, this::needs);
+    try (var held = heap.hold()) {
+      return Audit.of(Inventory.ofNode(archive, held).listedBy(source), stored, this::needs);
+    }
   }
 
   private void needs(SegmentName segment) {

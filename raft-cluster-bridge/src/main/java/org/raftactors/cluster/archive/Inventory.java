@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.memory.HeapShare;
 
 /**
  * The names of one cluster's objects, of which only a limited number is in memory. If all names
@@ -15,7 +16,8 @@ import org.raftactors.process.ProcessEnvironment;
  */
 final class Inventory {
 
-  private static final int PART_OF_HEAP = 8;
+  /** A listing gets so many names even if other listings have used up the share of the heap. */
+  private static final int LEAST_NAMES = 4096;
 
   /** The heap for a name here and in a {@link Chain}. */
   private static final int NAME_BYTES = 200;
@@ -33,6 +35,7 @@ final class Inventory {
   final Archive archive;
   final int limit;
   private Source source;
+  private LongConsumer holds = bytes -> {};
   private @Nullable List<Object> all;
 
   Inventory(Archive archive, int limit) {
@@ -46,9 +49,11 @@ final class Inventory {
     return this;
   }
 
-  static Inventory ofNode(Archive archive, ProcessEnvironment process) {
-    long limit = process.maxHeapBytes() / PART_OF_HEAP / NAME_BYTES;
-    return new Inventory(archive, (int) Math.min(Integer.MAX_VALUE, limit));
+  static Inventory ofNode(Archive archive, HeapShare.Holding heap) {
+    long limit = Math.max(LEAST_NAMES, heap.room() / NAME_BYTES);
+    Inventory inventory = new Inventory(archive, (int) Math.min(Integer.MAX_VALUE, limit));
+    inventory.holds = heap::set;
+    return inventory;
   }
 
   /** Passes over all names, in any order. */
@@ -71,6 +76,7 @@ final class Inventory {
           name -> {
             if (kept.size() < limit) {
               kept.add(name);
+              holds.accept((long) kept.size() * NAME_BYTES);
             }
           };
       source.forEachName(name -> parse(name).ifPresent(keep.andThen(visit)));

@@ -35,6 +35,8 @@ import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -57,8 +59,8 @@ final class LogCopy {
   /** The most pages that are on their way. */
   private static final StepBound WINDOW = new StepBound("pages in a wave of the archive", 8, 1);
 
-  /** The part of the heap for those pages. A replica on this node holds its page twice. */
-  private static final int PART_OF_HEAP = 16;
+  /** The part of the share for those pages. A replica on this node holds its page twice. */
+  private static final int PART_OF_SHARE = 4;
 
   /** The time for an answer, unless pages have recently taken longer. */
   static final Duration ANSWER = Duration.ofSeconds(2);
@@ -97,8 +99,8 @@ final class LogCopy {
     this.answerTime = answerTime;
     long entry =
         node.system().settings().config().getBytes("raft-actors.partition.max-entry-bytes");
-    this.window =
-        (int) Math.max(1, Math.min(WINDOW.get(), process.maxHeapBytes() / PART_OF_HEAP / entry));
+    long room = MemoryPlan.share(node.system(), HeapUse.ARCHIVE_PAGES).limit() / PART_OF_SHARE;
+    this.window = (int) Math.max(1, Math.min(WINDOW.get(), room / entry));
   }
 
   /** Returns the time for an answer in the next round, which grows until the pages arrive. */

@@ -14,6 +14,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.settings.ArchiveSettings;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ThrottledLog;
@@ -120,8 +122,8 @@ final class Upkeep {
     int failures = storeWorks ? failedPrunings + 1 : 1;
     deleted = 0;
     undeleted = 0;
-    try {
-      Inventory inventory = Inventory.ofNode(archive, process);
+    try (var heap = MemoryPlan.share(node.system(), HeapUse.ARCHIVE_NAMES).hold()) {
+      Inventory inventory = Inventory.ofNode(archive, heap);
       // This audit comes first, because it must choose its bases before the store is listed.
       ended
           .audit(inventory, node.settings().keep(), process.currentTimeMillis())

@@ -13,6 +13,7 @@ import org.raftactors.ProposalResult.Rejected;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.core.DrainRate;
+import org.raftactors.memory.HeapShare;
 
 /**
  * Bounds the requests that a client has under way, in number and in bytes, and measures how fast
@@ -45,6 +46,7 @@ final class Admission {
 
   private final int maxRequests;
   private final long maxBytes;
+  private final HeapShare.Holding held;
   private final LongSupplier clock;
   private final Consumer<Rejection> log;
   private final DrainRate rate = new DrainRate();
@@ -59,7 +61,9 @@ final class Admission {
    *
    * @param log gets each refusal when it is made, but not when it is used again
    */
-  Admission(int maxRequests, long maxBytes, LongSupplier clock, Consumer<Rejection> log) {
+  Admission(
+      int maxRequests, long maxBytes, HeapShare heap, LongSupplier clock, Consumer<Rejection> log) {
+    this.held = heap.hold();
     this.maxRequests = maxRequests;
     this.maxBytes = maxBytes;
     this.clock = clock;
@@ -84,6 +88,7 @@ final class Admission {
         rate.filled(clock.getAsLong());
       }
       bytes += charge(size);
+      held.set(bytes);
       Share share = shares.computeIfAbsent(partition, any -> new Share());
       share.requests++;
       share.bytes += charge(size);
@@ -118,6 +123,7 @@ final class Admission {
       shares.remove(partition);
     }
     bytes -= charge(size);
+    held.set(bytes);
     requests.decrementAndGet();
     long now = clock.getAsLong();
     rate.drained(1, now);

@@ -29,6 +29,8 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.Payload;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 import org.raftactors.monitoring.KeyTraffic;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.remoting.LargeMessages;
@@ -97,7 +99,11 @@ public final class ClientEngine {
     this.counters = ClientCounters.get(system);
     this.admission =
         new Admission(
-            settings.maxInFlight(), settings.maxInFlightBytes(), environment::now, rejections::log);
+            settings.maxInFlight(),
+            settings.maxInFlightBytes(),
+            MemoryPlan.share(system, HeapUse.CLIENT),
+            environment::now,
+            rejections::log);
     counters.watch(admission.underWay());
   }
 

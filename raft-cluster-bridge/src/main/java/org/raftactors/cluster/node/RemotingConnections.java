@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.raftactors.memory.HeapShare;
 
 /**
  * The limits for all incoming connections of remoting. At a limit, the connection that is least
@@ -54,21 +55,22 @@ final class RemotingConnections {
 
   private final long maxNew;
   private final long maxEstablished;
-  private final long maxUnfinishedBytes;
+  private final long leastUnfinishedBytes;
+  private final HeapShare frames;
   private final Set<Connection> fresh = new LinkedHashSet<>();
   private final Set<Connection> established = new LinkedHashSet<>();
-  private long unfinishedBytes;
   private long reads;
 
   /**
    * Makes an empty table whose limits fit the heap.
    *
-   * @param leastUnfinishedBytes room for unfinished frames if an eighth of the heap is less
+   * @param leastUnfinishedBytes room for unfinished frames if their share of the heap is less
    */
-  RemotingConnections(long heapBytes, long leastUnfinishedBytes) {
+  RemotingConnections(long heapBytes, HeapShare frames, long leastUnfinishedBytes) {
     maxNew = Math.min(MAX_NEW, heapBytes / HEAP_PER_NEW);
     maxEstablished = Math.min(MAX_ESTABLISHED, heapBytes / HEAP_PER_ESTABLISHED);
-    maxUnfinishedBytes = Math.max(heapBytes / 8, leastUnfinishedBytes);
+    this.frames = frames;
+    this.leastUnfinishedBytes = leastUnfinishedBytes;
   }
 
   synchronized void opened(Connection connection) {
@@ -92,10 +94,11 @@ final class RemotingConnections {
       }
     }
     if (established.contains(connection) || fresh.contains(connection)) {
-      unfinishedBytes += unfinished - connection.unfinishedBytes;
+      frames.add((long) unfinished - connection.unfinishedBytes);
       connection.unfinishedBytes = unfinished;
     }
-    while (unfinishedBytes > maxUnfinishedBytes) {
+    long maxUnfinishedBytes = Math.max(frames.limit(), leastUnfinishedBytes);
+    while (frames.used() > maxUnfinishedBytes) {
       evict(
           Stream.concat(fresh.stream(), established.stream())
               .max(Comparator.comparingInt(each -> each.unfinishedBytes))
@@ -107,7 +110,7 @@ final class RemotingConnections {
 
   synchronized void closed(Connection connection) {
     if (fresh.remove(connection) || established.remove(connection)) {
-      unfinishedBytes -= connection.unfinishedBytes;
+      frames.add(-connection.unfinishedBytes);
     }
   }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
@@ -16,6 +17,9 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.cluster.node.RemotingConnections.Connection;
 import org.raftactors.cluster.pekko.InboundFlow;
+import org.raftactors.memory.HeapShare;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
@@ -43,21 +47,25 @@ public final class RemotingGate extends GraphStage<FlowShape<ByteString, ByteStr
   private final int longestFrame;
   private final RemotingConnections connections;
 
-  private RemotingGate(Config config, long heapBytes) {
+  private RemotingGate(Config config, long heapBytes, HeapShare frames) {
     timeout = config.getDuration(ADVANCED + "handshake-timeout");
     long configured =
         Math.max(
             config.getBytes(ADVANCED + "maximum-frame-size"),
             config.getBytes(ADVANCED + "maximum-large-frame-size"));
     longestFrame = Math.toIntExact(Math.max(configured, LEAST_FRAME_LIMIT));
-    connections = new RemotingConnections(heapBytes, Math.max(4 * configured, longestFrame));
+    connections =
+        new RemotingConnections(heapBytes, frames, Math.max(4 * configured, longestFrame));
   }
 
   /** Guards the connections that a system accepts from now on, if its remoting uses TCP. */
   public static void install(ClassicActorSystemProvider owner) {
     ExtendedActorSystem system = (ExtendedActorSystem) owner.classicSystem();
     RemotingGate gate =
-        new RemotingGate(system.settings().config(), ProcessEnvironment.of(system).maxHeapBytes());
+        new RemotingGate(
+            system.settings().config(),
+            ProcessEnvironment.of(system).maxHeapBytes(),
+            MemoryPlan.share(Adapter.toTyped(system), HeapUse.REMOTING_FRAMES));
     try {
       InboundFlow.prepend(system, gate);
     } catch (ReflectiveOperationException | LinkageError otherVersion) {

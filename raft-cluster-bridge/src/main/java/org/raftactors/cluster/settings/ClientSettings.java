@@ -2,6 +2,8 @@ package org.raftactors.cluster.settings;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingsReader;
 
@@ -47,14 +49,13 @@ public record ClientSettings(
         "back-off-max",
         "at least back-off-min = " + backOffMin.toMillis() + " ms");
     boolean adaptsLinger = reader.is("linger", "auto");
+    var plan = new MemoryPlan(config, ProcessEnvironment.ofCaller().maxHeapBytes());
+    long withoutReserve = plan.share(HeapUse.CLIENT).size() / 5 * 4;
     var settings =
         new ClientSettings(
             reader.duration("deadline", milli, Duration.ofHours(1)),
             reader.number("max-in-flight", 1, 10_000_000),
-            reader.sizeOrAuto(
-                "max-in-flight-bytes",
-                1,
-                Math.min(64 << 20, ProcessEnvironment.ofCaller().maxHeapBytes() / 8)),
+            reader.sizeOrAuto("max-in-flight-bytes", 1, withoutReserve),
             reader.duration("read-attempt-timeout", milli, minute),
             backOffMin,
             backOffMax,

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.settings.ArchiveSettings;
+import org.raftactors.memory.HeapShare;
 import org.raftactors.process.ProcessEnvironment;
 
 /** The audits of an archive with more segments than one audit reads. */
@@ -29,7 +30,11 @@ class AuditorTest {
 
   private static Auditor auditorOf(BackupStore store) {
     var tenure = new Tenure(ProcessEnvironment.real(), 1, new AtomicBoolean());
-    return new Auditor(new Archive(store, "c"), tenure, ArchiveSettings.read(ConfigFactory.load()));
+    return new Auditor(
+        new Archive(store, "c"),
+        tenure,
+        ArchiveSettings.read(ConfigFactory.load()),
+        HeapShare.of(1 << 20));
   }
 
   private static long unbrokenFrom(Auditor auditor, Table stored) throws InterruptedException {

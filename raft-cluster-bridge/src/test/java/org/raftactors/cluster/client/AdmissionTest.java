@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
+import org.raftactors.memory.HeapShare;
 
 /** Requests that wait for some partitions leave room for the requests to others. */
 class AdmissionTest {
@@ -17,7 +18,8 @@ class AdmissionTest {
   private static final PartitionId HEALTHY = new PartitionId(1000);
 
   private final List<Rejection> logged = new ArrayList<>();
-  private final Admission admission = new Admission(1000, 1 << 20, () -> 0, logged::add);
+  private final Admission admission =
+      new Admission(1000, 1 << 20, HeapShare.of(1 << 20), () -> 0, logged::add);
 
   private int fill(PartitionId partition, int size) {
     int admitted = 0;

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectReason;
+import org.raftactors.memory.HeapShare;
 
 /** A client at four times the rate that its leader can take, in virtual time. */
 class ClientOverloadTest extends PipelineFixture {
@@ -89,7 +90,7 @@ class ClientOverloadTest extends PipelineFixture {
 
   @Test
   void admission_boundsBytesButTakesOneLargerRequestAlone() {
-    Admission admission = new Admission(10, 100, () -> now, any -> {});
+    Admission admission = new Admission(10, 100, HeapShare.of(100), () -> now, any -> {});
     assertThat(admission.admit(P1, 101)).isTrue();
     assertThat(admission.admit(P1, 1)).isFalse();
     admission.release(P1, 101);
@@ -100,7 +101,7 @@ class ClientOverloadTest extends PipelineFixture {
   @Test
   void admission_suggestsTheTimeForHalfOfItsRequests() {
     for (long millis : new long[] {2, 30}) {
-      Admission admission = new Admission(10, 100, () -> now, any -> {});
+      Admission admission = new Admission(10, 100, HeapShare.of(100), () -> now, any -> {});
       admission.admit(P1, 1);
       now += millis * MILLI;
       admission.release(P1, 1);

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.node.RemotingConnections.Connection;
+import org.raftactors.memory.HeapShare;
 
 class RemotingLimitsTest {
 
@@ -19,7 +20,8 @@ class RemotingLimitsTest {
   private static final int HEAP = 1 << 30;
   private static final int BUDGET = HEAP / 8;
 
-  private RemotingConnections table = new RemotingConnections(HEAP, 8 << 20);
+  private RemotingConnections table =
+      new RemotingConnections(HEAP, HeapShare.of(HEAP / 8), 8 << 20);
   private final List<String> closed = new ArrayList<>();
 
   private static ByteString frame(int length, int bytes) {
@@ -72,7 +74,7 @@ class RemotingLimitsTest {
 
   @Test
   void largeMessagesOfManyNodes_closeNoConnection_whileTheyFitTheHeap() {
-    table = new RemotingConnections(HEAP, 4 * (10 << 20));
+    table = new RemotingConnections(HEAP, HeapShare.of(HEAP / 8), 4 * (10 << 20));
     for (int i = 0; i < 12; i++) {
       table.received(open("node " + i), true, 10 << 20);
     }
@@ -81,7 +83,7 @@ class RemotingLimitsTest {
 
   @Test
   void smallHeap_lowersTheNumbersOfConnections() {
-    table = new RemotingConnections(64 << 20, 8 << 20);
+    table = new RemotingConnections(64 << 20, HeapShare.of(8 << 20), 8 << 20);
     for (int i = 0; i <= 256; i++) {
       table.received(open("idle " + i), true, 0);
     }

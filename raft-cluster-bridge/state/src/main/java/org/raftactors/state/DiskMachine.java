@@ -19,9 +19,10 @@ import org.raftactors.ApplyContext;
  * <p>The writes of a command wait on the heap. A replica stores them whenever they and the results
  * of one batch of commands reach 4 MiB. A busy replica also keeps up to 1 MiB of earlier writes for
  * up to a second, so that it stores a frequently changed row only once. All replicas of a node
- * together hold about an eighth of the heap at most, and no more than about 256 MiB. The earlier
- * writes may take a quarter of that. An atomic batch that needs more is stored in parts. It stays
- * atomic, but a crash during it makes the replica rebuild its rows from its snapshot.
+ * together hold about a sixteenth of {@code raft-actors.heap.memory} at most, and no more than
+ * about 256 MiB. The earlier writes may take a quarter of that. An atomic batch that needs more is
+ * stored in parts. It stays atomic, but a crash during it makes the replica rebuild its rows from
+ * its snapshot.
  *
  * @param <C> commands
  * @param <Q> queries

@@ -41,6 +41,7 @@ final class RocksOptions implements AutoCloseable {
 
   private static final long BLOCK_SIZE = 8 << 10;
   private static final double FILTER_BITS_PER_KEY = 10;
+  private static final double FILTER_SHARE_OF_A_BUFFER = 0.02;
   private static final double SHARE_OF_INDEXES = 0.5;
   private static final int CACHE_SHARD_BITS = 4;
   private static final int INFO_LOG_FILES = 4;
@@ -113,6 +114,8 @@ final class RocksOptions implements AutoCloseable {
         .setLevel0StopWritesTrigger(Stalls.FILES_THAT_STOP)
         .setSoftPendingCompactionBytesLimit(0)
         .setMemtableMaxRangeDeletions(RANGES_IN_A_BUFFER)
+        .setMemtablePrefixBloomSizeRatio(FILTER_SHARE_OF_A_BUFFER)
+        .setMemtableWholeKeyFiltering(true)
         .setLevelCompactionDynamicLevelBytes(true)
         .setTargetFileSizeBase(FILE_SIZE)
         .setMaxCompactionBytes(8 * FILE_SIZE)
@@ -130,6 +133,7 @@ final class RocksOptions implements AutoCloseable {
         .setPartitionFilters(true)
         .setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true)
+        .setPinL0FilterAndIndexBlocksInCache(true)
         .setPinTopLevelIndexAndFilter(true);
   }
 
