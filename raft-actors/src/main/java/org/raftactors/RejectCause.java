@@ -96,6 +96,16 @@ public final class RejectCause {
           "The command would send a message, but too many messages of its partition wait for keys"
               + " near that target. The command had no effect.");
 
+  /**
+   * The command of a recording state machine has thrown an exception, whose class the detail names.
+   */
+  public static final RejectCause COMMAND_FAILED =
+      lasting(
+          "command-failed",
+          RejectReason.TOO_LARGE,
+          "The command failed with an exception, and had no effect. The leader's log has the stack"
+              + " trace.");
+
   /** The command would send a message of more than 64 KiB. */
   public static final RejectCause MESSAGE_TOO_LARGE =
       lasting(

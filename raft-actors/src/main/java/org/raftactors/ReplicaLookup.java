@@ -115,7 +115,8 @@ public interface ReplicaLookup {
    * is.
    *
    * @param feature something that an earlier release cannot read
-   * @return by default the answer of the public method that covers the feature, or else false
+   * @return by default the answer of the public method that covers the feature. Of the later
+   *     features, only recording is allowed, because its application has asked for it
    */
   @InternalApi
   default boolean allows(Feature feature) {
@@ -123,9 +124,18 @@ public interface ReplicaLookup {
       case 1, 2 -> admitsHostedEntries();
       case 3, 4 -> admitsThirdReleaseEntries();
       case 5 -> admitsFourthReleaseFormats();
-      default -> false;
+      default -> feature == Feature.RECORDING;
     };
   }
+
+  /**
+   * Learns that the replica cannot do without a feature. This method is internal. Called as {@link
+   * #holdsHostedState} is.
+   *
+   * @param feature something that an earlier release cannot read
+   */
+  @InternalApi
+  default void needs(Feature feature) {}
 
   /**
    * Tells whether the snapshot at {@link ReplicaSpec#beginning()} held request ids, tickets or

@@ -157,6 +157,8 @@ final class Effects {
     } else if (effect instanceof Effect.Apply apply) {
       unanswered.add(apply.batch());
       host.tell(new HostMessage.Apply(apply.batch()));
+    } else if (effect instanceof Effect.Evaluate evaluate) {
+      host.tell(new HostMessage.Evaluate(evaluate.round()));
     } else if (effect instanceof Effect.ServeRead serve) {
       serve(serve.waiter());
     } else if (effect instanceof Effect.Fetch fetch) {

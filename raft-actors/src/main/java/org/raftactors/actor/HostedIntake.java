@@ -21,6 +21,7 @@ import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
 import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.StoredIds;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
 import org.raftactors.format.Feature;
@@ -39,6 +40,7 @@ final class HostedIntake {
   private final TicketCommits commits;
   private final TableAdmission admission;
   private final CommandCheck check;
+  private final RecordingMode recording;
 
   /** Null while no session writes here. */
   private @Nullable TakenNumbers numbers;
@@ -53,7 +55,9 @@ final class HostedIntake {
       CoreAnswers answers,
       ProposalIntake plain,
       TicketCommits commits,
-      TableAdmission admission) {
+      TableAdmission admission,
+      RecordingMode recording) {
+    this.recording = recording;
     this.blueprint = incarnation.blueprint();
     this.monitor = incarnation.monitor();
     this.core = core;
@@ -72,7 +76,7 @@ final class HostedIntake {
     if (plain.isFencedOff(core, batch, batch.id(), batch.generation(), batch.replyTo())) {
       return;
     }
-    if (core.role() == Role.LEADER && !isAdmitted(blueprint)) {
+    if (core.role() == Role.LEADER && !isAdmitted(blueprint, core)) {
       warnIfRefusalLasts(now);
       monitor.rejected(RejectReason.UNAVAILABLE, batch.requests().size());
       CoreAnswers.rejectAll(
@@ -112,8 +116,9 @@ final class HostedIntake {
     }
   }
 
-  static boolean isAdmitted(ReplicaBlueprint<?, ?, ?> blueprint) {
+  static boolean isAdmitted(ReplicaBlueprint<?, ?, ?> blueprint, RaftCore core) {
     return blueprint.settings().hostedEntries()
+        || core.evaluatesProposals()
         || blueprint.environment().lookup().allows(Feature.HOSTED_ENTRIES);
   }
 
@@ -202,7 +207,9 @@ final class HostedIntake {
         refuse(place, RejectCause.BATCH_UNSUPPORTED, Duration.ZERO);
       } else if (budgetIsFull && entry instanceof HostedEntry.Open) {
         refusals.tell(new HostedRequest(batch, place, null), admission.refusal(now));
-      } else if (budgetIsFull && TableAdmission.mayAdd(entry)) {
+      } else if (budgetIsFull
+          && TableAdmission.mayAdd(entry)
+          && !(recording.keepsIdsInRows() && StoredIds.covers(entry))) {
         toLookUp.add(place);
       } else if (entry instanceof HostedEntry.Decide decision && decision.commit()) {
         if (!commits.begin(new HostedRequest(batch, place, null), decision)) {
@@ -215,6 +222,8 @@ final class HostedIntake {
         } else if (addIfReadable(place, entry)) {
           taken.took(numbered, core.lastProposedIndex() + proposals.size());
         }
+      } else if (core.evaluatesProposals() && StoredIds.covers(entry)) {
+        add(place, null); // A retry gets its answer even from a build that cannot read its command.
       } else {
         addIfReadable(place, entry);
       }

@@ -30,6 +30,8 @@ final class HostedWork {
   private final TimerFiring timers;
   private final TableAdmission admission;
   private final QuietTime quiet;
+  private final RecordingMode recording;
+  private final ProposalIntake plain;
 
   HostedWork(
       ActorContext<RaftPartition.Command> context,
@@ -46,7 +48,10 @@ final class HostedWork {
     this.commits = new TicketCommits(incarnation, core);
     this.admission =
         new TableAdmission(incarnation, core, peers, TableBudget.get(context.getSystem()), host);
-    this.intake = new HostedIntake(incarnation, core, answers, plain, commits, admission);
+    this.plain = plain;
+    this.recording = new RecordingMode(incarnation.blueprint().environment().lookup(), core, peers);
+    this.intake =
+        new HostedIntake(incarnation, core, answers, plain, commits, admission, recording);
     this.quiet = new QuietTime(context, incarnation.blueprint(), core, admission, plain);
     this.timers = new TimerFiring(context, incarnation, core, plain);
   }
@@ -60,6 +65,12 @@ final class HostedWork {
   void machineStarted(RecoveredStateMachine<?, ?, ?> machine) {
     host.hosted(machine.hosted().progress());
     intake.takeBatches(machine.takesBatches());
+    recording.machineStarted(machine.records());
+  }
+
+  /** True while this leader would record, and not all replicas are known to read records. */
+  boolean lacksLevel() {
+    return recording.lacksLevel();
   }
 
   void propose(ProposeHosted batch, long now) {
@@ -68,7 +79,10 @@ final class HostedWork {
 
   /** Handles a message of the host or the timer; false if it is none of these. */
   boolean receive(RaftPartition.Command message, long now) {
-    if (message instanceof ShellMessage.Completed completed) {
+    if (message instanceof ShellMessage.Evaluated evaluated) {
+      plain.stepEnded(core, now); // The disk may have filled up during the round.
+      core.evaluated(evaluated.round(), evaluated.records(), now);
+    } else if (message instanceof ShellMessage.Completed completed) {
       commits.completed(completed, now);
     } else if (message instanceof ShellMessage.Due due) {
       timers.found(due.timers());
@@ -92,7 +106,8 @@ final class HostedWork {
   void stepEnded(boolean holdsTimers, long now) {
     intake.stepEnded(now);
     HostedProgress progress = progress();
-    if (holdsTimers) {
+    recording.follow(progress, now);
+    if (holdsTimers || recording.lacksLevel()) {
       timers.stop();
     } else {
       timers.advance(progress.nextDueMillis(), now);

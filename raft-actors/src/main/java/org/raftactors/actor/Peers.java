@@ -13,6 +13,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.codec.LinkAddress;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.Recorded;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
@@ -217,8 +218,12 @@ final class Peers {
       case CONFIGURATION ->
           peer.reads(Attachment.of(entry) == null ? Feature.MEMBER_CHANGES : Feature.RESHAPING);
       case HOSTED ->
-          peer.reads(
-              Envelope.isEnvelope(entry.payload()) ? Feature.KEY_OWNERS : Feature.HOSTED_ENTRIES);
+          Recorded.isIn(entry.payload())
+              ? peer.reads(Feature.RECORDING)
+              : peer.reads(
+                  Envelope.isEnvelope(entry.payload())
+                      ? Feature.KEY_OWNERS
+                      : Feature.HOSTED_ENTRIES);
     };
   }
 

@@ -57,6 +57,9 @@ final class QuietTime {
   private long timerAt = NEVER;
   private long quietSince;
 
+  /** True if the log has records, so that all its replicas read quiet entries, too. */
+  private boolean holdsIdRows;
+
   /** The end of the log since {@link #quietSince}; -1 while nothing is watched. */
   private long lastIndex = -1;
 
@@ -80,6 +83,7 @@ final class QuietTime {
       stop();
       return;
     }
+    holdsIdRows = table.idRowsMillis() >= 0;
     long millis = TimeUnit.NANOSECONDS.toMillis(now);
     if (core.lastProposedIndex() != lastIndex) {
       lastIndex = core.lastProposedIndex();
@@ -120,13 +124,13 @@ final class QuietTime {
   }
 
   private boolean countsLongGaps() {
-    return blueprint.environment().lookup().allows(Feature.QUIET_TIME);
+    return blueprint.environment().lookup().allows(Feature.QUIET_TIME) || holdsIdRows;
   }
 
   private void propose(long quietMillis, long now) {
     Payload entry = Payload.of(Envelope.quiet(countsLongGaps() ? quietMillis : 0));
     core.wake(WakeCause.REQUEST, now);
-    if (HostedIntake.isAdmitted(blueprint)
+    if (HostedIntake.isAdmitted(blueprint, core)
         && core.appliedIndex() >= lastIndex
         && core.machineCondition(now) == MachineCondition.SERVING
         && !core.refuses(entry.length(), 0, 0, now)

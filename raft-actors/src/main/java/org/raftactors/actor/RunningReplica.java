@@ -14,6 +14,7 @@ import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLog;
+import org.raftactors.RejectCause;
 import org.raftactors.Reshape;
 import org.raftactors.StartReplica;
 import org.raftactors.TakeSnapshot;
@@ -35,6 +36,7 @@ import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Refusal;
+import org.raftactors.core.Role;
 import org.raftactors.core.message.AppendRequest;
 import org.raftactors.core.message.RaftMessage;
 import org.raftactors.core.message.StateDigest;
@@ -205,7 +207,7 @@ final class RunningReplica<C, Q, R> {
     unanswered.tellProgress(core, now);
     if (fromPeer(message, now)) {
       watch.count(Counter.PEER_MESSAGES);
-    } else if (writeChecks.rejects(message, answers) || fromClient(message, now)) {
+    } else if (rejectsWrite(message) || fromClient(message, now)) {
       watch.count(Counter.CLIENT_MESSAGES);
     } else if (fromWithin(message, now)
         || hosted.receive(message, now)
@@ -221,6 +223,23 @@ final class RunningReplica<C, Q, R> {
     }
     settle(now);
     return null;
+  }
+
+  /** Rejects a proposal that this leader must not put into its log, and returns true then. */
+  private boolean rejectsWrite(RaftPartition.Command message) {
+    boolean rejects =
+        (writeChecks.holdsWrites() || hosted.lacksLevel())
+            && core.role() == Role.LEADER
+            && (message instanceof Propose
+                || message instanceof ProposeBatch
+                || message instanceof ProposeHosted);
+    if (rejects) {
+      RejectCause cause =
+          writeChecks.holdsWrites() ? RejectCause.STATES_DIFFER : RejectCause.LEVEL_NOT_RAISED;
+      incarnation.monitor().rejected(cause.reason(), CoreAnswers.requestsIn(message));
+      CoreAnswers.refuse(message, cause, answers.afterElection(), cause::description);
+    }
+    return rejects;
   }
 
   private boolean fromPeer(RaftPartition.Command message, long now) {

@@ -6,12 +6,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.Propose;
-import org.raftactors.ProposeBatch;
-import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
-import org.raftactors.RejectCause;
-import org.raftactors.actor.machine.CoreAnswers;
 import org.raftactors.actor.machine.HostMessage;
 import org.raftactors.actor.machine.Incarnation;
 import org.raftactors.actor.machine.RecoveredStateMachine;
@@ -87,22 +82,6 @@ final class WriteChecks implements WriteComparison.Shell {
   /** True while the replica must accept no write, fire no timer and send no message. */
   boolean holdsWrites() {
     return replay.isStrict() && lacksMajority();
-  }
-
-  /** Rejects a proposal whose outcome no majority would have, and returns true then. */
-  boolean rejects(RaftPartition.Command message, CoreAnswers answers) {
-    boolean rejects =
-        holdsWrites()
-            && core.role() == Role.LEADER
-            && (message instanceof Propose
-                || message instanceof ProposeBatch
-                || message instanceof ProposeHosted);
-    if (rejects) {
-      RejectCause cause = RejectCause.STATES_DIFFER;
-      incarnation.monitor().rejected(cause.reason(), CoreAnswers.requestsIn(message));
-      CoreAnswers.refuse(message, cause, answers.afterElection(), cause::description);
-    }
-    return rejects;
   }
 
   /** Adds the digest of the applied writes to an event that is about to be written. */

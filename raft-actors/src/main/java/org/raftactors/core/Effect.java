@@ -143,4 +143,7 @@ public sealed interface Effect {
    * RaftCore#distrustEnd}. Not before that was called.
    */
   record CaughtUp() implements Effect {}
+
+  /** Has the state machine evaluate a round. Answered by {@link RaftCore#evaluated}. */
+  record Evaluate(Round round) implements Effect {}
 }

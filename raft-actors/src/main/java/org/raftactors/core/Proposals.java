@@ -20,6 +20,8 @@ import org.raftactors.core.step.StepBound;
  * until one of them commits or there is enough for another, which leaves with the next write.
  * Whatever was refused has left no trace. A leader with a full disk refuses proposals earlier, in
  * {@code ProposalIntake}.
+ *
+ * <p>A leader that records outcomes turns what gathered into a {@link Round} first.
  */
 final class Proposals {
 
@@ -40,10 +42,25 @@ final class Proposals {
   private final ArrayDeque<OpenBatch> openBatches = new ArrayDeque<>();
   private ProposalQueue queue;
 
+  /** Null unless the state machine evaluates proposals. */
+  private @Nullable Rounds rounds;
+
   Proposals(ReplicaState state, ApplyPipeline applying) {
     this.state = state;
     this.applying = applying;
     this.queue = new ProposalQueue(state.settings.maxQueueTime());
+  }
+
+  /**
+   * The intake has checked the gathered proposals only for the present mode, so they are refused.
+   */
+  void evaluate(boolean evaluates) {
+    refuseGathered(Refusal.TRANSFERRING);
+    rounds = evaluates ? new Rounds() : null;
+  }
+
+  boolean evaluates() {
+    return rounds != null;
   }
 
   int gatheredCount() {
@@ -65,12 +82,15 @@ final class Proposals {
 
   /** Returns whether what gathered should leave now rather than with the next write. */
   boolean mayFormEarly() {
+    if (rounds != null) {
+      return hasGathered() && !rounds.isOpen() && applying.handedIndex() == state.log.lastIndex();
+    }
     return hasGathered() && openBatches.size() < state.settings.maxUncommittedBatches();
   }
 
   /** Returns whether what gathered should leave with the next write. */
   boolean mayForm() {
-    return mayFormEarly() || gatheredBytes >= FULL_BATCH_BYTES.get();
+    return mayFormEarly() || (rounds == null && gatheredBytes >= FULL_BATCH_BYTES.get());
   }
 
   void propose(Proposal proposal, boolean transferring) {
@@ -103,6 +123,9 @@ final class Proposals {
     } else {
       if (gathered.isEmpty()) {
         gatheredSince = state.now();
+      }
+      if (rounds != null) {
+        rounds.admitted(state.now());
       }
       gathered.add(proposal);
       gatheredBytes += size(proposal.payload().length());
@@ -146,26 +169,65 @@ final class Proposals {
         : null;
   }
 
-  /** Turns everything that gathered into entries. Returns false if nothing had. */
+  /**
+   * Turns everything that gathered into entries, or begins a round. Returns true if it has
+   * appended.
+   */
   boolean formBatch() {
     if (gathered.isEmpty()) {
       return false;
     }
     long timestamp = state.nextTimestamp();
     long index = state.log.lastIndex();
-    List<LogEntry> entries = new ArrayList<>(gathered.size());
-    for (Proposal proposal : gathered) {
+    int count =
+        rounds == null ? gathered.size() : Math.min(gathered.size(), Rounds.MOST_ENTRIES.get());
+    List<LogEntry> entries = new ArrayList<>(count);
+    for (Proposal proposal : gathered.subList(0, count)) {
       LogEntry entry =
           new LogEntry(++index, state.term(), timestamp, proposal.kind(), proposal.payload());
       entries.add(entry);
-      applying.await(entry, proposal.waiter());
+    }
+    if (rounds != null) {
+      state.effect(new Effect.Evaluate(rounds.begin(entries, gathered, state.now())));
+      return false;
+    }
+    appendGathered(entries, state.now());
+    return true;
+  }
+
+  /** Appends the records of the open round. Returns true if it has appended. */
+  boolean evaluated(Round round, List<Payload> records) {
+    if (rounds == null || !rounds.isOpen(round)) {
+      return false;
+    } else if (records.isEmpty()) {
+      refuseGathered(state.refusalWithoutMachine());
+      return false;
+    }
+    List<LogEntry> entries = new ArrayList<>(records.size());
+    for (Payload record : records) {
+      LogEntry asked = round.entries().get(entries.size());
+      entries.add(
+          new LogEntry(
+              asked.index(), asked.term(), asked.timestampMillis(), EntryKind.HOSTED, record));
+    }
+    appendGathered(entries, rounds.beganAt());
+    gatheredSince = rounds.end(entries.size(), state.now());
+    return true;
+  }
+
+  /**
+   * Appends the entries of the first gathered proposals, on which work has begun at the given time.
+   */
+  private void appendGathered(List<LogEntry> entries, long begunAt) {
+    for (int i = 0; i < entries.size(); i++) {
+      applying.await(entries.get(i), gathered.get(i).waiter());
+      gatheredBytes -= size(gathered.get(i).payload().length());
     }
     state.log.append(entries);
+    long index = state.log.lastIndex();
     openBatches.add(new OpenBatch(index, entries.size(), gatheredSince));
-    queue.appended(index, entries.size(), gatheredSince, state.now());
-    gathered = new ArrayList<>();
-    gatheredBytes = 0;
-    return true;
+    queue.appended(index, entries.size(), gatheredSince, begunAt);
+    gathered = new ArrayList<>(gathered.subList(entries.size(), gathered.size()));
   }
 
   /** The first entry of a term, through which everything before it commits (Raft 8). */
@@ -180,6 +242,9 @@ final class Proposals {
 
   /** Appends a fence. Commands that gathered were admitted by the one before, so they go first. */
   void appendFence(FenceChange change) {
+    if (rounds != null) {
+      refuseGathered(Refusal.FENCED); // A fence does not wait for rounds.
+    }
     formBatch(); // under the old fence
     Configuration fenced = state.configuration().withFence(change.fence());
     byte[] attachment = AttachmentFormat.write(change.attachment().orElse(null));
@@ -187,6 +252,9 @@ final class Proposals {
   }
 
   private LogEntry append(EntryKind kind, Payload payload) {
+    if (rounds != null) {
+      rounds.cancel();
+    }
     LogEntry entry =
         new LogEntry(state.log.lastIndex() + 1, state.term(), state.nextTimestamp(), kind, payload);
     state.log.append(List.of(entry));
@@ -222,6 +290,9 @@ final class Proposals {
 
   /** Refuses all that was not appended yet. */
   void refuseGathered(Refusal refusal) {
+    if (rounds != null) {
+      rounds.end(gathered.size(), state.now());
+    }
     List<Proposal> refused = gathered;
     gathered = new ArrayList<>();
     gatheredBytes = 0;

@@ -9,6 +9,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.Payload;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.log.TermRanges;
@@ -155,6 +156,25 @@ public final class RaftCore {
    */
   public void refuseGatheredForSpace(long now) {
     step(now, () -> replica.proposals.refuseGathered(Refusal.NO_SPACE));
+  }
+
+  /** Says whether proposals go through a {@link Round}. Refuses those that have gathered. */
+  public void evaluateProposals(boolean evaluates, long now) {
+    step(now, () -> replica.proposals.evaluate(evaluates));
+  }
+
+  public boolean evaluatesProposals() {
+    return replica.proposals.evaluates();
+  }
+
+  /**
+   * Takes the answer to {@link Effect.Evaluate}, unless the round has become void.
+   *
+   * @param records the hosted payloads of the first entries; empty if the state machine cannot
+   *     serve
+   */
+  public void evaluated(Round round, List<Payload> records, long now) {
+    step(now, () -> replica.evaluated(round, records));
   }
 
   /**

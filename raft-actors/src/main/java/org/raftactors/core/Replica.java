@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.core.invariant.Invariant;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.AppendAccepted;
@@ -278,6 +279,12 @@ final class Replica {
     transfers.progress(replication, !proposals.hasGathered());
   }
 
+  void evaluated(Round round, List<Payload> records) {
+    if (replication != null && proposals.evaluated(round, records)) {
+      replication.sendAppends();
+    }
+  }
+
   private boolean commitWhatAMajorityHas(Replication leading) {
     long index = leading.committable();
     if (index <= state.commitIndex()) {
@@ -326,6 +333,10 @@ final class Replica {
       sleep.wake(WakeCause.CHECK);
     }
     transfers.start(waiter, target, patienceNanos, replication);
+    if (proposals.evaluates() && transfers.isActive()) {
+      // The hand-over would wait for one commit for each round, or for a command that hangs.
+      proposals.refuseGathered(Refusal.TRANSFERRING);
+    }
     if (replication != null) {
       transfers.progress(replication, !proposals.hasGathered());
     }

@@ -66,6 +66,9 @@ public enum Feature {
       6,
       "An operator [holds a pair](transfers.md#when-messages-go-round-in-a-cycle), or drops a"
           + " message of an outbox."),
+  /** Entries carry their outcomes, and request ids are rows. */
+  RECORDING(6, 6, "A node starts a replica whose factory is `StateStore.recording`."),
+
   UNDONE_OFFSETS(
       6, 6, "The replicated journal is used in a cluster that a restore or a recovery has made."),
   ;

@@ -27,6 +27,7 @@ final class OwnMessages {
           "codec.KeyedCodec",
           "PlainCodecs",
           "StateMachine",
+          "actor.machine.Evaluation",
           "actor.machine.ResultWriter",
           "actor.machine.StagedSource",
           "cluster.ProjectionTarget",

@@ -24,6 +24,8 @@ public final class WriteAlarms implements Extension {
   private static final Id ID = new Id();
 
   private final LongAdder refusedEntries = new LongAdder();
+  private final LongAdder failedCommands = new LongAdder();
+  private final LongAdder voidEntries = new LongAdder();
   private volatile String lastWriteDifference = "";
 
   private WriteAlarms() {}
@@ -51,5 +53,23 @@ public final class WriteAlarms implements Extension {
   /** {@return the number of times that a replica has refused an entry} */
   public long refusedEntries() {
     return refusedEntries.sum();
+  }
+
+  /** Counts a command that has thrown at a recording leader. */
+  public void commandFailed() {
+    failedCommands.increment();
+  }
+
+  public long failedCommands() {
+    return failedCommands.sum();
+  }
+
+  /** Counts a recorded entry that had no effect, because of a wrong forecast in its round. */
+  public void voided() {
+    voidEntries.increment();
+  }
+
+  public long voidEntries() {
+    return voidEntries.sum();
   }
 }

@@ -18,13 +18,24 @@ public final class Declined extends RuntimeException {
   private static final Map<Long, RejectCause> CAUSES =
       Map.of(
           0x4261636b6c6f6721L, RejectCause.MESSAGE_BACKLOG_FULL,
+          0x4974546872657721L, RejectCause.COMMAND_FAILED,
+          0x4e6f745265616421L, RejectCause.COMMAND_UNREADABLE,
           0x546f6f4c61726765L, RejectCause.MESSAGE_TOO_LARGE);
 
   private final transient RejectCause rejection;
 
   /** Makes an exception without a stack trace. */
   public Declined(RejectCause rejection) {
-    super(rejection.description(), null, false, false);
+    this(rejection, "");
+  }
+
+  /** The same with the name of the class of the application's exception, if there was one. */
+  public Declined(RejectCause rejection, String exception) {
+    super(
+        rejection.description() + (exception.isEmpty() ? "" : " It threw " + exception + "."),
+        null,
+        false,
+        false);
     this.rejection = rejection;
   }
 
@@ -42,9 +53,14 @@ public final class Declined extends RuntimeException {
 
   /** Returns the reason to record for an entry that must leave a trace. */
   public NotOwned recorded(long partition) {
+    return new NotOwned(partition, positionOf(rejection));
+  }
+
+  /** Returns the position that stands for a cause. */
+  public static long positionOf(RejectCause cause) {
     return CAUSES.entrySet().stream()
-        .filter(each -> each.getValue().equals(rejection))
-        .map(each -> new NotOwned(partition, each.getKey()))
+        .filter(each -> each.getValue().equals(cause))
+        .map(Map.Entry::getKey)
         .findFirst()
         .orElseThrow();
   }

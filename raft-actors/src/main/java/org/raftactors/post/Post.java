@@ -70,6 +70,9 @@ public interface Post {
   /** Returns null as long as the state has neither sent nor received a letter. */
   @Nullable Backlog backlog();
 
+  /** Returns the recorder of the same state machine. */
+  Recorder recorder();
+
   /**
    * Applies the packet of an entry as a whole, or not at all.
    *

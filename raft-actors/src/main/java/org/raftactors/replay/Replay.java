@@ -330,6 +330,11 @@ public final class Replay<C, Q, R> implements Closeable {
     }
 
     @Override
+    protected RuntimeException cannotRedo(String problem) {
+      return new UncheckedIOException(failure(problem, null));
+    }
+
+    @Override
     protected C decode(LogEntry entry, Command command) throws IOException {
       try {
         return commands.decode(command.bytes(), command.offset(), command.length());

@@ -15,9 +15,10 @@ import org.raftactors.core.log.LogEntry;
  * @param skipped the hosted entries that had no effect
  * @param knownAfter the index above which that is complete
  * @param nextDueMillis log time of the next timer, {@link Long#MAX_VALUE} without one
- * @param timersAside number of due timers whose commands this replica cannot read
+ * @param timersAside number of due timers whose commands this replica cannot read, or have failed
  * @param usage the size of the table
  * @param expiry the time until something in the table expires
+ * @param idRowsMillis the time until all request ids in rows may be dropped; -1 if there are none
  */
 @InternalApi
 public record HostedProgress(
@@ -26,10 +27,11 @@ public record HostedProgress(
     long nextDueMillis,
     int timersAside,
     TableUsage usage,
-    Expiry expiry) {
+    Expiry expiry,
+    long idRowsMillis) {
   /** Before anything is applied. */
   public static final HostedProgress NONE =
-      new HostedProgress(Skipped.NONE, 0, Long.MAX_VALUE, 0, TableUsage.NONE, Expiry.NONE);
+      new HostedProgress(Skipped.NONE, 0, Long.MAX_VALUE, 0, TableUsage.NONE, Expiry.NONE, -1);
 
   /**
    * Finds the commands that an entry gave to the state machine.

@@ -14,13 +14,16 @@ import org.raftactors.RejectCause;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.hosted.EntryRefused;
 import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.Forecast;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedImage;
 import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.Recorded;
 import org.raftactors.core.hosted.ResultChanges;
 import org.raftactors.core.hosted.ResultMemory;
+import org.raftactors.core.hosted.Verdict;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Fence;
@@ -252,6 +255,47 @@ public final class HostedState {
   }
 
   /**
+   * Applies an entry with a record.
+   *
+   * @return an {@link Outcome} or a {@link Declined}; null if the request needs no verdict, and
+   *     must now be applied like a bare request
+   */
+  public @Nullable Object applyRecorded(LogEntry entry, Recorded record, RecordedStep.Rows rows) {
+    boolean isVoid = writes.lastRefused() >= entry.index() - record.placeInRound();
+    RecordedStep step = begin(entry, record, isVoid, rows);
+    if (step == null) {
+      return null;
+    }
+    Object answer = step.apply(log());
+    if (!step.wasAdmitted() && record.verdict() != Verdict.Empty.NOT_RUN) {
+      declined(entry);
+    }
+    return answer;
+  }
+
+  private @Nullable RecordedStep begin(
+      LogEntry entry, Recorded record, boolean isVoid, RecordedStep.Rows rows) {
+    lastIndex = entry.index();
+    if (record.dropped() != 0) {
+      table.dropIds(record.dropped());
+      rows.changeIds(ids -> ids.drop(record.dropped()));
+    }
+    return record.verdict() == Verdict.Empty.PASSED
+        ? null
+        : new RecordedStep(table, partition.value(), entry, record, isVoid, rows);
+  }
+
+  /** Begins the forecast for entries that follow at once, and all have the given time. */
+  public Forecast forecast(long millis) {
+    return table.forecast(millis);
+  }
+
+  /** Returns a number that stands for the partition and its generation in the rows of ids. */
+  public long log() {
+    return (partition.value() << Integer.SIZE) ^ fence.generation();
+  }
+
+  /**
    * Follows an entry of any kind that the state machine has applied before a restart.
    *
    * @param entry the next entry
@@ -267,7 +311,18 @@ public final class HostedState {
    */
   public void replay(LogEntry entry, byte @Nullable [] result) {
     OptionalLong refusedKey = refused.positionAt(entry.index());
-    if (refused.isDeclined(entry.index())) {
+    // The digest is ahead of this entry, so only the list can tell whether a record was void.
+    Recorded record = Recorded.of(entry);
+    RecordedStep step =
+        record == null
+            ? null
+            : begin(entry, record, refused.isDeclined(entry.index()), new RecordedStep.Rows() {});
+    if (step != null) {
+      step.apply(log());
+      if (refused.isDeclined(entry.index())) {
+        skipRefused(entry);
+      }
+    } else if (refused.isDeclined(entry.index())) {
       replayDeclined(entry);
     } else if (entry.kind() != EntryKind.HOSTED) {
       pass(entry);
@@ -399,7 +454,8 @@ public final class HostedState {
         table.nextDueMillis(),
         table.timersAside(),
         table.usage(),
-        table.expiry());
+        table.expiry(),
+        table.idRowsMillis());
   }
 
   /**

@@ -1,5 +1,6 @@
 package org.raftactors.actor.machine;
 
+import java.util.function.BiFunction;
 import org.raftactors.ApplyContext;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.StateMachine;
@@ -41,11 +42,11 @@ final class CommandCalls<C, R> {
     }
   }
 
-  R apply(StateMachine<C, ?, R> machine, ApplyContext context, LogEntry entry, C command) {
+  /** Runs a command, and passes on whatever it throws. */
+  R call(BiFunction<ApplyContext, C, R> machine, ApplyContext context, LogEntry entry, C command) {
     try {
       keys.begin(command);
       R result = machine.apply(context, command);
-      progress.returned();
       if (keys.end()) {
         logger.warn(
             "{}: the command in entry {} has used other keys, but not the key that Codecs.withKeys"
@@ -56,8 +57,15 @@ final class CommandCalls<C, R> {
             entry.position());
       }
       return result;
-    } catch (KeyNotOwnedException | Declined e) {
+    } finally {
       progress.returned();
+    }
+  }
+
+  R apply(StateMachine<C, ?, R> machine, ApplyContext context, LogEntry entry, C command) {
+    try {
+      return call(machine::apply, context, entry, command);
+    } catch (KeyNotOwnedException | Declined e) {
       throw e; // refuses the entry, and is no failure
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);

@@ -9,6 +9,7 @@ import org.raftactors.Codecs;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Recorded;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.post.Packet;
 import org.raftactors.monitoring.ApplicationFailures;
@@ -57,13 +58,17 @@ public final class CommandCheck {
   public @Nullable List<Object> decode(Body body, Object from) {
     List<Object> commands = new ArrayList<>(body.commands().size());
     for (Command command : body.commands()) {
-      Object decoded = decode(command.bytes(), command.offset(), command.length(), from);
+      Object decoded = decode(command, from);
       if (decoded == null) {
         return null;
       }
       commands.add(decoded);
     }
     return commands;
+  }
+
+  @Nullable Object decode(Command command, Object from) {
+    return decode(command.bytes(), command.offset(), command.length(), from);
   }
 
   /** Tells whether each message has the key that it was sent to, if the codecs name keys. */
@@ -119,13 +124,14 @@ public final class CommandCheck {
       HostedEntry entry = HostedEntry.decode(request);
       boolean ofLeader =
           entry instanceof HostedEntry.Fire
+              || Recorded.isIn(request)
               || (entry instanceof HostedEntry.Decide && !entry.body().isEmpty());
       if (!ofLeader) {
         return entry;
       }
       log.error(
           "{} refuses a request from {}: only a leader names the command of a timer or ticket that"
-              + " is applied",
+              + " is applied, or records an outcome",
           label,
           from);
     } catch (IllegalArgumentException e) {

@@ -3,7 +3,9 @@ package org.raftactors.actor.machine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -16,12 +18,16 @@ import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.EntryRefused;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.NotOwned;
+import org.raftactors.core.hosted.Recorded;
 import org.raftactors.core.hosted.ResultList;
+import org.raftactors.core.hosted.Verdict;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.post.IdRows;
 import org.raftactors.core.post.Packet;
 import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
 import org.raftactors.snapshot.HostedState;
+import org.raftactors.snapshot.RecordedStep;
 
 /**
  * The rules by which entries with commands change a state. Replicas and replays share them, so both
@@ -29,7 +35,7 @@ import org.raftactors.snapshot.HostedState;
  *
  * <p>The table decides on a hosted entry, and the state machine gets what the table lets through.
  * The {@link HostedState} notes what each command has written, or that the state machine has
- * refused it.
+ * refused it. An entry with a record calls no code of the application.
  *
  * @param <C> commands
  * @param <R> results
@@ -42,7 +48,7 @@ public abstract class EntryApplier<C, R, X extends Exception> {
     R apply(int place);
   }
 
-  private final long partition;
+  final long partition;
   private final Supplier<@Nullable Post> posts;
   private final Supplier<Optional<KeyRange>> initialRange;
 
@@ -78,6 +84,12 @@ public abstract class EntryApplier<C, R, X extends Exception> {
 
   /** Tells a replica that the state machine has refused a key. */
   void refused(LogEntry entry, NotOwned reason, KeyNotOwnedException refusal, boolean ofTimer) {}
+
+  /** Tells a replica that an entry with a record has been applied. */
+  void recorded(LogEntry entry, boolean isVoid) {}
+
+  /** Returns the failure of a state machine that has no rows to write a record to. */
+  protected abstract RuntimeException cannotRedo(String problem);
 
   /** Tells a replica that a timer has ended without effect. */
   void droppedTimer(LogEntry entry, Declined cause) {}
@@ -123,11 +135,54 @@ public abstract class EntryApplier<C, R, X extends Exception> {
   protected final Object applyHosted(
       StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, @Nullable Object waiter)
       throws X {
+    Recorded record = Recorded.of(entry);
+    Object answer = record == null ? null : applyRecorded(at, entry, record);
+    if (answer != null) {
+      return answer;
+    }
     try {
       return state().<X>apply(entry, hosted -> applyAdmitted(machine, at, entry, hosted, waiter));
     } catch (Declined e) {
       decline(entry);
       return e;
+    }
+  }
+
+  private @Nullable Object applyRecorded(EntryContext at, LogEntry entry, Recorded record) {
+    Post post = posts.get();
+    if (post == null) {
+      throw cannotRedo(
+          "entry "
+              + entry.position()
+              + " has a recorded outcome, which needs a factory of StateStore. A wrapper of that"
+              + " factory must pass the ReplicaContext on unchanged");
+    }
+    Object answer = state().applyRecorded(entry, record, new Redo(post, at));
+    noteWrites(at, entry);
+    recorded(entry, state().writes().lastRefused() == entry.index());
+    return answer;
+  }
+
+  /** Writes the changes of a record to the rows. */
+  private record Redo(Post post, EntryContext at) implements RecordedStep.Rows {
+    @Override
+    public boolean admits(Body delivery) {
+      return post.admits(at, Objects.requireNonNull(delivery.packet()));
+    }
+
+    @Override
+    public void redo(Body body, Verdict.Done done) {
+      for (int i = 0; i < body.commands().size(); i++) {
+        post.recorder().redo(at.of(body, i), done.runs().get(i).changes());
+      }
+      if (body.packet() != null) {
+        post.apply(at, body.packet());
+      }
+    }
+
+    @Override
+    public void changeIds(Consumer<IdRows> change) {
+      post.recorder().changeIds(at, change);
     }
   }
 

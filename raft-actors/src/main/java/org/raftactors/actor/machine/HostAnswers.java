@@ -21,6 +21,7 @@ import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
@@ -175,9 +176,12 @@ final class HostAnswers<Q, R> {
     Object value = result;
     if (result instanceof Declined declined) {
       RejectCause cause = declined.rejection();
-      return CoreAnswers.rejected(cause, null, Duration.ofSeconds(cause.retryCanHelp() ? 1 : 0));
+      Duration pause = Duration.ofSeconds(cause.retryCanHelp() ? 1 : 0);
+      return ProposalResult.Rejected.of(cause, declined.getMessage(), Optional.empty(), pause);
     } else if (waiter instanceof HostedRequest) {
       value = ((Outcome) result).encode();
+    } else if (entry.kind() == EntryKind.HOSTED) {
+      return recordedOutcome(waiter, (Outcome) result, entry);
     } else if (result instanceof NotOwned refusal) {
       return rejection(refusal);
     } else if (!(waiter instanceof SingleCommand single) || single.propose().resultEncoded()) {
@@ -193,6 +197,26 @@ final class HostAnswers<Q, R> {
       }
     }
     return new ProposalResult.Committed<>(value, tokenOf(entry.position()));
+  }
+
+  /** Answers a plain command whose result comes from its record. */
+  private ProposalResult<?> recordedOutcome(Object waiter, Outcome outcome, LogEntry entry) {
+    NotOwned refusal = NotOwned.of(outcome);
+    byte[] bytes = outcome.result();
+    if (refusal != null) {
+      return rejection(refusal);
+    } else if (bytes != null) {
+      try {
+        boolean decodes = waiter instanceof SingleCommand one && !one.propose().resultEncoded();
+        return new ProposalResult.Committed<>(
+            decodes ? results.decode(bytes) : bytes, tokenOf(entry.position()));
+      } catch (Throwable e) {
+        ApplicationFailures.rethrowIfFatal(e);
+        repeated.error(
+            "{} cannot decode the result of entry {}", label, entry.position(), LogText.redact(e));
+      }
+    }
+    return new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
   }
 
   private static ProposalResult.Rejected<?> rejection(NotOwned refusal) {

@@ -5,6 +5,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.core.ApplyBatch;
+import org.raftactors.core.Round;
 import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.LogPosition;
@@ -137,4 +138,7 @@ public sealed interface HostMessage {
    * @param next runs on the host's thread
    */
   record Continue(Runnable next) implements HostMessage {}
+
+  /** Asks for the outcomes of entries that would follow the applied entries. */
+  record Evaluate(Round round) implements HostMessage {}
 }

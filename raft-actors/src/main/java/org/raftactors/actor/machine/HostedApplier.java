@@ -14,6 +14,7 @@ import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.monitoring.ThrottledLog;
@@ -41,7 +42,7 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   private final CommandCalls<C, R> calls;
   private final HostAnswers<?, R> answers;
   private final UnansweredRequests.Progress progress;
-  private final CommandCheck check;
+  final CommandCheck check;
   private final ReplicaLookup lookup;
   private final ResultMemory memory;
   private final TableBudget.Share rows;
@@ -49,6 +50,7 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   private boolean changed = true;
   private boolean lookupTold;
   private boolean lookupToldOfFormat;
+  private boolean lookupToldOfRecords;
 
   HostedApplier(
       RecoveredStateMachine<C, ?, R> start,
@@ -114,7 +116,8 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     trimResults();
     if (changed) {
       HostedProgress present = state.progress();
-      changed = present.usage().bytes() > 0; // any entry may let a row expire
+      // Any entry may let a row expire.
+      changed = present.usage().bytes() > 0 || present.idRowsMillis() >= 0;
       rows.hold(present.usage());
       progress.hosted(present);
       if (!lookupTold && state.isUsed()) {
@@ -200,5 +203,37 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   void droppedTimer(LogEntry entry, Declined cause) {
     repeated.error(
         "{} has dropped the timer of entry {}. {}", label, entry.position(), cause.getMessage());
+  }
+
+  @Override
+  protected RuntimeException cannotRedo(String problem) {
+    return new StateMachineFailure(label + ": " + problem);
+  }
+
+  @Override
+  void recorded(LogEntry entry, boolean isVoid) {
+    progress.returned();
+    if (!lookupToldOfRecords) {
+      lookupToldOfRecords = true;
+      lookup.needs(Feature.RECORDING);
+    }
+    if (isVoid) {
+      alarms.voided();
+      repeated.error(
+          "{} ignores the recorded outcome of entry {}, because its leader has misjudged a request"
+              + " of that round. The request had no effect, and its proposer can retry it. This is"
+              + " a fault of the library, so please report it",
+          label,
+          entry.position());
+    }
+  }
+
+  /** Reports the exception of a command that this leader has run. */
+  void failed(Throwable thrown) {
+    alarms.commandFailed();
+    repeated.error(
+        "{} rejects a command as command-failed, and has undone its writes",
+        label,
+        LogText.redact(thrown));
   }
 }

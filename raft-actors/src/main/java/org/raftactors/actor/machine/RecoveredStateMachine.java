@@ -15,6 +15,7 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.post.Post;
 import org.raftactors.process.Stages;
 import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.AppliedDigest;
@@ -526,5 +527,11 @@ public record RecoveredStateMachine<C, Q, R>(
         hosted,
         ask(blueprint, () -> MachineTraits.of(stateMachine)),
         null);
+  }
+
+  /** Tells whether the application has asked for its outcomes to be recorded. */
+  public boolean records() {
+    Post post = tenancy.post();
+    return post != null && post.recorder().records();
   }
 }

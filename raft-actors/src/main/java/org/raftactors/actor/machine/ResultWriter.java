@@ -132,4 +132,8 @@ final class ResultWriter<R> {
         kind.method,
         "The result codec cannot encode null, so return a value that stands for no result.");
   }
+
+  R decode(byte[] bytes) {
+    return codec.decode(bytes, 0, bytes.length);
+  }
 }

@@ -6,8 +6,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.Effect;
+import org.raftactors.core.Round;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.Payload;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.reshape.MergeSource;
@@ -248,4 +250,7 @@ public sealed interface ShellMessage extends RaftPartition.Command {
   enum QuietTick implements ShellMessage {
     INSTANCE
   }
+
+  /** The payloads of the first entries of a round; none if the state machine must not evaluate. */
+  record Evaluated(Round round, List<Payload> records) implements ShellMessage {}
 }

@@ -21,6 +21,7 @@ import org.raftactors.RejectCause;
 import org.raftactors.ResultStore;
 import org.raftactors.StateMachine;
 import org.raftactors.core.ApplyBatch;
+import org.raftactors.core.Round;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -31,6 +32,7 @@ import org.raftactors.core.reshape.Attachment;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.StateSize;
+import org.raftactors.post.Post;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.reshape.SourceStaged;
 import org.raftactors.snapshot.HostedState;
@@ -49,6 +51,9 @@ import org.slf4j.LoggerFactory;
  * <p>A command that the codec cannot read is no such failure: other replicas may have applied it.
  * The host is blocked there, answers from what it has applied, and goes on after a restart with
  * code that reads it, or with a snapshot that includes it.
+ *
+ * <p>If outcomes are recorded, commands run only in an {@link Evaluation}, where an exception fails
+ * one request.
  *
  * <p>A batch ends early when what it has produced fills its share of the {@link BatchBudget}.
  *
@@ -106,6 +111,9 @@ public final class StateMachineHost<C, Q, R> {
 
   /** Position of the last entry that is applied. */
   private LogPosition position;
+
+  /** When the last entries were handed over. A leader has had at least its term's first entry. */
+  private long appliedAt;
 
   /** A committed entry that cannot be applied stands behind {@link #position}. */
   private boolean blocked;
@@ -204,6 +212,8 @@ public final class StateMachineHost<C, Q, R> {
   private void handle(HostMessage message) {
     if (message instanceof HostMessage.Apply apply) {
       onApply(apply.batch());
+    } else if (message instanceof HostMessage.Evaluate evaluate) {
+      shell.tell(new ShellMessage.Evaluated(evaluate.round(), evaluate(evaluate.round())));
     } else if (message instanceof HostMessage.Query query) {
       onQuery(query.read());
     } else if (message instanceof HostMessage.Attach attach) {
@@ -238,6 +248,38 @@ public final class StateMachineHost<C, Q, R> {
     }
   }
 
+  /**
+   * Evaluates nothing from a state that is in doubt, because all replicas would take the results.
+   */
+  private List<Payload> evaluate(Round round) {
+    Post rows = stateMachine == null ? null : tenancy.post();
+    LogEntry first = round.entries().get(0);
+    if (rows == null
+        || blocked
+        || disputed
+        || isUnchecked()
+        || first.index() != position.index() + 1) {
+      return List.of();
+    }
+    progress.otherCall(true);
+    ReplicaClock clock = blueprint.environment().clock();
+    long quietMillis = Duration.ofNanos(clock.nanos() - appliedAt).toMillis();
+    List<Payload> records =
+        new Evaluation<>(round, quietMillis, contextAt(first), hosted, calls, rows)
+            .run(clock, produced);
+    progress.otherCall(false);
+    return records;
+  }
+
+  private EntryContext contextAt(LogEntry first) {
+    return new EntryContext(
+        blueprint.spec().partition(),
+        source.fence().generation(),
+        keys.watching(hosted.state().ownedKeys(blueprint.environment().lookup()::initialRange)),
+        first,
+        produced);
+  }
+
   private void onApply(ApplyBatch batch) {
     if (blocked) {
       return; // the shell answers who waits
@@ -247,17 +289,9 @@ public final class StateMachineHost<C, Q, R> {
       throw new StateMachineFailure(label + " is to apply entries while it takes a state over");
     }
     List<LogEntry> entries = batch.entries();
-    EntryContext context =
-        new EntryContext(
-                blueprint.spec().partition(),
-                source.fence().generation(),
-                keys.watching(
-                    hosted.state().ownedKeys(blueprint.environment().lookup()::initialRange)),
-                entries.get(0),
-                produced)
-            .with(behind);
+    EntryContext context = contextAt(entries.get(0)).with(behind);
     ReplicaClock clock = blueprint.environment().clock();
-    long began = clock.nanos();
+    appliedAt = clock.nanos();
     int count = 0;
     try {
       while (count < entries.size() && !source.changesFence(entries.get(count))) {
@@ -277,7 +311,7 @@ public final class StateMachineHost<C, Q, R> {
         applied(entry);
       }
       endBatch(machine, batch, count);
-      source.took(clock.nanos() - began);
+      source.took(clock.nanos() - appliedAt);
       if (count < entries.size()) {
         reshape(machine, rest(batch, count));
       }

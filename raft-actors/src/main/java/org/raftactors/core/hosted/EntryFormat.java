@@ -114,7 +114,7 @@ final class EntryFormat {
             "a hosted entry has version "
                 + version
                 + ", but this release reads up to version "
-                + Envelope.NEWEST_VERSION);
+                + Recorded.VERSION);
       }
       byte operation = in.get();
       byte flags = in.get();

@@ -23,11 +23,12 @@ import org.raftactors.core.post.Packet;
  * <p>Version 3 needs format level 5. Its <b>renewing</b> entry is laid out like an owned entry, and
  * holds a request with an id whose time to live begins anew if the id is known. Its <b>relayed</b>
  * entry continues with a {@link Packet} of messages between keys, and an entry of version 1 with
- * their commands.
+ * their commands. Version 4 puts a {@linkplain Recorded record} before an entry of any earlier
+ * version.
  *
  * @param entry the request; for a quiet entry, a request that does nothing
  * @param owner {@link #NO_OWNER} unless the entry is owned
- * @param quietMillis 0 unless the entry is quiet
+ * @param quietMillis 0 unless the entry is quiet, or its record has such a time
  * @param renews true if the entry is renewing
  */
 @InternalApi
@@ -129,6 +130,15 @@ public record Envelope(HostedEntry entry, Id owner, long quietMillis, boolean re
   }
 
   static Envelope read(ByteBuffer in) {
+    boolean hasRecord = in.hasRemaining() && in.get(in.position()) == Recorded.VERSION;
+    long quietMillis = hasRecord ? Recorded.skip(in) : 0;
+    Envelope request = readRequest(in);
+    return quietMillis > request.quietMillis
+        ? new Envelope(request.entry, request.owner, quietMillis, request.renews)
+        : request;
+  }
+
+  private static Envelope readRequest(ByteBuffer in) {
     byte version = in.hasRemaining() ? in.get(in.position()) : EntryFormat.VERSION;
     if (version < VERSION || version > NEWEST_VERSION) {
       return new Envelope(EntryFormat.read(in), NO_OWNER, 0);

@@ -61,7 +61,7 @@ public sealed interface HostedEntry {
    * @return true if its version is above those that {@code decode} reads
    */
   static boolean isNewer(Payload payload) {
-    return payload.length() > 0 && payload.bytes()[payload.offset()] > Envelope.NEWEST_VERSION;
+    return payload.length() > 0 && payload.bytes()[payload.offset()] > Recorded.VERSION;
   }
 
   private static void requireDuration(String name, long millis, long least) {

@@ -48,19 +48,22 @@ public final class HostedImage {
       List<ReceiptRow> ids,
       List<Deferred> openTickets,
       List<ReceiptRow> settledTickets,
-      List<Deferred> timers) {
-    static final Rows NONE = new Rows(0, List.of(), List.of(), List.of(), List.of(), List.of());
+      List<Deferred> timers,
+      List<IdSections.Row> sections) {
+    static final Rows NONE =
+        new Rows(0, List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
     boolean isEmpty() {
       return lanes.isEmpty()
           && ids.isEmpty()
           && openTickets.isEmpty()
           && settledTickets.isEmpty()
-          && timers.isEmpty();
+          && timers.isEmpty()
+          && sections.isEmpty();
     }
 
     Rows withLanes(List<LaneRow> kept) {
-      return new Rows(lastEntryMillis, kept, ids, openTickets, settledTickets, timers);
+      return new Rows(lastEntryMillis, kept, ids, openTickets, settledTickets, timers, sections);
     }
   }
 

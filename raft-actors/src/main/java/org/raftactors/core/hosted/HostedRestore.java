@@ -107,6 +107,11 @@ public final class HostedRestore {
       case RECORD -> readRecord(in);
       case ID -> state().ids.add(receipt(Envelope.NO_OWNER, in));
       case OWNED_ID -> state().ids.add(receipt(owner(in), in));
+      case ID_SECTION -> {
+        long number = in.getLong();
+        require(number >= 0 && number < IdSections.COUNT, "a section of ids is unknown");
+        state().sections.add(new IdSections.Row((int) number, duration(in), duration(in)));
+      }
       case OPEN_TICKET -> {
         Deferred ticket = deferred(Envelope.NO_OWNER, in);
         require(state().tickets.outcomeOf(ticket.key()) == null, "a settled ticket is open");

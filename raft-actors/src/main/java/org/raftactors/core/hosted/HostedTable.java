@@ -122,7 +122,12 @@ public final class HostedTable {
    * @throws X if the machine does
    */
   public <X extends Exception> Outcome apply(LogEntry entry, Machine<X> machine) throws X {
-    Envelope read = EntryFormat.readOrNull(entry.payload());
+    return apply(entry, EntryFormat.readOrNull(entry.payload()), Step.BARE, machine);
+  }
+
+  /** The same for an entry whose request has been read, with the {@link Recorded#idSlot}. */
+  public <X extends Exception> Outcome apply(
+      LogEntry entry, @Nullable Envelope read, int idSlot, Machine<X> machine) throws X {
     pass(entry.timestampMillis(), read == null ? 0 : read.quietMillis());
     if (read == null) {
       return Outcome.of(Kind.MALFORMED);
@@ -133,7 +138,7 @@ public final class HostedTable {
       Outcome outcome =
           hosted.body().isEmpty()
               ? Outcome.of(Kind.ABSENT)
-              : new Step<>(entry, 0, read, machine).apply();
+              : new Step<>(entry, 0, read, idSlot, machine).apply();
       if (outcome.isRefusal()) {
         noteRefusal();
         skip(entry.index());
@@ -143,7 +148,7 @@ public final class HostedTable {
     TableState used =
         state != null ? state : new TableState(partition, keptResultBytes, entry.timestampMillis());
     used.results.noteIn(changes);
-    Step<X> step = new Step<>(entry, used.clock(), read, machine);
+    Step<X> step = new Step<>(entry, used.clock(), read, idSlot, machine);
     Outcome outcome = used.decide(hosted, step);
     state = used.isEmpty() ? null : used;
     sawRefusal |= outcome.isRefusal();
@@ -159,7 +164,27 @@ public final class HostedTable {
    * @param index of that entry
    */
   public void skip(long index) {
-    skipped = new Skipped(skipped.indexes().plus(index, index));
+    if (skipped.indexes().highest() != index) {
+      skipped = new Skipped(skipped.indexes().plus(index, index));
+    }
+  }
+
+  /** Notes that the sections whose bits are set hold no request ids any more. */
+  public void dropIds(int sections) {
+    if (state != null) {
+      state.sections.drop(sections);
+      state = state.isEmpty() ? null : state;
+    }
+  }
+
+  /** {@return the time until all request ids in rows may be dropped, or -1 if there are none} */
+  public long idRowsMillis() {
+    return state == null ? -1 : state.sections.longestMillis(state.clock());
+  }
+
+  /** Begins the forecast for entries that follow at once, and all have the given time. */
+  public Forecast forecast(long millis) {
+    return new Forecast(state != null ? state : new TableState(partition, 0, millis), millis);
   }
 
   /** Notes that the state machine has refused an entry, which release 0.2.0 would apply. */

@@ -33,6 +33,9 @@ final class ImageWriter<X extends Exception> {
       lane(lane);
     }
     receipts(RowKind.ID, rows.ids());
+    for (IdSections.Row row : rows.sections()) {
+      begin(RowKind.ID_SECTION, 0, row.section(), row.ageMillis(), row.leftMillis());
+    }
     deferred(RowKind.OPEN_TICKET, rows.openTickets());
     receipts(RowKind.SETTLED_TICKET, rows.settledTickets());
     deferred(RowKind.TIMER, rows.timers());

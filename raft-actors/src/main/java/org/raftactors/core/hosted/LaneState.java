@@ -144,4 +144,17 @@ final class LaneState {
     return new HostedImage.LaneRow(
         id, closed, ttlMillis, expiresAt - clock, head, floor, lost, rows);
   }
+
+  /** Returns a copy for a {@link Forecast}, which needs no records. */
+  LaneState withoutRecords() {
+    return new LaneState(id, closed, ttlMillis, expiresAt, head, floor, lost);
+  }
+
+  /** Moves such a copy past a request, and tells whether the request is applied. */
+  boolean takes(Numbered entry) {
+    floor = Math.max(floor, entry.floor());
+    boolean takes = answer(entry) == null;
+    head = takes ? entry.number() : head;
+    return takes;
+  }
 }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.HostedEntry.Numbered;
 import org.raftactors.core.hosted.HostedEntry.Open;
 import org.raftactors.core.hosted.Outcome.Kind;
@@ -118,5 +119,10 @@ final class Lanes {
 
   List<HostedImage.LaneRow> rows(long clock) {
     return byId.values().stream().map(lane -> lane.row(clock)).toList();
+  }
+
+  @Nullable LaneState copy(LaneId id) {
+    LaneState lane = byId.get(id);
+    return lane == null ? null : lane.withoutRecords();
   }
 }

@@ -34,7 +34,8 @@ public record NotOwned(long partition, long position) {
     return new NotOwned(in.getLong(), in.getLong());
   }
 
-  Outcome at(LogEntry entry) {
+  /** Returns the outcome of the refused entry. */
+  public Outcome at(LogEntry entry) {
     byte[] bytes = ByteBuffer.allocate(BYTES).putLong(partition).putLong(position).array();
     return new Outcome(Outcome.Kind.ROLLED_BACK, bytes, entry.index(), entry.term());
   }

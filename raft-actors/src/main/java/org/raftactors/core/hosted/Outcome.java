@@ -20,7 +20,7 @@ import org.raftactors.core.log.LogEntry;
 @SuppressWarnings("ArrayRecordComponent") // shared with the table
 public record Outcome(Kind kind, byte @Nullable [] result, long index, long term) {
 
-  private static final int HEADER_BYTES = 1 + 2 * Long.BYTES;
+  static final int HEADER_BYTES = 1 + 2 * Long.BYTES;
 
   /** The meaning of an outcome. The code is part of the format on disk and on the wire. */
   public enum Kind {

@@ -37,7 +37,8 @@ final class Reshaping {
         receipts(rows.ids(), owns),
         deferred(rows.openTickets(), owns),
         receipts(rows.settledTickets(), owns),
-        deferred(rows.timers(), owns));
+        deferred(rows.timers(), owns),
+        rows.sections());
   }
 
   /**
@@ -58,7 +59,8 @@ final class Reshaping {
         both(own.ids(), other.ids(), ReceiptRow::key, keys(own.ids(), ReceiptRow::key)),
         both(own.openTickets(), other.openTickets(), Deferred::key, tickets),
         both(own.settledTickets(), other.settledTickets(), ReceiptRow::key, tickets),
-        both(own.timers(), other.timers(), Deferred::key, keys(own.timers(), Deferred::key)));
+        both(own.timers(), other.timers(), Deferred::key, keys(own.timers(), Deferred::key)),
+        Stream.concat(own.sections().stream(), other.sections().stream()).toList());
   }
 
   private static LaneRow closed(LaneRow lane, LongPredicate owns) {

@@ -16,6 +16,8 @@ enum RowKind {
   ID(3, 0),
   /** The owner, and then the fields of {@link #ID}. Since release 0.3.0. */
   OWNED_ID(3, 1),
+  /** Number, age and time left of one of the {@link IdSections}. Since release 0.5.0. */
+  ID_SECTION(3, 2),
   /** Key, due time, index, time to keep the outcome, commands. */
   OPEN_TICKET(4, 0),
   /** Fields as in {@link #ID}. */

@@ -9,7 +9,13 @@ import org.raftactors.core.log.LogEntry;
  * @param <X> the failure of the machine
  */
 final class Step<X extends Exception> {
+  /** Stands for the slot of an entry without a record. */
+  static final int BARE = -3;
+
   final LogEntry entry;
+
+  /** The {@link Recorded#idSlot}, or {@link #BARE}. */
+  final int idSlot;
 
   /** The table's clock at this entry. */
   final long clock;
@@ -24,7 +30,8 @@ final class Step<X extends Exception> {
   private final HostedTable.Machine<X> machine;
   private boolean applied;
 
-  Step(LogEntry entry, long clock, Envelope read, HostedTable.Machine<X> machine) {
+  Step(LogEntry entry, long clock, Envelope read, int idSlot, HostedTable.Machine<X> machine) {
+    this.idSlot = idSlot;
     this.entry = entry;
     this.clock = clock;
     this.hosted = read.entry();

@@ -28,6 +28,7 @@ final class TableState {
   final Receipts ids;
   final Tickets tickets;
   final Timers timers = new Timers();
+  final IdSections sections = new IdSections();
 
   private long clock;
   private long lastEntryMillis;
@@ -47,6 +48,7 @@ final class TableState {
     }
     TableState state = new TableState(partition, keptResultBytes, rows.lastEntryMillis());
     state.ids.keepAll(rows.ids());
+    rows.sections().forEach(state.sections::add);
     state.tickets.settled.keepAll(rows.settledTickets());
     rows.openTickets().forEach(state.tickets.open::put);
     state.tickets.expire(0, rows.lastEntryMillis());
@@ -59,8 +61,17 @@ final class TableState {
     return clock;
   }
 
+  /** Returns the most that the clock can show at a time of the log. */
+  long latestClock(long millis) {
+    return clock + Math.max(0, millis - lastEntryMillis);
+  }
+
   boolean isEmpty() {
-    return lanes.isEmpty() && ids.size() == 0 && tickets.isEmpty() && timers.pending.size() == 0;
+    return lanes.isEmpty()
+        && ids.size() == 0
+        && tickets.isEmpty()
+        && timers.pending.size() == 0
+        && sections.isEmpty();
   }
 
   TableUsage usage() {
@@ -87,6 +98,7 @@ final class TableState {
 
   Expiry expiry() {
     long records = Math.min(ids.leftMillis(clock), tickets.settled.leftMillis(clock));
+    records = Math.min(records, sections.leftMillis(clock));
     Deferred ticket = tickets.open.first();
     return new Expiry(
         Math.min(records, lanes.leftMillis(clock)),
@@ -160,6 +172,15 @@ final class TableState {
       }
       return first;
     }
+    if (StoredIds.covers(entry) && step.idSlot >= Recorded.NO_ID) {
+      Outcome recorded = step.apply();
+      if (step.idSlot >= 0) {
+        sections.keep(step.idSlot % IdSections.COUNT, clock, keepMillis);
+      }
+      return recorded;
+    } else if (StoredIds.covers(entry) && step.idSlot == Step.BARE && !sections.isEmpty()) {
+      return Outcome.of(Kind.EARLY); // Its leader has not looked at the rows, but will for a retry.
+    }
     if (entry instanceof Once && entry.body().isEmpty()) {
       return Outcome.of(Kind.ABSENT);
     }
@@ -197,6 +218,7 @@ final class TableState {
         ids.rows(clock),
         tickets.open.rows(),
         tickets.settled.rows(clock),
-        timers.pending.rows());
+        timers.pending.rows(),
+        sections.rows(clock));
   }
 }

@@ -50,7 +50,7 @@ final class Timers {
   }
 
   /** The entry names no owner. The index that set a timer tells it from those of other keys. */
-  private @Nullable Deferred firedBy(Fire entry) {
+  @Nullable Deferred firedBy(Fire entry) {
     Deferred earliest = null;
     for (Deferred timer : pending.findAll(new Key(entry.position(), entry.timer()))) {
       boolean other = timer.index() != entry.setIndex() || !entry.body().equals(timer.body());

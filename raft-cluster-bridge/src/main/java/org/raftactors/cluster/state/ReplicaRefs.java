@@ -195,6 +195,12 @@ public final class ReplicaRefs {
     }
 
     @Override
+    public void needs(Feature feature) {
+      state.releases().gate().dataNeeds(feature);
+      state.releases().gate().followData();
+    }
+
+    @Override
     public boolean beganWithHostedState() {
       return state.releases().gate().wasRestoredHosted(partition);
     }

@@ -128,9 +128,39 @@ public final class StateStore implements Extension, AutoCloseable {
   }
 
   /**
-   * Makes the factory of the state machines that keep their rows in this store. Several
-   * applications of a node may each have a factory of the same store. The log warns of each field
-   * of the machine that can hold state.
+   * Makes the factory of state machines that keep their rows in this store, and whose leader
+   * records the outcome of each command. Only the leader calls {@link DiskMachine#apply}. The log
+   * entry carries the result and the changed rows, so followers, replays and restores run no code
+   * of the application, and that code may change with each deployment.
+   *
+   * <p>A command may run more than once, or without being committed, so it must have no effect
+   * outside its rows. If it throws, its request has no effect, and is rejected as {@code
+   * command-failed}. The same happens to a request that makes more than 100,000 changes, or whose
+   * changes and results exceed 4 MiB. The {@code apply} of a {@code StateMachine} that wraps these
+   * state machines is not called.
+   *
+   * <p>Request ids and their results are rows, so only the disk bounds their number. An id normally
+   * stays for up to one and a half times its time to live. A build with {@link #factory} goes on
+   * recording until these rows have expired.
+   *
+   * <p>This raises the cluster to format level 6. Writes are rejected as {@code level-not-raised}
+   * while a node runs a release before 0.5.0. Several applications of a node may each have a
+   * factory of the same store. The log warns of each field of the machine that can hold state.
+   *
+   * @param machine runs the commands of all leaders, and the queries of all replicas
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @return the factory for the application
+   */
+  public <C, Q, R> StateMachineFactory<C, Q, R> recording(DiskMachine<C, Q, R> machine) {
+    return make(machine, true);
+  }
+
+  /**
+   * Makes a factory like {@link #recording}, except that every replica, replay and restore runs
+   * each command itself. The machine must therefore be deterministic, must never change what a
+   * command does, and must not throw. Request ids are kept on the heap.
    *
    * @param machine applies the commands and answers the queries of all replicas
    * @param <C> commands
@@ -139,10 +169,15 @@ public final class StateStore implements Extension, AutoCloseable {
    * @return the factory for the application
    */
   public <C, Q, R> StateMachineFactory<C, Q, R> factory(DiskMachine<C, Q, R> machine) {
+    return make(machine, false);
+  }
+
+  private <C, Q, R> StateMachineFactory<C, Q, R> make(
+      DiskMachine<C, Q, R> machine, boolean records) {
     outboxFields.addAll(FieldCheck.warnOfState(machine));
     return temporary
         ? new TemporaryFactory<>(database, machine)
-        : new DiskMachineFactory<>(database, machine);
+        : new DiskMachineFactory<>(database, machine, records);
   }
 
   /**

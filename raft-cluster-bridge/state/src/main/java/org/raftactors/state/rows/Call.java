@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeySpace;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.post.Changes;
 import org.raftactors.post.Declined;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
@@ -34,6 +35,9 @@ final class Call implements DiskState {
   private long clock;
   private @Nullable RuntimeException refusal;
   private Sender sender = (from, to, command) -> {};
+
+  /** Null unless the call runs on a draft. */
+  private @Nullable Changes changes;
 
   private boolean touchedKey;
   private long lastPosition;
@@ -134,6 +138,26 @@ final class Call implements DiskState {
     return touchedSecondPosition && !askedForKeys;
   }
 
+  void recordIn(Changes record) {
+    changes = record;
+  }
+
+  boolean isOnDraft() {
+    return changes != null;
+  }
+
+  void note(Changes.Kind kind, String key, byte[] first) {
+    note(kind, key, first, new byte[0]);
+  }
+
+  /** Records a change of a draft. Too many changes fail the command, even if it catches that. */
+  void note(Changes.Kind kind, String key, byte[] first, byte[] second) {
+    if (changes != null && !changes.add(kind, Text.encode(key), first, second)) {
+      refusal = Objects.requireNonNullElse(refusal, new Changes.OutcomeTooLargeException());
+      throw refusal;
+    }
+  }
+
   void sendBy(Sender post) {
     sender = post;
   }
@@ -159,7 +183,7 @@ final class Call implements DiskState {
     return owned.test(Objects.requireNonNull(key, "key"));
   }
 
-  private byte[] prefixOf(String key) {
+  byte[] prefixOf(String key) {
     return prefixOf(key, keySpace.position(key));
   }
 

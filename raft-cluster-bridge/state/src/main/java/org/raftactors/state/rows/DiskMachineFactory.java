@@ -24,15 +24,29 @@ public final class DiskMachineFactory<C, Q, R> implements StateMachineFactory<C,
   private final Leases leases;
   private final DiskMachine<C, Q, R> machine;
   private final SecondKeyWarning secondKey = new SecondKeyWarning();
+  private final boolean records;
 
   /** Makes a factory, which does not touch the database before its first use. */
   public DiskMachineFactory(Leases leases, DiskMachine<C, Q, R> machine) {
+    this(leases, machine, false);
+  }
+
+  /** The same for state machines that may record their outcomes when they lead. */
+  public DiskMachineFactory(Leases leases, DiskMachine<C, Q, R> machine, boolean records) {
+    this.records = records;
     this.leases = Objects.requireNonNull(leases, "leases");
     this.machine = Objects.requireNonNull(machine, "machine");
   }
 
   @Override
   public StateMachine<C, Q, R> create(ReplicaContext replica) {
+    if (records && !(replica instanceof Post.Context)) {
+      throw new IllegalArgumentException(
+          "the factory of StateStore.recording needs the ReplicaContext of a running replica, but"
+              + " got a "
+              + replica.getClass().getName()
+              + ". A wrapper of the factory must pass the context on unchanged");
+    }
     return make(replica, replica.spec().persistenceId());
   }
 
@@ -61,7 +75,7 @@ public final class DiskMachineFactory<C, Q, R> implements StateMachineFactory<C,
       }
       StoredState stored = new StoredState(catalog, name, found, keySpace, results);
       RowsMachine<C, Q, R> made =
-          new RowsMachine<>(machine, leases, replica, access, stored, secondKey);
+          new RowsMachine<>(machine, leases, replica, access, stored, secondKey, records);
       if (replica instanceof Post.Context host) {
         host.attach(made.post());
       }

@@ -37,10 +37,10 @@ final class FrozenRows implements AutoCloseable {
     SnapshotWriter writer = new SnapshotWriter(out);
     Reader reader = new OverlayReader(view, overlay);
     try {
-      boolean hasMessages = LetterRows.hasMarks(reader, spaces);
-      int version = hasMessages ? SnapshotWriter.WITH_MESSAGES : SnapshotWriter.VERSION;
+      int version = lowestVersion(reader);
       writer.header(keySpace, clock, seed, version);
-      for (Extent extent : hasMessages ? Section.ofAll(spaces.extents()) : spaces.extents()) {
+      for (Extent extent :
+          version > SnapshotWriter.VERSION ? Section.ofAll(spaces.extents()) : spaces.extents()) {
         byte[] from = extent.start();
         while (from != null) {
           from = writeSome(reader, from, extent.end(), writer);
@@ -50,6 +50,15 @@ final class FrozenRows implements AutoCloseable {
       throw access.failed(e);
     }
     writer.end();
+  }
+
+  private int lowestVersion(Reader reader) {
+    if (Section.OF_IDS.stream().anyMatch(section -> section.hasRows(reader, spaces))) {
+      return SnapshotWriter.WITH_IDS;
+    }
+    return LetterRows.hasMarks(reader, spaces)
+        ? SnapshotWriter.WITH_MESSAGES
+        : SnapshotWriter.VERSION;
   }
 
   /** Gives the address to continue at, or null at the end. */

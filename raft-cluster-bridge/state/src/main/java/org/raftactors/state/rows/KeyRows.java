@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
+import org.raftactors.post.Changes;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
@@ -41,6 +42,7 @@ final class KeyRows implements Rows {
     checkSize("name", name.length, MAX_NAME_BYTES);
     byte[] encoded = codec.encode(value);
     checkSize("value", encoded.length, MAX_VALUE_BYTES);
+    call.note(Changes.Kind.PUT, key, name, encoded);
     writes.put(Layout.join(prefix, name), encoded);
   }
 
@@ -53,7 +55,9 @@ final class KeyRows implements Rows {
 
   @Override
   public void delete(byte[] name) {
-    call.writes().delete(Layout.join(prefix, name));
+    Overlay writes = call.writes();
+    call.note(Changes.Kind.DELETE, key, name);
+    writes.delete(Layout.join(prefix, name));
   }
 
   @Override
@@ -62,6 +66,7 @@ final class KeyRows implements Rows {
     byte[] start = startOf(range);
     byte[] end = endOf(range);
     if (Layout.isBefore(start, end)) {
+      call.note(Changes.Kind.DELETE_RANGE, key, range.start(), range.end().orElse(new byte[0]));
       writes.deleteRange(start, end);
     }
   }

@@ -102,6 +102,11 @@ final class Layout {
         .array();
   }
 
+  /** The same for the request ids at a position. */
+  static byte[] prefix(long space, long position) {
+    return prefix(space, position, new byte[0]);
+  }
+
   /** Gives the lowest address after all rows of the key that an address or a prefix belongs to. */
   static byte[] afterKey(byte[] address) {
     byte[] end = Arrays.copyOf(address, nameOffset(address));

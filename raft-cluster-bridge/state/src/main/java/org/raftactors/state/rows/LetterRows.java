@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.post.Letter;
 import org.raftactors.state.storage.Reader;
@@ -30,14 +29,7 @@ record LetterRows(Call call) {
 
   /** Tells whether a state has ever sent or received a letter. */
   static boolean hasMarks(Reader reader, Spaces spaces) {
-    return Stream.of(Section.SENT, Section.RECEIVED)
-        .flatMap(section -> spaces.extents().stream().map(section::of))
-        .anyMatch(
-            extent -> {
-              try (Reader.Cursor rows = reader.cursor(extent.start(), extent.end(), false)) {
-                return rows.next();
-              }
-            });
+    return Section.SENT.hasRows(reader, spaces) || Section.RECEIVED.hasRows(reader, spaces);
   }
 
   /** Reads the row of a letter's pair, or the waiting letter with its number. */

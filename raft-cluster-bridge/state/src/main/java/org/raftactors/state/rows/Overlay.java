@@ -119,6 +119,15 @@ final class Overlay {
     replace(ranges, from, to);
   }
 
+  /** Deletes all rows of a section. Its extents differ between replicas, and are not hashed. */
+  void deleteSection(Section section, Spaces spaces) {
+    long before = hash;
+    spaces.extents().stream()
+        .map(section::of)
+        .forEach(each -> deleteRange(each.start(), each.end()));
+    hash = before + WriteHash.ofSection(section);
+  }
+
   private void change(byte[] address, @Nullable Change change) {
     Change earlier = replace(rows, address, change);
     if (earlier != null && earlier.command() == command) {

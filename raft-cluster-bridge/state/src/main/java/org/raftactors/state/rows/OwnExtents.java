@@ -37,9 +37,18 @@ record OwnExtents(List<Spaces> tables) {
   /** Other replicas have rows between any two sections, so a range must stay within one section. */
   void checkRange(byte[] start, byte[] end) {
     checkRow(start);
-    if (!Arrays.equals(start, 0, Layout.PORTABLE, end, 0, Layout.PORTABLE)) {
+    if (!Arrays.equals(start, 0, Layout.PORTABLE, end, 0, Layout.PORTABLE)
+        && !areExtentsOfIds(start, end)) {
       throw violation("all rows from " + placeOf(start) + " to " + placeOf(end));
     }
+  }
+
+  /** Tells whether a range is one whole extent of request ids, or several that touch each other. */
+  private boolean areExtentsOfIds(byte[] start, byte[] end) {
+    return Section.holdsIds(Layout.spaceOf(start))
+        && Section.ofAll(tables.get(0).extents()).stream()
+            .filter(each -> Arrays.equals(each.start(), start))
+            .anyMatch(each -> Arrays.equals(each.end(), end) || areExtentsOfIds(each.end(), end));
   }
 
   void checkExtent(Extent extent) {

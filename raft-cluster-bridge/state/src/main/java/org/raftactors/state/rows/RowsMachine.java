@@ -17,7 +17,6 @@ import org.raftactors.StorageFailure;
 import org.raftactors.actor.machine.BatchContext;
 import org.raftactors.actor.machine.FinalResults;
 import org.raftactors.actor.machine.WriteBehind;
-import org.raftactors.post.Post;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.storage.Reader;
 
@@ -55,7 +54,8 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
       ReplicaContext replica,
       Access access,
       StoredState stored,
-      SecondKeyWarning secondKey) {
+      SecondKeyWarning secondKey,
+      boolean records) {
     this.secondKey = secondKey;
     this.machine = machine;
     this.leases = leases;
@@ -63,10 +63,15 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     this.keySpace = replica.keySpace();
     this.access = access;
     this.stored = stored;
-    this.post = new RowsPost(replica, this::read, this::write);
+    this.post =
+        new RowsPost(
+            replica,
+            this::read,
+            this::write,
+            new RowsRecorder<>(this, machine, secondKey, records));
   }
 
-  Post post() {
+  RowsPost post() {
     return post;
   }
 
@@ -75,7 +80,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     return write(context, call -> machine.apply(context, command, call));
   }
 
-  private <T> T write(ApplyContext context, Function<Call, T> command) {
+  <T> T write(ApplyContext context, Function<Call, T> command) {
     if (behind == null && context instanceof BatchContext host) {
       behind = host.writeBehind();
     }
@@ -130,6 +135,12 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   private Call call(Predicate<String> owns, @Nullable Overlay writes) {
     Reader reader = new OverlayReader(access.catalog().reader(), unwritten());
     return new Call(access, reader, keySpace, spaces(), clock(), owns, writes);
+  }
+
+  /** Returns a view of the applied rows with a draft's changes on top. */
+  Call draft(Overlay changes) {
+    Reader reader = new OverlayReader(call(key -> true, null).reader, changes);
+    return new Call(access, reader, keySpace, spaces(), clock(), key -> true, changes);
   }
 
   private OpenBatch openBatch() {

@@ -22,8 +22,10 @@ import org.raftactors.actor.machine.BatchContext;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.post.Changes;
 import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
+import org.raftactors.post.Recorder;
 
 /**
  * The rules by which a partition sends, receives and settles letters. Everything durable is in
@@ -49,6 +51,7 @@ final class RowsPost implements Post {
   private final ReplicaContext replica;
   private final Reads reads;
   private final Writes writes;
+  private final Recorder recorder;
 
   /** Lacks the letters of the open entry. Null until it is needed. */
   private @Nullable BacklogCount count;
@@ -63,33 +66,54 @@ final class RowsPost implements Post {
   private long dueWeight;
   private long withoutCaller;
 
-  RowsPost(ReplicaContext replica, Reads reads, Writes writes) {
+  RowsPost(ReplicaContext replica, Reads reads, Writes writes, Recorder recorder) {
+    this.recorder = recorder;
     this.replica = replica;
     this.reads = reads;
     this.writes = writes;
   }
 
-  /** The bound leaves out the open entry, so that a command can send any number of messages. */
+  @Override
+  public Recorder recorder() {
+    return recorder;
+  }
+
   @SuppressWarnings("unchecked") // The codec throws at a command of another type.
-  void send(Call call, ApplyContext context, String from, String to, Object command) {
+  byte[] encode(Object command) {
     if (!(replica instanceof Post.Context host)) {
       throw new IllegalStateException(
           "Rows.send needs the context of a running replica, which a wrapper of the factory must"
               + " pass on unchanged. Test a state machine that sends with DiskSimulation");
     }
-    LetterRows rows = new LetterRows(call);
-    byte[] body = ((Codec<Object>) host.commands()).encode(command);
-    Letter last = rows.mark(SENT, Letter.none(from, to));
-    Letter letter = last.followedBy(context.timestamp().toEpochMilli(), body);
-    BacklogCount.Item item = BacklogCount.Item.of(letter, call.keySpace);
+    return ((Codec<Object>) host.commands()).encode(command);
+  }
+
+  /** Sends the message of a bare command. */
+  void send(Call call, ApplyContext context, String from, String to, Object command) {
     boolean bounded =
         context.index() != withoutCaller
             && !(context instanceof BatchContext batch && !batch.boundsMessages());
+    send(call, context, from, to, encode(command), bounded);
+  }
+
+  /**
+   * The bound leaves out the open entry, so that a command can send any number of messages. On a
+   * draft, it leaves out the whole round, and the letter's number matters only for a stall.
+   */
+  void send(Call call, ApplyContext context, String from, String to, byte[] body, boolean bounded) {
+    LetterRows rows = new LetterRows(call);
+    Letter none = Letter.none(from, to);
+    Letter last = call.isOnDraft() && count(rows).stalledPairs == 0 ? none : rows.mark(SENT, none);
+    Letter letter = last.followedBy(context.timestamp().toEpochMilli(), body);
+    BacklogCount.Item item = BacklogCount.Item.of(letter, call.keySpace);
     boolean heldBack = isHeldBack(rows, letter);
     if (letter.weight() > Letter.MAX_WEIGHT) {
       throw new Declined(RejectCause.MESSAGE_TOO_LARGE);
     } else if (!count(rows).hasRoomFor(item, heldBack) && bounded) {
       throw new Declined(RejectCause.MESSAGE_BACKLOG_FULL);
+    } else if (call.isOnDraft()) {
+      call.note(Changes.Kind.SEND, from, Text.encode(to), body);
+      return;
     }
     rows.put(SENT, letter);
     rows.put(WAITING, letter);

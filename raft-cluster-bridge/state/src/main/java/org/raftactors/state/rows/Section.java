@@ -3,11 +3,12 @@ package org.raftactors.state.rows;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.raftactors.state.storage.Reader;
 
 /**
- * Keeps the rows of messages apart from the rows of the application. The section is in the four
- * highest bits of an address's space. Each extent covers its positions in all sections, so splits
- * and merges move the messages of a key with its rows.
+ * Keeps the rows of messages and request ids apart from the rows of the application. The section is
+ * in the four highest bits of an address's space. Each extent covers its positions in all sections,
+ * so splits and merges move the messages of a key with its rows.
  */
 enum Section {
   /** The rows of the application. */
@@ -19,7 +20,14 @@ enum Section {
   /** The mark of the last letter that a key has received from each sender. */
   RECEIVED(3),
   /** The mark of the first letter that a key holds back from a target. */
-  STALLED(4);
+  STALLED(4),
+  /** The first of the four sections that hold request ids in turns. */
+  IDS_0(5),
+  IDS_1(6),
+  IDS_2(7),
+  IDS_3(8);
+
+  static final List<Section> OF_IDS = List.of(IDS_0, IDS_1, IDS_2, IDS_3);
 
   private static final int SHIFT = 60;
   private static final List<Section> ALL = Arrays.asList(values());
@@ -36,6 +44,21 @@ enum Section {
 
   static int numberOf(long space) {
     return (int) (space >>> SHIFT);
+  }
+
+  static boolean holdsIds(long space) {
+    return numberOf(space) >= IDS_0.number && numberOf(space) <= IDS_3.number;
+  }
+
+  boolean hasRows(Reader reader, Spaces spaces) {
+    for (Extent extent : spaces.extents()) {
+      try (Reader.Cursor rows = reader.cursor(of(extent).start(), of(extent).end(), false)) {
+        if (rows.next()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** Moves a space of any section into this section. */

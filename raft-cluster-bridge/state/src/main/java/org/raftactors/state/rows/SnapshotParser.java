@@ -38,10 +38,10 @@ final class SnapshotParser {
     }
     try {
       int version = in.readUnsignedByte();
-      if (version != SnapshotWriter.VERSION && version != SnapshotWriter.WITH_MESSAGES) {
+      if (version < SnapshotWriter.VERSION || version > SnapshotWriter.WITH_IDS) {
         throw new IOException(
             "the snapshot's rows have format version %d, but this release reads only up to version %d"
-                .formatted(version, SnapshotWriter.WITH_MESSAGES));
+                .formatted(version, SnapshotWriter.WITH_IDS));
       }
       int keySpace = in.readInt();
       long clock = in.readLong();
@@ -77,6 +77,8 @@ final class SnapshotParser {
           byte[] key = bytes(Rows.MAX_KEY_BYTES);
           long position = keySpace.position(Text.decode(key, 0, key.length));
           prefix = Layout.prefix(section.of(space), position, key);
+        } else if (tag == SnapshotWriter.POSITION && Section.OF_IDS.contains(section)) {
+          prefix = Layout.prefix(section.of(space), in.readLong());
         } else if (tag == SnapshotWriter.SECTION) {
           section =
               Section.numbered(in.readByte()).orElseThrow(() -> damaged("a section is unknown"));

@@ -16,17 +16,18 @@ import org.jspecify.annotations.Nullable;
  * header: "RAFTROWS", version (1 byte), key space (4), clock (8), 0 or 1 and a seed's id (16), CRC
  * key:    1, length, key. It stands before the key's first row
  * row:    2, length, name, length, value
- * section: 3, number of the {@link Section} of the rows that follow. Only in version 2
+ * section: 3, number of the {@link Section} of the rows that follow. From version 2 on
+ * position: 4, position (8). It replaces the key in the sections of ids. From version 3 on
  * end:    0, CRC
  * </pre>
  *
  * <p>Each CRC is the CRC-32C of all bytes before it. Rows are ordered as in the database.
  *
- * <p>The snapshot holds no spaces or positions, so it can be restored on any node and into any key
- * space. It has version 2 if the state has sent or received a message, and otherwise version 1. A
- * seed is the first snapshot of a partition that a split has made. With the seed's random id, the
- * new replica takes over the rows that its parent has left on the same node, instead of copying
- * them.
+ * <p>The snapshot holds no spaces, and only request ids have positions. So it can be restored on
+ * any node and into any key space. It has version 3 if it holds request ids, version 2 if the state
+ * has sent or received a message, and otherwise version 1. A seed is the first snapshot of a
+ * partition that a split has made. With the seed's random id, the new replica takes over the rows
+ * that its parent has left on the same node, instead of copying them.
  */
 final class SnapshotWriter {
 
@@ -35,10 +36,12 @@ final class SnapshotWriter {
 
   static final int VERSION = 1;
   static final int WITH_MESSAGES = 2;
+  static final int WITH_IDS = 3;
   static final int END = 0;
   static final int KEY = 1;
   static final int ROW = 2;
   static final int SECTION = 3;
+  static final int POSITION = 4;
 
   private final OutputStream out;
   private final ByteBuffer buffer = ByteBuffer.allocate(16 * 1024);
@@ -69,8 +72,15 @@ final class SnapshotWriter {
       }
       space = Layout.spaceOf(address);
       afterKey = Layout.afterKey(address);
-      putByte(KEY);
-      putBytes(address, Layout.KEY, name);
+      if (Section.holdsIds(space)) {
+        putByte(POSITION);
+        for (int i = Layout.PORTABLE - Long.BYTES; i < Layout.PORTABLE; i++) {
+          putByte(address[i]);
+        }
+      } else {
+        putByte(KEY);
+        putBytes(address, Layout.KEY, name);
+      }
     }
     putByte(ROW);
     putBytes(address, name, address.length);

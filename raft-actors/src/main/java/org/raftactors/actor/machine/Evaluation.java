@@ -1,0 +1,265 @@
+package org.raftactors.actor.machine;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.KeyNotOwnedException;
+import org.raftactors.RejectCause;
+import org.raftactors.codec.MessagePart;
+import org.raftactors.core.Round;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.Forecast;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.HostedTable;
+import org.raftactors.core.hosted.NotOwned;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.Recorded;
+import org.raftactors.core.hosted.StoredIds;
+import org.raftactors.core.hosted.Verdict;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+import org.raftactors.core.step.StepBound;
+import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.post.Changes;
+import org.raftactors.post.Declined;
+import org.raftactors.post.Post;
+import org.raftactors.post.Recorder;
+
+/**
+ * Runs the commands of one {@link Round} at a leader, and returns their records. The commands run
+ * on a draft, so each sees the earlier commands of the round, and nothing else changes. The leader
+ * later applies the records as any follower does, and a deposed leader has nothing to undo.
+ *
+ * <p>Failures and the answers to retries are records, too. They count only once they are committed
+ * behind the state that was read, so a deposed leader cannot reject what its successor has applied.
+ *
+ * @param <C> commands
+ * @param <R> results
+ */
+final class Evaluation<C, R> {
+
+  private static final StepBound ROUND_BYTES =
+      new StepBound("bytes of records in a round", 1 << 20, 1);
+
+  /** Reads wait behind a round, so it ends after this time. */
+  private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private final Round round;
+  private final EntryContext context;
+  private final HostedApplier<C, R> applier;
+  private final CommandCalls<C, R> calls;
+  private final Post post;
+  private final Recorder.Draft draft;
+  private final Forecast forecast;
+  private final StoredIds ids;
+  private final int quietSeconds;
+  private final Set<List<String>> namedPairs = new HashSet<>();
+
+  /** A request of the round, with its place and its bytes as a hosted entry. */
+  private record Request(int place, LogEntry entry, Payload bytes, Envelope read) {
+    Body body() {
+      return read.entry().body();
+    }
+
+    boolean fits(Verdict verdict) {
+      return Recorded.size(verdict, bytes) <= MessagePart.MAX_PAYLOAD_BYTES;
+    }
+  }
+
+  /** Begins a round, before which the host has applied no entry for {@code quietMillis}. */
+  Evaluation(
+      Round round,
+      long quietMillis,
+      EntryContext context,
+      HostedApplier<C, R> applier,
+      CommandCalls<C, R> calls,
+      Post post) {
+    this.round = round;
+    this.context = context;
+    this.applier = applier;
+    this.calls = calls;
+    this.post = post;
+    this.draft = post.recorder().draft();
+    this.forecast = applier.state().forecast(round.entries().get(0).timestampMillis());
+    this.ids = forecast.storedIds(draft.ids(), applier.state().log());
+    boolean agesIds =
+        quietMillis > HostedTable.MAX_STEP_MILLIS && applier.state().progress().idRowsMillis() >= 0;
+    this.quietSeconds = agesIds ? Math.toIntExact(quietMillis / 1000) : 0;
+  }
+
+  /** Returns the payloads of the first entries of the round, which is at least one entry. */
+  List<Payload> run(ReplicaClock clock, BatchBudget.Share memory) {
+    List<Payload> records = new ArrayList<>(round.entries().size());
+    long began = clock.nanos();
+    long bytes = 0;
+    do {
+      Payload record = evaluate(request(records.size()));
+      records.add(record);
+      bytes += record.length();
+      memory.holdRows(bytes + draft.bytes());
+    } while (records.size() < round.entries().size()
+        && bytes < ROUND_BYTES.get()
+        && !memory.isFull()
+        && clock.nanos() - began < ROUND_NANOS);
+    memory.end();
+    return records;
+  }
+
+  private Request request(int place) {
+    LogEntry entry = round.entries().get(place);
+    Payload bytes = entry.payload();
+    if (entry.kind() == EntryKind.COMMAND) {
+      Command plain = new Command("", bytes.bytes(), bytes.offset(), bytes.length());
+      bytes = Payload.of(new HostedEntry.Plain(0, Body.of(plain)).encode());
+    }
+    return new Request(place, entry, bytes, Envelope.decode(bytes));
+  }
+
+  private Payload evaluate(Request request) {
+    context.at(request.entry);
+    draft.beginEntry();
+    boolean tableAdmits = forecast.isSure(request.read);
+    boolean postAdmits = isSure(request.body().packet());
+    if (!Recorded.isNeededFor(request.read.entry())) {
+      boolean expiresIds = request.place == 0 && (ids.dropped() != 0 || quietSeconds > 0);
+      return expiresIds ? record(request, Verdict.Empty.PASSED, Recorded.NO_ID) : request.bytes;
+    } else if (!tableAdmits || !postAdmits) {
+      return record(request, Verdict.Empty.NOT_RUN, Recorded.NO_ID);
+    }
+    return StoredIds.covers(request.read.entry())
+        ? evaluateWithId(request)
+        : record(request, runCommands(request), Recorded.NO_ID);
+  }
+
+  private Payload record(Request request, Verdict verdict, int idSlot) {
+    Recorded record =
+        request.place == 0
+            ? new Recorded(verdict, 0, quietSeconds, ids.dropped(), idSlot)
+            : new Recorded(verdict, request.place, 0, 0, idSlot);
+    return record.around(request.bytes);
+  }
+
+  /** The draft has no marks, so only the first packet of a round that names a pair is sure. */
+  private boolean isSure(@Nullable Packet packet) {
+    if (packet == null
+        || (packet.kind() != Packet.Kind.DELIVER && packet.kind() != Packet.Kind.RESET)) {
+      return true;
+    }
+    List<List<String>> pairs = packet.letters().stream().map(Letter::pair).toList();
+    boolean isFirst = pairs.stream().noneMatch(namedPairs::contains);
+    namedPairs.addAll(pairs);
+    return isFirst && post.admits(context, packet);
+  }
+
+  private Payload evaluateWithId(Request request) {
+    Outcome first = ids.find(request.read);
+    if (first != null && first.resultBytes() > 0 && !request.fits(new Verdict.Answered(first))) {
+      return answer(request, Outcome.Kind.LOST);
+    } else if (first != null) {
+      boolean renews = request.read.renews() && first.kind() != Outcome.Kind.MISMATCH;
+      int slot = renews ? ids.keep(request.read, first) : Recorded.NO_ID;
+      return record(request, new Verdict.Answered(first), slot);
+    } else if (request.body().isEmpty()) {
+      return answer(request, Outcome.Kind.ABSENT);
+    } else if (!post.recorder().records()) {
+      // This build records only while ids are in rows, which new rows would prolong for ever.
+      return forecast.addsToHeap((HostedEntry.Once) request.read.entry())
+          ? record(request, runCommands(request), Recorded.ID_ON_HEAP)
+          : answer(request, Outcome.Kind.FULL);
+    }
+    Verdict verdict = runCommands(request);
+    Outcome kept = outcomeToKeep(request, verdict);
+    return record(request, verdict, kept == null ? Recorded.NO_ID : ids.keep(request.read, kept));
+  }
+
+  private Payload answer(Request request, Outcome.Kind kind) {
+    return record(request, new Verdict.Answered(Outcome.of(kind)), Recorded.NO_ID);
+  }
+
+  /** A failure leaves its id free for a retry, unless the command has touched a foreign key. */
+  private @Nullable Outcome outcomeToKeep(Request request, Verdict verdict) {
+    if (verdict instanceof Verdict.Failed failed) {
+      NotOwned reason = new NotOwned(applier.partition, failed.reason());
+      return Declined.causeIn(reason) == null ? reason.at(request.entry) : null;
+    }
+    return ((Verdict.Done) verdict).outcome(request.entry, request.body());
+  }
+
+  private Verdict runCommands(Request request) {
+    List<Verdict.Run> runs = new ArrayList<>(request.body().commands().size());
+    Changes changes = new Changes();
+    long room =
+        Math.min(
+            Changes.MAX_BYTES,
+            MessagePart.MAX_PAYLOAD_BYTES - Recorded.size(Verdict.Empty.PASSED, request.bytes));
+    try {
+      while (runs.size() < request.body().commands().size()) {
+        Verdict.Run run = runCommand(request, runs.size(), changes);
+        room -= run.size();
+        if (room < 0) {
+          throw new Changes.OutcomeTooLargeException();
+        }
+        runs.add(run);
+      }
+      return new Verdict.Done(runs);
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      ApplicationFailures.rethrowIfOfStorage(e);
+      draft.undoEntry();
+      return failure(request.entry, runs.size(), e);
+    }
+  }
+
+  @SuppressWarnings("unchecked") // The draft runs the state machine of these types.
+  private Verdict.Run runCommand(Request request, int place, Changes changes) {
+    Body body = request.body();
+    boolean hasCaller =
+        body.packet() == null && !(request.read.entry() instanceof HostedEntry.Fire);
+    C command = command(request, place);
+    R result =
+        calls.call(
+            (at, same) -> (R) draft.run(at, same, hasCaller, changes),
+            context.of(body, place),
+            request.entry,
+            command);
+    byte[] encoded = result == null && !hasCaller ? null : applier.encode(result, 0, request.entry);
+    return new Verdict.Run(encoded, changes.endCommand());
+  }
+
+  @SuppressWarnings("unchecked") // by the same codec
+  private C command(Request request, int place) {
+    Object waiter = round.waiters().get(request.place);
+    if (waiter instanceof HostedRequest hosted && hosted.decoded() != null) {
+      return (C) hosted.decoded().get(place);
+    } else if (waiter instanceof WaitingCommand plain && plain.decoded() != null) {
+      return (C) plain.decoded();
+    }
+    Object from = waiter instanceof WaitingCommand waiting ? waiting.replyTo() : "a client";
+    C command = (C) applier.check.decode(request.body().commands().get(place), from);
+    if (command == null) {
+      throw new Declined(RejectCause.COMMAND_UNREADABLE);
+    }
+    return command;
+  }
+
+  private Verdict failure(LogEntry entry, int place, Throwable thrown) {
+    if (thrown instanceof KeyNotOwnedException foreign) {
+      NotOwned reason = applier.notOwned(foreign);
+      applier.refused(entry, reason, foreign, false);
+      return new Verdict.Failed(place, reason.position(), "");
+    } else if (thrown instanceof Declined declined) {
+      return new Verdict.Failed(place, Declined.positionOf(declined.rejection()), "");
+    }
+    applier.failed(thrown);
+    long reason = Declined.positionOf(RejectCause.COMMAND_FAILED);
+    return new Verdict.Failed(place, reason, thrown.getClass().getName());
+  }
+}

@@ -1,0 +1,17 @@
+package org.raftactors.core;
+
+import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.log.LogEntry;
+
+/**
+ * Proposals that a leader's state machine evaluates before they enter the log. A round begins only
+ * when the state machine has been handed the whole log, and its entries are appended at exactly
+ * these indexes and this time, or not at all.
+ *
+ * @param waiters of the entries. A waiter is null if an earlier round may have run and so changed
+ *     its decoded command
+ */
+@InternalApi
+public record Round(List<LogEntry> entries, List<@Nullable Object> waiters) {}

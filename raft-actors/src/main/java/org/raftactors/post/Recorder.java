@@ -1,0 +1,46 @@
+package org.raftactors.post;
+
+import java.util.function.Consumer;
+import org.raftactors.ApplyContext;
+import org.raftactors.core.post.IdRows;
+
+/**
+ * Records the changes of commands, and makes them again without the application. Every state
+ * machine on disk has one, whichever factory made it. Called on the state machine's thread.
+ */
+public interface Recorder {
+
+  /** Changes on top of the applied rows, which nothing else sees. It ends by being forgotten. */
+  interface Draft {
+
+    /** Makes all changes so far final for this draft. */
+    void beginEntry();
+
+    /**
+     * Calls the application, and returns its result.
+     *
+     * @param hasCaller false if nobody could retry the command, so that it may always send
+     */
+    Object run(ApplyContext context, Object command, boolean hasCaller, Changes changes);
+
+    /** Takes back all changes since {@link #beginEntry}. */
+    void undoEntry();
+
+    IdRows ids();
+
+    /** Estimates the memory of all changes. */
+    long bytes();
+  }
+
+  /** Tells whether the application has asked for its outcomes to be recorded. */
+  boolean records();
+
+  /** Begins a draft between two batches. */
+  Draft draft();
+
+  /** Makes the changes of one command. */
+  void redo(ApplyContext context, byte[] changes);
+
+  /** Changes the rows of request ids, before or after the commands of an entry. */
+  void changeIds(ApplyContext context, Consumer<IdRows> change);
+}

@@ -1,0 +1,139 @@
+package org.raftactors.state.rows;
+
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.raftactors.ApplyContext;
+import org.raftactors.core.post.IdRows;
+import org.raftactors.post.Changes;
+import org.raftactors.post.Recorder;
+import org.raftactors.state.DiskMachine;
+
+/**
+ * Runs commands on drafts, and writes recorded changes. These take the way of a command's own
+ * writes, so digests and letters are the same for both. Belongs to its {@link RowsMachine}.
+ *
+ * @param <C> commands
+ */
+final class RowsRecorder<C> implements Recorder {
+
+  private final RowsMachine<C, ?, ?> rows;
+  private final DiskMachine<C, ?, ?> application;
+  private final SecondKeyWarning secondKey;
+  private final boolean records;
+
+  RowsRecorder(
+      RowsMachine<C, ?, ?> rows,
+      DiskMachine<C, ?, ?> application,
+      SecondKeyWarning secondKey,
+      boolean records) {
+    this.rows = rows;
+    this.application = application;
+    this.secondKey = secondKey;
+    this.records = records;
+  }
+
+  @Override
+  public boolean records() {
+    return records;
+  }
+
+  @Override
+  public void redo(ApplyContext context, byte[] changes) {
+    rows.write(
+        context,
+        call -> {
+          Changes.read(
+              changes,
+              (kind, key, first, second) -> redo(call, context, kind, text(key), first, second));
+          return call;
+        });
+  }
+
+  private void redo(
+      Call call, ApplyContext context, Changes.Kind kind, String key, byte[] first, byte[] second) {
+    switch (kind) {
+      case PUT -> call.writes().put(Layout.join(call.prefixOf(key), first), second);
+      case DELETE -> call.writes().delete(Layout.join(call.prefixOf(key), first));
+      case DELETE_RANGE -> {
+        byte[] prefix = call.prefixOf(key);
+        byte[] end = second.length == 0 ? Layout.afterKey(prefix) : Layout.join(prefix, second);
+        call.writes().deleteRange(Layout.join(prefix, first), end);
+      }
+      case SEND -> rows.post().send(call, context, key, text(first), second, false);
+      case CLOCK -> call.raiseClock(ByteBuffer.wrap(first).getLong());
+      default -> throw new IllegalArgumentException(kind + " changes nothing");
+    }
+  }
+
+  private static String text(byte[] bytes) {
+    return Text.decode(bytes, 0, bytes.length);
+  }
+
+  @Override
+  public void changeIds(ApplyContext context, Consumer<IdRows> change) {
+    rows.write(
+        context,
+        call -> {
+          change.accept(new SectionsOfIds(call, call.writes()));
+          return call;
+        });
+  }
+
+  @Override
+  public Draft draft() {
+    return new RowsDraft();
+  }
+
+  /**
+   * A second overlay above the applied rows. Messages are only noted, since no command reads them.
+   */
+  private final class RowsDraft implements Draft {
+    private final Overlay changed = new Overlay();
+    private final Call base = rows.draft(changed);
+    private long clock = base.finalClock();
+    private long clockBeforeEntry = clock;
+
+    @Override
+    public void beginEntry() {
+      changed.begin(true);
+      clockBeforeEntry = clock;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The application's codec has decoded the command.
+    public Object run(ApplyContext context, Object command, boolean hasCaller, Changes changes) {
+      Call call =
+          new Call(
+              base.access, base.reader, base.keySpace, base.spaces, clock, context::owns, changed);
+      RowsPost post = rows.post();
+      call.recordIn(changes);
+      call.sendBy(
+          (from, to, message) ->
+              post.send(call, context, from, to, post.encode(message), hasCaller));
+      Object result = call.run(state -> application.apply(context, (C) command, state));
+      secondKey.check(call);
+      if (call.finalClock() != clock) {
+        clock = call.finalClock();
+        call.note(Changes.Kind.CLOCK, "", ByteBuffer.allocate(Long.BYTES).putLong(clock).array());
+      }
+      return result;
+    }
+
+    @Override
+    public void undoEntry() {
+      base.access.check(); // A failure of the storage never becomes a verdict.
+      changed.undoEntry();
+      clock = clockBeforeEntry;
+    }
+
+    @Override
+    public IdRows ids() {
+      return new SectionsOfIds(base, changed);
+    }
+
+    @Override
+    public long bytes() {
+      return changed.bytes();
+    }
+  }
+}
