@@ -13,6 +13,9 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.memory.HeapShare;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 import org.raftactors.process.ProcessEnvironment;
 
 /** What the relays of an actor system share. Thread-safe; nothing is durable. */
@@ -23,25 +26,24 @@ public final class Posts implements Extension {
         @Override
         public Posts createExtension(ActorSystem<?> system) {
           ProcessEnvironment process = ProcessEnvironment.of(system);
-          return new Posts(Math.min(process.maxHeapBytes() / 32, 16 << 20), process::nanoTime);
+          return new Posts(MemoryPlan.share(system, HeapUse.MESSAGES), process::nanoTime);
         }
       };
 
   final Map<Relay, Post.Backlog> backlogs = new ConcurrentHashMap<>();
 
   /** The weight of the letters that relays hold on the heap. */
-  final AtomicLong held = new AtomicLong();
+  final HeapShare held;
 
-  private final long budget;
   private final Forwarding forwarding;
   private final Set<String> outboxFields = new ConcurrentSkipListSet<>();
   private final AtomicLong misfitPairs = new AtomicLong();
   private final AtomicBoolean unaudited = new AtomicBoolean();
   private volatile Function<ReplicaSpec, @Nullable Carrier> carriers = replica -> null;
 
-  Posts(long budget, LongSupplier nanos) {
+  Posts(HeapShare held, LongSupplier nanos) {
     this.forwarding = new Forwarding(nanos);
-    this.budget = budget;
+    this.held = held;
   }
 
   public static Posts get(ActorSystem<?> system) {
@@ -49,7 +51,7 @@ public final class Posts implements Extension {
   }
 
   boolean isFull() {
-    return held.get() >= budget;
+    return held.used() >= held.size();
   }
 
   /** Lets a node carry the letters of its replicas. It gives null for any other replica. */

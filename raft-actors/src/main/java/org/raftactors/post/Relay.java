@@ -35,7 +35,7 @@ import org.raftactors.util.BackOff;
  * failure or overflow it <i>lags</i>: it forgets its queue, scans the stored letters, and asks the
  * target for its marks before it delivers them.
  *
- * <p>The relays of a node hold at most about 16 MiB of letters. The letters for a target that is
+ * <p>The relays of a node have one share of the heap for letters. The letters for a target that is
  * down delay other targets only while they fill that room, which lasts for some seconds.
  */
 public final class Relay {
@@ -61,6 +61,12 @@ public final class Relay {
       new StepBound("bytes in a queue of letters", 1 << 20, 512);
   private static final BackOff PAUSES = BackOff.of(Duration.ofMillis(10), Duration.ofSeconds(2));
 
+  /** Delivered letters wait so long for others, with which they are settled in one entry. */
+  private static final Duration SETTLE_DELAY = Duration.ofMillis(50);
+
+  /** Letters of this weight are settled at once. It is half of what a target is sure to have. */
+  private static final long SETTLE_WEIGHT = 32 << 10;
+
   private final Host host;
   private final Post post;
   private final Carrier carrier;
@@ -71,6 +77,9 @@ public final class Relay {
   private final Map<KeyRange, Lane> lanes = new LinkedHashMap<>();
   private final Letters delivered = new Letters();
   private BackOff settlePause = PAUSES;
+  private long deliveredWeight;
+  private boolean hasSettleTimer;
+  private boolean settleIsDue;
   private boolean settling;
   private boolean closed;
 
@@ -145,19 +154,39 @@ public final class Relay {
     };
   }
 
+  private void settleSoon(List<Letter> letters) {
+    deliveredWeight += letters.stream().mapToLong(Letter::weight).sum();
+    if (deliveredWeight >= SETTLE_WEIGHT || shared.isFull()) {
+      settle();
+    } else if (!hasSettleTimer) {
+      hasSettleTimer = true;
+      host.after(SETTLE_DELAY, whileOpen(this::settleOnTimer));
+    }
+  }
+
+  private void settleOnTimer() {
+    hasSettleTimer = false;
+    settle();
+  }
+
   private void settle() {
     if (settling || delivered.letters.isEmpty()) {
+      settleIsDue = settling;
       return;
     }
     settling = true;
+    deliveredWeight = 0;
     List<Letter> marks = delivered.first(MOST_LETTERS.get());
+    settleIsDue = marks.size() < delivered.letters.size();
     when(
         carrier.propose(marks.get(0).from(), Body.carrying(Kind.SETTLE, marks)),
         done -> {
           delivered.remove(marks.size());
           settlePause = PAUSES;
           settling = false;
-          settle();
+          if (settleIsDue) {
+            settle();
+          }
         },
         failure -> {
           host.after(settlePause.duration(), whileOpen(this::settleByScanning));
@@ -207,7 +236,7 @@ public final class Relay {
 
     private void weigh(long more) {
       weight += more;
-      shared.held.addAndGet(more);
+      shared.held.add(more);
     }
   }
 
@@ -401,7 +430,7 @@ public final class Relay {
           verdict -> {
             if (verdict == Post.DONE) {
               letters.forEach(letter -> delivered.add(letter.mark()));
-              settle();
+              settleSoon(letters);
               if (!later.isEmpty()) {
                 deliver(later, List.of());
               }
@@ -450,6 +479,7 @@ public final class Relay {
       if (unanswered > 0) {
         return;
       } else if (!stalls.isEmpty()) {
+        settle(); // The earlier letters of a stalled pair should not show as waiting.
         List<Letter> letters = List.copyOf(stalls.keySet());
         when(
             carrier.propose(letters.get(0).from(), Body.carrying(Kind.STALL, letters)),

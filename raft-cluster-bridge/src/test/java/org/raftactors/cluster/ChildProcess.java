@@ -83,7 +83,7 @@ final class ChildProcess implements AutoCloseable {
     answer("started", LONG.multipliedBy(3));
   }
 
-  private String answer(String beginning, Duration ceiling) {
+  String answer(String beginning, Duration ceiling) {
     String line;
     try {
       line = await(beginning).atMost(ceiling).until(this::next, next -> next != null);

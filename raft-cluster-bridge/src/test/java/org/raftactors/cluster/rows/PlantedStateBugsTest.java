@@ -34,6 +34,12 @@ class PlantedStateBugsTest {
             "rows/StoredState.java",
             "write.put(Layout.record(replica), next.encode());",
             "catalog.write(own -> own.put(Layout.record(replica), next.encode()));"),
+        bug("cache-misses-a-deletion", "storage/CachedDatabase.java", "note(key, null);", ""),
+        bug(
+            "cache-keeps-a-value-of-the-same-length",
+            "storage/RowCache.java",
+            "System.arraycopy(value, 0, row.value, 0, value.length);",
+            ""),
         bug(
             "scan-misses-its-own-batch",
             "rows/KeyRows.java",
@@ -126,8 +132,12 @@ class PlantedStateBugsTest {
       Runnable search =
           (Runnable) buggy.loadClass(QuietSearch.class.getName()).getConstructor().newInstance();
 
-      assertThatThrownBy(search::run)
-          .isInstanceOf(buggy.loadClass(SimulationFailure.class.getName()));
+      var failure = assertThatThrownBy(search::run);
+      if (bug.file().contains("Cache")) {
+        failure.hasStackTraceContaining("The cache has a stale row");
+      } else {
+        failure.isInstanceOf(buggy.loadClass(SimulationFailure.class.getName()));
+      }
     } finally {
       Thread.currentThread().setContextClassLoader(before);
     }

@@ -36,7 +36,7 @@ class ArchitectureTest {
   /** The files of the public API, as the root pom lists them for the Javadoc. */
   private static final Set<String> API = publicFiles();
 
-  /** The internal types that exist for storage adapters, besides the packages of the post. */
+  /** The internal types that exist for storage adapters, besides the packages post and memory. */
   private static final Set<String> HOOKS =
       Set.of(
           BatchContext.class.getName(),
@@ -90,6 +90,7 @@ class ArchitectureTest {
     return isOfAnotherModule(type)
         && !HOOKS.contains(type.getName())
         && !type.getPackageName().endsWith(".post")
+        && !type.getPackageName().endsWith(".memory")
         && (type.isAnnotatedWith(InternalApi.class)
             || !(API.contains(file + ".java") || API.contains(folder + "/*.java")));
   }

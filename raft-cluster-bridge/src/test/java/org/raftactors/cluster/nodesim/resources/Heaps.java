@@ -189,6 +189,7 @@ public final class Heaps implements Heap.Judge {
       case TABLES -> HEAP_BYTES / 4;
       case OPEN_BATCH -> BATCH_BYTES * 3 / 2 + WAITING_BYTES;
       case WAITING_ROWS -> HEAP_BYTES / 32;
+      case ROW_CACHE -> HEAP_BYTES * 5 / 128 + FIXED_BYTES / 8;
       case REPLICA ->
           FIXED_BYTES
               + partition.getBytes("tail-bytes")

@@ -11,6 +11,7 @@ public enum Pool {
   TABLES("org.raftactors.core.hosted.HostedTable"),
   OPEN_BATCH("org.raftactors.state.rows.OpenBatch", "org.raftactors.actor.machine.HostAnswers"),
   WAITING_ROWS("org.raftactors.state.rows.WaitingRows"),
+  ROW_CACHE("org.raftactors.state.storage.RowCache$Stripe"),
   /** This bound applies to each holder by itself. */
   REPLICA("org.raftactors.actor.RunningReplica"),
   CLIENT("org.raftactors.cluster.client."),

@@ -6,6 +6,7 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.memory.HeapShare;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.rows.DiskMachineFactory;
 import org.raftactors.state.storage.MemoryDisk;
@@ -53,6 +54,7 @@ public final class SimulatedStore<C, Q, R> implements SimulatedStorage<C, Q, R> 
     SharedDatabase database =
         new SharedDatabase(
             storage,
+            HeapShare.of(64 << 10), // So small a cache also evicts rows.
             () -> nanoTime.getAsLong() * TIME_LAPSE,
             random.split(),
             () -> Rebuilding.DONE);

@@ -2,6 +2,7 @@ package org.raftactors.state.storage;
 
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One opening of the sorted store that holds the rows of all replicas of a node. Many threads use
@@ -12,6 +13,9 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @InternalApi
 public interface Database extends Reader, AutoCloseable {
+
+  /** Lets a simulated database throw if a cache has given another value than the stored value. */
+  default void verify(byte[] key, byte @Nullable [] cached) {}
 
   /** Begins a batch, whose changes take effect in their order. */
   Batch batch();

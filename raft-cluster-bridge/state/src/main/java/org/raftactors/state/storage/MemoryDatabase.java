@@ -59,6 +59,13 @@ public final class MemoryDatabase implements Database {
   }
 
   @Override
+  public void verify(byte[] key, byte @Nullable [] cached) {
+    if (!Arrays.equals(cached, get(key))) {
+      throw new AssertionError("The cache has a stale row at " + Arrays.toString(key));
+    }
+  }
+
+  @Override
   public Batch batch() {
     synchronized (disk) {
       return new MemoryBatch();

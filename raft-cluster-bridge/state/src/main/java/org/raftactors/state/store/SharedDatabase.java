@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaContext;
 import org.raftactors.StorageFailure;
+import org.raftactors.memory.HeapShare;
 import org.raftactors.monitoring.StateStoreSample;
+import org.raftactors.state.rows.CachedRows;
 import org.raftactors.state.rows.Catalog;
 import org.raftactors.state.rows.Lease;
 import org.raftactors.state.rows.Leases;
@@ -76,6 +78,7 @@ public final class SharedDatabase implements Leases {
   }
 
   private final Storage storage;
+  private final HeapShare cache;
   private final LongSupplier nanoTime;
   private final RandomGenerator random;
   private final Supplier<Rebuilding> rebuilding;
@@ -106,10 +109,12 @@ public final class SharedDatabase implements Leases {
    */
   public SharedDatabase(
       Storage storage,
+      HeapShare cache,
       LongSupplier nanoTime,
       RandomGenerator random,
       Supplier<Rebuilding> rebuilding) {
     this.storage = storage;
+    this.cache = cache;
     this.nanoTime = nanoTime;
     this.random = random;
     this.rebuilding = rebuilding;
@@ -210,7 +215,7 @@ public final class SharedDatabase implements Leases {
 
   private void open() {
     setAsideIfDamaged();
-    Database database = storage.open();
+    Database database = CachedRows.of(storage.open(), cache);
     Use opened;
     try {
       opened = new Use(database, Catalog.open(database, nanoTime, random), nanoTime.getAsLong());

@@ -15,6 +15,9 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.MessageDispatcher;
+import org.raftactors.memory.HeapShare;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 import org.raftactors.monitoring.EndedIds;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbMemorySetup;
@@ -42,7 +45,9 @@ public final class Stores {
   /** Makes a database in a new folder of a directory, which its stop deletes. */
   public static SharedDatabase temporary(Path directory) {
     StateSetup real = real(RocksStorage.temporary(directory));
-    return new SharedDatabase(real.storage, real.nanoTime, real.random, () -> Rebuilding.DONE);
+    HeapShare cache = HeapShare.of(4 << 20);
+    return new SharedDatabase(
+        real.storage, cache, real.nanoTime, real.random, () -> Rebuilding.DONE);
   }
 
   /** Makes the database of an actor system, which stops when no actor is left. */
@@ -54,6 +59,7 @@ public final class Stores {
     SharedDatabase database =
         new SharedDatabase(
             setup.storage,
+            MemoryPlan.share(Adapter.toTyped(system), HeapUse.ROW_CACHE),
             setup.nanoTime,
             setup.random,
             () -> Rebuilding.of(monitor.replicas(), Objects.requireNonNull(made.get())::isUsedBy));

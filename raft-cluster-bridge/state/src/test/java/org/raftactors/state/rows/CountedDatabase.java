@@ -159,4 +159,9 @@ final class CountedDatabase implements Database {
   public void close() {
     database.close();
   }
+
+  @Override
+  public void verify(byte[] key, byte @Nullable [] cached) {
+    database.verify(key, cached);
+  }
 }

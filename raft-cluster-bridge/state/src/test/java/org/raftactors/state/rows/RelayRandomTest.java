@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -22,6 +21,7 @@ import org.raftactors.core.hosted.Body;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
+import org.raftactors.memory.HeapShare;
 import org.raftactors.post.Carrier;
 import org.raftactors.post.OfflinePost;
 import org.raftactors.post.Post;
@@ -182,7 +182,7 @@ class RelayRandomTest {
 
   @Test
   void everyMessage_arrivesOnceAndInOrder() throws Exception {
-    var make = Posts.class.getDeclaredConstructor(long.class, LongSupplier.class);
+    var make = Posts.class.getDeclaredConstructor(HeapShare.class, LongSupplier.class);
     make.setAccessible(true);
     var held = Posts.class.getDeclaredField("held");
     held.setAccessible(true);
@@ -190,7 +190,8 @@ class RelayRandomTest {
       Random random = new Random(seed * 7919L);
       Posts posts =
           make.newInstance(
-              seed % 3 == 0 ? 1L << 20 : seed % 3 == 1 ? 1_500L : 200L, (LongSupplier) () -> 0);
+              HeapShare.of(seed % 3 == 0 ? 1L << 20 : seed % 3 == 1 ? 1_500L : 200L),
+              (LongSupplier) () -> 0);
       Scene scene = new Scene(random, posts);
       Map<List<String>, List<String>> sent = new HashMap<>();
       for (int i = 0; i < 300; i++) {
@@ -226,7 +227,7 @@ class RelayRandomTest {
       assertThat(scene.drain()).as("seed %d comes to rest again", seed).isTrue();
       assertThat(scene.applied).as("seed %d", seed).isEqualTo(sent);
       assertThat(scene.backlog()).as("seed %d", seed).isEqualTo(Post.Backlog.NONE);
-      assertThat(((AtomicLong) held.get(posts)).get()).as("seed %d", seed).isZero();
+      assertThat(((HeapShare) held.get(posts)).used()).as("seed %d", seed).isZero();
     }
   }
 }

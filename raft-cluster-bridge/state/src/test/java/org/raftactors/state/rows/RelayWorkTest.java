@@ -64,6 +64,8 @@ class RelayWorkTest {
     private final ArrayDeque<Runnable> mailbox = new ArrayDeque<>();
     private final int partitionBits;
     private final Relay relay;
+    ArrayDeque<Runnable> timers = mailbox;
+    int settlements;
     int roundTrips;
     int stalls;
     boolean stallsMisfit;
@@ -106,7 +108,7 @@ class RelayWorkTest {
 
     @Override
     public void after(Duration delay, Runnable next) {
-      mailbox.add(next);
+      timers.add(next);
     }
 
     @Override
@@ -127,6 +129,7 @@ class RelayWorkTest {
       if (stallsMisfit && packet.kind() == Kind.STALL) {
         return completedStage(Post.MISFIT);
       }
+      settlements += packet.kind() == Kind.SETTLE ? 1 : 0;
       Partition owner = packet.kind() == Kind.DELIVER ? target : sender;
       List<String> commands =
           body.commands().stream()
@@ -241,5 +244,29 @@ class RelayWorkTest {
 
     assertThat(scene.applied).hasSize(letters);
     assertThat(scene.node.database.steps / letters).as("rows read for each letter").isLessThan(20);
+  }
+
+  @Test
+  void deliveredMessages_areSettledTogether_unlessTheyAreHeavy() {
+    Scene scene = new Scene(0);
+    scene.timers = new ArrayDeque<>();
+    for (int i = 0; i < 20; i++) {
+      scene.sender.send("payer" + i, "payee", "m");
+      scene.endBatch();
+      scene.step();
+    }
+    assertThat(scene.applied).hasSize(20);
+    assertThat(scene.settlements).isZero();
+
+    scene.timers.remove().run();
+    scene.step();
+    assertThat(scene.settlements).isOne();
+    assertThat(Objects.requireNonNull(scene.sender.post.backlog()).messages()).isZero();
+
+    scene.sender.send("payer", "payee", "m".repeat(32 << 10));
+    scene.endBatch();
+    scene.step();
+    assertThat(scene.settlements).isEqualTo(2);
+    assertThat(scene.timers).isEmpty();
   }
 }

@@ -12,6 +12,7 @@ import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StorageFailure;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.memory.HeapShare;
 import org.raftactors.post.OfflinePost;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
@@ -42,7 +43,8 @@ final class TestNode implements Leases {
   TestNode(long seed) {
     random = new SplittableRandom(seed);
     database = new CountedDatabase(disk.open());
-    catalog = Catalog.open(database, () -> nanos, random.split());
+    catalog =
+        Catalog.open(CachedRows.of(database, HeapShare.of(64 << 10)), () -> nanos, random.split());
   }
 
   /** Keeps the given number of unflushed writes, and opens the database again. */
@@ -50,7 +52,8 @@ final class TestNode implements Leases {
     disk.crash(kept);
     leases = 0;
     database = new CountedDatabase(disk.open());
-    catalog = Catalog.open(database, () -> nanos, random.split());
+    catalog =
+        Catalog.open(CachedRows.of(database, HeapShare.of(64 << 10)), () -> nanos, random.split());
   }
 
   static ReplicaContext context(String cluster, long partition, int replica, KeySpace keys) {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.memory.HeapShare;
 
 /**
  * Gives the map of the simulations and RocksDB the same random operations, and compares all that
@@ -88,7 +89,11 @@ class DatabasesAgreeTest {
       this.disk = new MemoryDisk(seed);
       // The write buffer is so small that RocksDB also flushes by itself.
       this.storage = new RocksStorage(new RocksSettings(directory, 8 << 20, 64 << 10, 0, 0), null);
-      this.databases = new Both<>(disk.open(), storage.open());
+      this.databases = new Both<>(disk.open(), openCached());
+    }
+
+    private Database openCached() {
+      return new CachedDatabase(storage.open(), key -> true, HeapShare.of(1 << 16), 1 << 16);
     }
 
     void step() {
@@ -242,7 +247,7 @@ class DatabasesAgreeTest {
     private void reopen() {
       closeHandles();
       databases.rocks().close();
-      Database rocks = storage.open();
+      Database rocks = openCached();
       byte[] number = rocks.get(LAST_BATCH);
       int kept = number == null ? 0 : ByteBuffer.wrap(number).getInt();
       assertThat(changesUpTo).as("seed %d: no flushed batch is lost", seed).containsKey(kept);

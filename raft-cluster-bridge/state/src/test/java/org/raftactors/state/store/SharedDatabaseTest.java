@@ -18,6 +18,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.memory.HeapShare;
 import org.raftactors.monitoring.StateStoreSample.Condition;
 import org.raftactors.state.Echo;
 import org.raftactors.state.rows.DiskMachineFactory;
@@ -39,7 +40,8 @@ class SharedDatabaseTest {
   private long now;
   private Rebuilding rebuilding = Rebuilding.UNDER_WAY;
   private final SharedDatabase shared =
-      new SharedDatabase(disk, () -> now, new SplittableRandom(1), () -> rebuilding);
+      new SharedDatabase(
+          disk, HeapShare.of(1 << 20), () -> now, new SplittableRandom(1), () -> rebuilding);
 
   @Test
   void database_isNotOpened_beforeAReplicaNeedsIt() {
@@ -61,7 +63,9 @@ class SharedDatabaseTest {
   }
 
   private int entriesAfterARunIn(String cluster) {
-    var next = new SharedDatabase(disk, () -> now, new SplittableRandom(2), () -> rebuilding);
+    var next =
+        new SharedDatabase(
+            disk, HeapShare.of(1 << 20), () -> now, new SplittableRandom(2), () -> rebuilding);
     disk.calls.clear();
     next.maintain();
     assertThat(disk.calls).as("the calls before the node has started").isEmpty();
