@@ -61,6 +61,7 @@ public enum Feature {
 
   /** Operators and stopping nodes ask the archiver for a restore point. */
   DEMANDED_POINTS(6, 6),
+  ROWS_OF_KEYS(6, 6),
   PAIR_CONTROLS(
       6,
       6,

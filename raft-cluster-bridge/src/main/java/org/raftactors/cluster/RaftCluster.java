@@ -19,6 +19,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.ReadResult;
 import org.raftactors.cluster.explain.Overview;
 import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.partitions.ChangeOutcomes;
@@ -35,6 +36,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.core.post.Letter;
 import org.raftactors.format.Feature;
 import org.raftactors.process.ProcessEnvironment;
 
@@ -217,6 +219,19 @@ public final class RaftCluster {
       UnaryOperator<byte[]> command,
       UnaryOperator<byte[]> answer) {
     post.hasOutbox(application, relay, new NodePost.Wrapping(query, command, answer));
+  }
+
+  /**
+   * {@return a page of what a key holds, for operators}
+   *
+   * @param key any key
+   * @param in a named partition, or a partition of a named application
+   * @param page the token of the page; empty for the first page
+   */
+  @InternalApi
+  public CompletionStage<ReadResult.Answered<List<Letter>>> rows(
+      String key, Optional<PartitionId> in, String page) {
+    return post.rows(key, in, page);
   }
 
   /** {@return the partitions of the cluster, and requests to split, merge and move them} */

@@ -56,6 +56,8 @@ class OperatorServerTest {
 
     assertThat(ask(port, "GET /health/ready")).startsWith("503").contains("has not started");
     assertThat(ask(port, "GET /cluster/explain")).startsWith("200").contains("n2");
+    assertThat(ask(port, "GET /cluster/explain")).contains("\"ready\":false");
+    assertThat(ask(port, "GET /raft/rows?key=a&page=zz")).startsWith("400").contains("'zz'");
     assertThat(ask(port, "GET /")).startsWith("200").contains("<html");
     assertThat(ask(port, "GET /metrics"))
         .contains("raft_leaders{node=\"n1\"} 0", "raft_backup_overdue_seconds{node=\"n1\"} NaN");
@@ -120,6 +122,7 @@ class OperatorServerTest {
     await().untilAsserted(() -> assertThat(askSecurely("", "/health/live")).startsWith("200"));
     assertThat(askSecurely("", "/metrics")).startsWith("401");
     assertThat(askSecurely("monitor", "/metrics")).startsWith("200");
+    assertThat(askSecurely("write", "/raft/rows?key=a")).startsWith("403");
     assertThat(askSecurely("monitor", "/raft/backup")).startsWith("403");
     assertThat(askSecurely("admin", "/raft/backup")).startsWith("503").contains("has not started");
   }

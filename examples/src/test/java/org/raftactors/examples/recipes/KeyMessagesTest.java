@@ -40,6 +40,7 @@ import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RequestId;
@@ -49,6 +50,7 @@ import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.cluster.testkit.TestClusterBuilder;
+import org.raftactors.examples.embedding.Counters;
 import org.raftactors.examples.embedding.TicketOperators;
 import org.raftactors.state.StateStore;
 
@@ -130,6 +132,71 @@ class KeyMessagesTest {
     String text = bytes.toString(StandardCharsets.UTF_8);
     assertThat(exit).as(text).isEqualTo(status);
     return text;
+  }
+
+  @Test
+  void rows_isRefused_withoutADiskMachine() throws Exception {
+    cluster =
+        TestCluster.builder(RaftApplication.of(Counters.CODECS, any -> new Counters()))
+            .nodes(1)
+            .start();
+    node = cluster.nodes().get(0);
+
+    assertThat(admin(1, "rows", A)).contains("only a DiskMachine has rows");
+  }
+
+  @Test
+  void explain_showsOneFinding_whenSeveralReplicasFailAlike() throws Exception {
+    start(3);
+    eventually(
+        () ->
+            assertThat(admin(0, "explain", "--json"))
+                .contains("\"ready\":true,\"appVersion\":\"0.0.0\"", "\"bytes\":"));
+
+    cluster.await(client.propose(A + " put"));
+
+    eventually(
+        () ->
+            assertThat(admin(0, "explain"))
+                .contains("The same holds on n")
+                .containsOnlyOnce("has stopped, and keeps"));
+  }
+
+  @Test
+  void rows_showsAllPagesOfOneKey() throws Exception {
+    start(1);
+    int level = operator().level();
+    assertThat(admin(0, "rows", B)).isEqualTo(B + " belongs to p2, and holds nothing.\n");
+    assertThat(operator().level()).isEqualTo(level);
+
+    // More than two pages of names have the same beginning, which is all that a token holds.
+    List<String> names =
+        IntStream.range(100, 550).mapToObj(i -> "n".repeat(i < 300 ? 1 : 300) + i).toList();
+    List<String> commands = new ArrayList<>(List.of(A + " put a " + "v".repeat(70_000)));
+    names.forEach(name -> commands.add(A + " put " + name + " 12345"));
+    cluster.await(client.proposeAll(A, commands, RequestId.of("all"))).resultOrThrow();
+    run(A + " send " + B + " touch " + A);
+    run(A2 + " put neighbour 1");
+    List<String> lines = admin(0, "rows", A).lines().toList();
+    assertThat(lines).hasSize(454).startsWith(A + " belongs to p1.");
+    assertThat(lines.get(1))
+        .matches("message 1 to '%s' at \\S+Z = \"%1$s touch %2$s\".*".formatted(B, A));
+    assertThat(lines.get(2)).endsWith("vv\"... (70000 bytes)");
+    assertThat(lines.subList(3, 453))
+        .isEqualTo(names.stream().map(name -> "row '" + name + "' = \"12345\"").toList());
+    assertThat(admin(0, "rows", "--json", A)).hasLineCount(6);
+
+    String odd = "a+b&c=%20#\u001b[2J";
+    run(odd + " put \u001b]0;x <b>\u202e\n");
+    assertThat(admin(0, "rows", odd))
+        .contains("row $'\\u001b]0;x' = \"<b>\\u202e\\n\"")
+        .doesNotContain("\u001b");
+    assertThat(admin(1, "rows", A, "--partition", "9")).contains("p9");
+
+    admin(0, "create", "other", "--watch");
+    assertThat(admin(0, "rows", A, "--partition", "3")).contains("p3, and holds nothing");
+    admin(0, "split", "--key", A, "--watch");
+    assertThat(admin(0, "rows", A)).hasLineCount(454).startsWith(A + " belongs to p4.");
   }
 
   @Test

@@ -41,7 +41,14 @@ public record Packet(Kind kind, List<Letter> letters) {
     /** Answers a query. */
     ANSWER,
     /** Holds back the letters that each pair sends from now on. Needs format level 6. */
-    HOLD;
+    HOLD,
+    /**
+     * Asks for a page of the key {@code from}, whose token is {@code to}. In each letter of the
+     * answer, {@code from} is the kind of an item, {@code to} has the bytes of its name, and {@code
+     * hash} and {@code previous} are the uncut sizes of name and body. The last letter has the next
+     * token.
+     */
+    ROWS;
 
     public boolean isCommand() {
       return compareTo(RESET) <= 0 || this == HOLD;

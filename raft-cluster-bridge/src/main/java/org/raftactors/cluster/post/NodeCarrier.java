@@ -12,6 +12,7 @@ import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
+import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.client.ClientEngine;
@@ -92,6 +93,29 @@ record NodeCarrier(
                 throw new IllegalStateException(partition.id() + " does not answer: " + no.cause());
               }
               return lettersOf(answer.resultOrThrow());
+            });
+  }
+
+  CompletionStage<ReadResult.Answered<List<Letter>>> rows(String key, String page) {
+    byte[] query = new Packet(Packet.Kind.ROWS, List.of(Letter.none(key, page))).encode();
+    MappedPartition owner = ownerOf(key);
+    if (owner == null) {
+      return declined(RejectCause.PARTITION_REMOVED);
+    }
+    return (named == null
+            ? engine.read(keys(), keys().position(key), query, ReadLevel.LINEARIZABLE, DEADLINE)
+            : engine.read(owner, query, ReadLevel.LINEARIZABLE, DEADLINE))
+        .thenApply(
+            answer -> {
+              if (answer instanceof Rejection no) {
+                throw new IllegalStateException(owner.id() + " does not answer. " + no.detail());
+              }
+              List<Letter> items = lettersOf(answer.resultOrThrow());
+              if (items.isEmpty()) {
+                throw new IllegalArgumentException(
+                    owner.id() + " has this key, but only a DiskMachine has rows");
+              }
+              return new ReadResult.Answered<>(items, ((ReadResult.Answered<?>) answer).token());
             });
   }
 

@@ -21,6 +21,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.PartitionId;
+import org.raftactors.ReadResult;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.client.ApplicationRoutes;
@@ -31,7 +32,9 @@ import org.raftactors.cluster.client.Routes;
 import org.raftactors.cluster.state.LevelGate;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
 import org.raftactors.format.Feature;
 import org.raftactors.post.Carrier;
 import org.raftactors.post.Posts;
@@ -162,6 +165,25 @@ public final class NodePost {
 
   public Audit audit() {
     return audit;
+  }
+
+  /** See {@link Packet.Kind#ROWS}. A look must not raise the format level, which never falls. */
+  public CompletionStage<ReadResult.Answered<List<Letter>>> rows(
+      String key, Optional<PartitionId> in, String page) {
+    var partitions = state.map().partitions();
+    MappedPartition home = in.isPresent() ? partitions.get(in.get()) : partitions.at(0);
+    if (home == null) {
+      return CompletableFuture.failedStage(state.noSuchPartition(in.orElseThrow()));
+    }
+    for (var node : state.map().nodes()) {
+      if (state.releases().wasHeard(node.id())
+          && node.standing() != NodeStanding.GONE
+          && !state.releases().reads(node, Feature.ROWS_OF_KEYS)) {
+        String text = node.id() + " runs a release that cannot show rows. Upgrade it first";
+        return CompletableFuture.failedStage(new IllegalArgumentException(text));
+      }
+    }
+    return carrierOf(home).rows(key, page);
   }
 
   /** See {@link Pairs#redeliver}. */

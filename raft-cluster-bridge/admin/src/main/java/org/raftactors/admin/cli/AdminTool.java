@@ -49,6 +49,7 @@ public final class AdminTool {
           PlanCommand.class,
           PurgeCommand.class,
           ReadinessWait.class,
+          RowsCommand.class,
           TransferCommand.class,
           VerifyCommand.class);
 

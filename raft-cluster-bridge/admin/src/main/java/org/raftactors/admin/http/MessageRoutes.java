@@ -18,13 +18,14 @@ import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.process.Stages;
 
-/** Routes about the messages between keys. They show keys and commands, so all need admin. */
+/** Routes about the rows and messages of keys. They show the application's data, so need admin. */
 record MessageRoutes(RaftCluster cluster) {
 
   Route create() {
     List<String> keys = List.of("partition", "from", "to");
     List<String> pair = List.of("partition", "from", "to", "reused");
     List<String> message = List.of("partition", "from", "to", "number");
+    List<String> page = List.of("key", "partition", "page");
     return pathPrefix(
         "raft",
         () ->
@@ -32,9 +33,24 @@ record MessageRoutes(RaftCluster cluster) {
                 path(
                     "stalled-pairs",
                     () -> get(() -> Parameters.answer(List.of("audit"), this::list))),
+                path("rows", () -> get(() -> Parameters.answer(page, this::rows))),
                 path("hold-pair", () -> post(() -> Parameters.answer(keys, this::hold))),
                 path("redeliver", () -> post(() -> Parameters.answer(pair, this::redeliver))),
                 path("drop-message", () -> post(() -> Parameters.answer(message, this::drop)))));
+  }
+
+  private CompletionStage<HttpResponse> rows(Parameters given) {
+    String token = "|[01]\\.[0-9]{1,9}\\.([0-9a-f]{2}){0,256}";
+    String page = given.has("page") ? given.matching("page", token, "an answer's 'next'") : "";
+    var partition = Optional.of("partition").filter(given::has).map(given::partition);
+    return cluster
+        .rows(given.text("key"), partition, page)
+        .thenApply(answer -> AdminRoutes.json(StatusCodes.OK, RowsJson.of(answer)))
+        .exceptionally(
+            e ->
+                Stages.cause(e) instanceof IllegalArgumentException
+                    ? AdminRoutes.error(StatusCodes.CONFLICT, "refused", text(e))
+                    : AdminRoutes.error(StatusCodes.SERVICE_UNAVAILABLE, "unavailable", text(e)));
   }
 
   private CompletionStage<HttpResponse> list(Parameters given) {

@@ -101,7 +101,7 @@ final class Parameters {
     return has(name) ? matching(name, "true|false", "true or false").equals("true") : absent;
   }
 
-  private String matching(String name, String pattern, String rule) {
+  String matching(String name, String pattern, String rule) {
     String value = text(name);
     if (!value.matches(pattern)) {
       throw new BadException("parameter " + name + " is '" + value + "', but must be " + rule);

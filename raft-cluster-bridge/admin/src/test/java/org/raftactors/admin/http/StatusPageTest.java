@@ -3,12 +3,14 @@ package org.raftactors.admin.http;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.concat;
 import static org.apache.pekko.http.javadsl.server.Directives.optionalHeaderValueByName;
+import static org.apache.pekko.http.javadsl.server.Directives.parameter;
 import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,9 +41,13 @@ import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
+import org.raftactors.PartitionId;
+import org.raftactors.ReadResult;
+import org.raftactors.Token;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.ServiceFacts;
 import org.raftactors.cluster.explain.ServiceFacts.Period;
+import org.raftactors.core.post.Letter;
 import org.raftactors.monitoring.Histogram.Bucket;
 
 /** The status page in a real browser. Pictures of it are left in {@code target/screenshots}. */
@@ -75,6 +81,7 @@ class StatusPageTest {
         concat(
             data,
             page,
+            parameter("key", key -> parameter("page", token -> rows(key, token))),
             pathPrefix("locked", () -> concat(page, locked)),
             pathPrefix("shop", () -> concat(data, complete("the shop"))));
     address =
@@ -86,6 +93,39 @@ class StatusPageTest {
                 .join()
                 .localAddress()
                 .getPort();
+  }
+
+  /** Gives each key two pages, whose name and value repeat the key. */
+  private static Route rows(String key, String page) {
+    if (key.equals("secret")) {
+      return complete(StatusCodes.FORBIDDEN);
+    }
+    byte[] value = (key + "\u202e\n" + page).getBytes(StandardCharsets.UTF_8);
+    List<Letter> items =
+        List.of(
+            new Letter("message", "bob", 2, 0, value.length, 0, value),
+            new Letter("row", key, 0, 0, value.length, 0, value),
+            Letter.none("next", page.isEmpty() ? "second" : ""));
+    var answer = new ReadResult.Answered<>(items, new Token(new PartitionId(3), 1, 1, 1));
+    return complete(AdminRoutes.json(StatusCodes.OK, RowsJson.of(answer)));
+  }
+
+  @Test
+  void search_turnsPagesAndAsksForAHigherRole() {
+    browser.get(address);
+    shows("#search", "Show its rows");
+    find("#key").sendKeys("a+b&c", Keys.ENTER);
+    shows("#rows", "belongs to p3");
+    find("#rows button").sendKeys(Keys.ENTER);
+    shows("#rows", "\"a+b&c\\u202e\\nsecond\"");
+    assertThat(find("#rows button").isDisplayed()).isFalse();
+    assertThat(browser.getCurrentUrl()).isEqualTo(address + "/");
+
+    browser.executeScript("sessionStorage.setItem('raft-actors-token', 'monitor')");
+    find("#key").clear();
+    find("#key").sendKeys("secret", Keys.ENTER);
+    shows("#login", "the role admin");
+    assertThat(find("#rows").getDomProperty("textContent")).isEmpty();
   }
 
   @BeforeEach
@@ -164,6 +204,9 @@ class StatusPageTest {
 
     shows("#findings", MARKUP);
     shows("#events", MARKUP);
+    browser.executeScript("arguments[0].value = arguments[1]", find("#key"), MARKUP);
+    find("#key").sendKeys(Keys.ENTER);
+    shows("#rows", "<script>document.title='run'</script>&amp;");
     shows("#nodes", "unreachable");
     shows("#plans", "from n3 to n2");
     shows("#plans", "merge p3 into p2");

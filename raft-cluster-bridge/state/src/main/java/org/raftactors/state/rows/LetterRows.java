@@ -86,7 +86,7 @@ record LetterRows(Call call) {
     return Layout.join(Layout.prefix(space, position, Text.encode(key)), name.array());
   }
 
-  private static Letter decode(Section section, byte[] address, byte[] value) {
+  static Letter decode(Section section, byte[] address, byte[] value) {
     String key = Layout.keyOf(address);
     int start = Layout.nameOffset(address) + Integer.BYTES;
     String other = Text.decode(address, start, address.length - Long.BYTES);

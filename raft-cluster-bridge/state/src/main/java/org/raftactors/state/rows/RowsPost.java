@@ -284,6 +284,10 @@ final class RowsPost implements Post {
                     .map(each -> rows.mark(STALLED, owned(call, each.from(), each)))
                     .toList();
             case NEXT -> nextOfEach(rows, asked);
+            case ROWS -> {
+              Letter key = owned(call, asked.get(0).from(), asked.get(0));
+              yield call.access.get(() -> KeyPage.read(call, key));
+            }
             default -> throw new IllegalArgumentException(query.kind() + " is no query");
           };
         });

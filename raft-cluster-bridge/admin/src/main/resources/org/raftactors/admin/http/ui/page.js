@@ -19,6 +19,7 @@ let paused = false;
 let page = 0;
 let request;
 let timer;
+let search;
 
 function stop() {
   clearTimeout(timer);
@@ -31,8 +32,7 @@ function extraPause() {
   return 2 * (data?.partitions.length ?? 0);
 }
 
-async function load(controller) {
-  const path = partition() ? `raft/partitions/${partition()}/explain` : 'cluster/explain';
+async function load(path, controller) {
   const token = sessionStorage.getItem(TOKEN);
   const timeout = setTimeout(() => controller.abort(), TIMEOUT_MILLIS);
   try {
@@ -49,7 +49,7 @@ async function load(controller) {
 async function refresh() {
   stop();
   const own = request = new AbortController();
-  const {status, body} = await load(own);
+  const {status, body} = await load(partition() ? `raft/partitions/${partition()}/explain` : 'cluster/explain', own);
   if (request !== own) {
     return;
   }
@@ -73,8 +73,27 @@ async function refresh() {
   show();
 }
 
-function askForToken(status) {
-  const refusal = status === 403 ? 'That token may not see the cluster.' : 'That token was not accepted.';
+function hideRows() {
+  search = undefined;
+  byId('rows').replaceChildren();
+}
+
+// The key stays out of the page's address, and so out of the browser's history.
+async function showRows(key, page = '') {
+  const own = search = new AbortController();
+  const query = new URLSearchParams({key, page, ...partition() && {partition: partition()}});
+  const {status, body} = await load(`raft/rows?${query}`, own);
+  if (status === 401 || status === 403) {
+    askForToken(status, 'Rows need a token with the role admin.');
+  } else if (search === own) {
+    byId('rows').replaceChildren(...views.rows(status, body, () => showRows(key, body.next)));
+  }
+}
+
+function askForToken(status, tooLow = 'That token may not see the cluster.') {
+  stop();
+  hideRows();
+  const refusal = status === 403 ? tooLow : 'That token was not accepted.';
   byId('login-problem').textContent = sessionStorage.getItem(TOKEN) ? refusal : 'It is kept until this tab is closed.';
   sessionStorage.removeItem(TOKEN);
   data = undefined;
@@ -161,7 +180,14 @@ byId('login').addEventListener('submit', event => {
   refresh();
 });
 
+byId('key').addEventListener('input', hideRows);
+byId('search').addEventListener('submit', event => {
+  event.preventDefault();
+  showRows(byId('key').value);
+});
+
 window.addEventListener('hashchange', () => {
+  hideRows();
   data = undefined;
   problem = '';
   show();

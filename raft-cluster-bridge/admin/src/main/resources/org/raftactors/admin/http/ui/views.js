@@ -190,6 +190,18 @@ export function replicas(partition) {
   ], partition.replicas)];
 }
 
+export function rows(status, page, turn) {
+  if (!page?.items) {
+    return [element('p', {role: 'alert'}, `The key cannot be shown: ${page?.message ?? `status ${status ?? 'unknown'}`}`)];
+  }
+  const owner = element('p', {}, 'This key belongs to ', link(page.partition), page.items.length ? '.' : ', and holds nothing.');
+  return page.items.length === 0 ? [owner] : [owner, table([
+    ['Kind', item => [item.kind, item.number && ` ${item.number}`, element('div', {class: 'muted'}, item.time)]],
+    ['Name or target', item => element('code', {}, item.name)],
+    ['Value', item => element('code', {}, item.value)],
+  ], page.items), Object.assign(element('button', {}, 'Next page'), {hidden: !page.next, onclick: turn})];
+}
+
 export function events(data) {
   const item = event => element('li', {},
     element('time', {class: 'muted'}, event.time.slice(0, 19).replace('T', ' ')),

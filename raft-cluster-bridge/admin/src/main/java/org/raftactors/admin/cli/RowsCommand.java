@@ -1,0 +1,49 @@
+package org.raftactors.admin.cli;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import org.raftactors.PartitionId;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Prints what a key holds, one page after the other, for as long as the output is read. */
+final class RowsCommand {
+
+  private RowsCommand() {}
+
+  @Command(name = "rows")
+  static boolean rows(
+      @Parameters(paramLabel = "KEY") String key,
+      @Option(names = "--partition", paramLabel = "PARTITION") Optional<PartitionId> partition,
+      @Mixin Target.Json target)
+      throws InterruptedException {
+    Conversation cluster = new Conversation(target);
+    String path = "/raft/rows?key=" + URLEncoder.encode(key, StandardCharsets.UTF_8);
+    path += partition.map(id -> "&partition=" + id).orElse("");
+    String page = "";
+    do {
+      Conversation.Reply reply = cluster.get(path + "&page=" + page);
+      JsonNode body = reply.body();
+      if (!cluster.show(reply, any -> List.of())) {
+        return false;
+      } else if (page.isEmpty()) {
+        String end = body.path("items").isEmpty() ? ", and holds nothing." : ".";
+        cluster.remark(Columns.key(key) + " belongs to p" + body.path("partition") + end);
+      }
+      for (JsonNode item : body.path("items")) {
+        String line = item.path("kind").asText() + " ";
+        line += item.has("number") ? item.path("number") + " to " : "";
+        line += item.path("name").asText();
+        line += item.has("time") ? " at " + item.path("time").asText() : "";
+        cluster.remark(line + " = " + item.path("value").asText());
+      }
+      page = body.path("next").asText();
+    } while (!page.isEmpty() && target.output().isRead());
+    return true;
+  }
+}

@@ -1,0 +1,72 @@
+package org.raftactors.admin.http;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import org.raftactors.ReadResult;
+import org.raftactors.core.post.Letter;
+import org.raftactors.monitoring.LogText;
+
+/** A page of a key as JSON. Values are texts, because a browser would round large numbers. */
+final class RowsJson {
+
+  private RowsJson() {}
+
+  static ObjectNode of(ReadResult.Answered<List<Letter>> page) {
+    ObjectNode json = Reports.object().put("partition", page.token().partition().value());
+    var items = json.putArray("items");
+    List<Letter> all = page.resultOrThrow();
+    for (Letter each : all.subList(0, all.size() - 1)) {
+      ObjectNode item = items.addObject().put("kind", each.from()).put("name", name(each));
+      if (each.number() > 0) {
+        item.put("number", each.number());
+      }
+      if (!each.from().equals("row")) {
+        item.put("time", Instant.ofEpochMilli(each.sentAt()).toString());
+      }
+      String cut =
+          each.body().length < each.previous() ? "... (" + each.previous() + " bytes)" : "";
+      item.put("value", LogText.escape(shown(each.body())) + cut);
+    }
+    return json.put("next", all.get(all.size() - 1).to());
+  }
+
+  private static String name(Letter item) {
+    byte[] bytes = item.to().getBytes(StandardCharsets.ISO_8859_1);
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    boolean isBinary = text.contains("\0") || text.contains("\uFFFD");
+    String shown = isBinary ? "0x" + HexFormat.of().formatHex(bytes) : LogText.key(text);
+    return bytes.length < item.hash() ? shown + "..." : shown;
+  }
+
+  /** The codec is not known, so bytes that are both text and CBOR are shown in both ways. */
+  static String shown(byte[] value) {
+    String cbor = asCbor(value);
+    String text = new String(value, StandardCharsets.UTF_8);
+    if (text.matches("(?s)\\p{Cc}|.*[\uFFFD\\p{Cc}&&[^\t\n\r]].*")) {
+      return cbor.isEmpty() ? "0x" + HexFormat.of().formatHex(value) : cbor;
+    }
+    return new TextNode(text) + (cbor.isEmpty() ? "" : " as text, or " + cbor + " as CBOR");
+  }
+
+  /** Returns an empty text unless the bytes are exactly one item of CBOR. */
+  private static String asCbor(byte[] value) {
+    StringWriter json = new StringWriter();
+    try (var in = new CBORFactory().createParser(value);
+        var out = new JsonFactory().createGenerator(json)) {
+      in.nextToken();
+      out.copyCurrentStructure(in);
+      out.flush();
+      return in.currentLocation().getByteOffset() == value.length ? json.toString() : "";
+    } catch (IOException | RuntimeException | StackOverflowError notCbor) {
+      return "";
+    }
+  }
+}

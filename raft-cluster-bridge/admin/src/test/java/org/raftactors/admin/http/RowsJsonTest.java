@@ -1,0 +1,53 @@
+package org.raftactors.admin.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.math.BigDecimal;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.CborCodec;
+import org.raftactors.codec.cbor.CborVersion;
+
+class RowsJsonTest {
+
+  record Account(long cents, BigDecimal rate) {}
+
+  @Test
+  void cbor_keepsAllDigits() {
+    byte[] bytes =
+        CborCodec.of(Account.class).encode(new Account(Long.MAX_VALUE, new BigDecimal("-100.50")));
+
+    assertThat(RowsJson.shown(bytes))
+        .isEqualTo("{\"cents\":9223372036854775807,\"rate\":-100.50}")
+        .isEqualTo(RowsJson.shown(CborVersion.mark(bytes, 3)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "''|\"\"",
+        "0a|10",
+        "1901f4|500",
+        "35|\"5\" as text, or -22 as CBOR",
+        "5ac3bc|\"Zü\"",
+        "00000000000001f4|0x00000000000001f4",
+        "1b5b324a|0x1b5b324a",
+        "01c1|0x01c1",
+        "5a7fffffff00|0x5a7fffffff00"
+      })
+  void value_isShownAsWhatItCanBe(String hex, String shown) {
+    assertThat(RowsJson.shown(HexFormat.of().parseHex(hex))).isEqualTo(shown);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"81", "9f", "c482", "bf00"})
+  void endlessNesting_isShownInHexadecimal(String unit) {
+    String hex = unit.repeat(30_000) + "ff";
+
+    assertThat(RowsJson.shown(HexFormat.of().parseHex(hex))).isEqualTo("0x" + hex);
+  }
+}
