@@ -30,13 +30,17 @@ public enum Distribution {
   /** Nanoseconds from the admission of a read by a client until its answer. */
   ANSWERED_READ,
   /** Nanoseconds from the admission of a read by a client until its final rejection. */
-  REJECTED_READ;
+  REJECTED_READ,
+  /** Nanoseconds in one call of a state machine's {@code apply}. */
+  APPLY;
 
   Histogram newHistogram() {
     return new Histogram(
         this == WRITE_ENTRIES
             ? LongStream.of(1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024, 4_096).toArray()
             : LongStream.of(
+                    10,
+                    50,
                     250,
                     500,
                     1_000,
@@ -53,6 +57,7 @@ public enum Distribution {
                     5_000_000,
                     10_000_000,
                     30_000_000)
+                .skip(this == APPLY ? 0 : 2)
                 .map(TimeUnit.MICROSECONDS::toNanos)
                 .toArray());
   }

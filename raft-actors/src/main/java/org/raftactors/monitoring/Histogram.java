@@ -2,7 +2,7 @@ package org.raftactors.monitoring;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
 /**
@@ -20,14 +20,14 @@ public final class Histogram {
   public record Bucket(long upperBound, long count, long sum) {}
 
   private final long[] bounds;
-  private final AtomicLongArray counts;
-  private final AtomicLongArray sums;
+  private final LongAdder[] counts;
+  private final LongAdder[] sums;
 
   Histogram(long... ascendingBounds) {
     bounds = Arrays.copyOf(ascendingBounds, ascendingBounds.length + 1);
     bounds[ascendingBounds.length] = Long.MAX_VALUE;
-    counts = new AtomicLongArray(bounds.length);
-    sums = new AtomicLongArray(bounds.length);
+    counts = Arrays.stream(bounds).mapToObj(any -> new LongAdder()).toArray(LongAdder[]::new);
+    sums = Arrays.stream(bounds).mapToObj(any -> new LongAdder()).toArray(LongAdder[]::new);
   }
 
   /**
@@ -40,14 +40,14 @@ public final class Histogram {
     while (value > bounds[bucket]) {
       bucket++;
     }
-    sums.addAndGet(bucket, value);
-    counts.incrementAndGet(bucket);
+    sums[bucket].add(value);
+    counts[bucket].increment();
   }
 
   /** {@return all values so far, by ascending bound} */
   public List<Bucket> buckets() {
     return IntStream.range(0, bounds.length)
-        .mapToObj(i -> new Bucket(bounds[i], counts.get(i), sums.get(i)))
+        .mapToObj(i -> new Bucket(bounds[i], counts[i].sum(), sums[i].sum()))
         .toList();
   }
 }

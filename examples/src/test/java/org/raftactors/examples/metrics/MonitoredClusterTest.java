@@ -182,6 +182,7 @@ class MonitoredClusterTest {
             "sum(raft_client_request_duration_seconds_count{kind='write', outcome='ok'}) == "
                 + WRITES,
             "0 < sum(raft_client_request_duration_seconds_sum) < 600",
+            "count(raft_apply_duration_seconds_count >= %d) == 3".formatted(WRITES),
             "sum(raft_commit_latency_seconds_count) > 0",
             "sum(raft_elections_started_total) >= 3",
             "sum(raft_election_duration_seconds_count) >= 3",

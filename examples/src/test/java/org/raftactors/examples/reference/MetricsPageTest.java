@@ -57,7 +57,7 @@ class MetricsPageTest {
           new Section(
               "Requests",
               "These metrics cover the clients and the replicas of one node.",
-              "(client|executor|commands|commit|uncommitted|lease)_.*"),
+              "(apply_duration|client|executor|commands|commit|uncommitted|lease)_.*"),
           new Section(
               "Request ids, tickets, timers and sessions",
               "These metrics add up all replicas of the node, both leaders and followers."
@@ -99,6 +99,7 @@ class MetricsPageTest {
       follower_silence_seconds Only the leader has this series. `follower` is the follower's node.
       executor_rejections_total Clients retry most of these requests, so some `not_leader` is normal.
       client_request_duration_seconds Requests that the client refuses at once are left out. Beyond 5,000 values a second, or for each scrape of a client without a replica, a series gets an even sample. So take rates from `raft_client_requests_total`.
+      apply_duration_seconds Beyond 5,000 commands a second, this is an even sample.
       commit_latency_seconds Each batch counts once.
       lease_reads_total These reads need no round of heartbeats.
       replicas Replicas that have not been needed yet do not count.

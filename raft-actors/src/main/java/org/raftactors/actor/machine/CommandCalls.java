@@ -1,11 +1,15 @@
 package org.raftactors.actor.machine;
 
 import java.util.function.BiFunction;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.ApplyContext;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.ApplyTimes;
+import org.raftactors.monitoring.Distribution;
+import org.raftactors.monitoring.Monitor;
 import org.raftactors.post.Declined;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +24,7 @@ import org.slf4j.LoggerFactory;
 final class CommandCalls<C, R> {
   private static final Logger logger = LoggerFactory.getLogger(CommandCalls.class);
 
+  private final ApplyTimes times;
   private final ChangedKeys<C> keys;
   private final ReplicaBlueprint<C, ?, R> blueprint;
   private final UnansweredRequests.Progress progress;
@@ -27,7 +32,10 @@ final class CommandCalls<C, R> {
   CommandCalls(
       ReplicaBlueprint<C, ?, R> blueprint,
       UnansweredRequests.Progress progress,
-      ChangedKeys<C> keys) {
+      ChangedKeys<C> keys,
+      ActorSystem<?> system) {
+    this.times =
+        new ApplyTimes(Monitor.get(system).histogram(Distribution.APPLY), blueprint.label());
     this.keys = keys;
     this.blueprint = blueprint;
     this.progress = progress;
@@ -46,7 +54,7 @@ final class CommandCalls<C, R> {
   R call(BiFunction<ApplyContext, C, R> machine, ApplyContext context, LogEntry entry, C command) {
     try {
       keys.begin(command);
-      R result = machine.apply(context, command);
+      R result = timed(machine, context, command);
       if (keys.end()) {
         logger.warn(
             "{}: the command in entry {} has used other keys, but not the key that Codecs.withKeys"
@@ -76,6 +84,17 @@ final class CommandCalls<C, R> {
               + ", which every replica has to apply: deploy a state machine that can, and start"
               + " again. It threw",
           e);
+    }
+  }
+
+  /** Calls the state machine and measures the call, also if it throws. */
+  private R timed(BiFunction<ApplyContext, C, R> machine, ApplyContext context, C command) {
+    ReplicaClock clock = blueprint.environment().clock();
+    long began = clock.nanos();
+    try {
+      return machine.apply(context, command);
+    } finally {
+      times.record(command, clock.nanos() - began);
     }
   }
 }

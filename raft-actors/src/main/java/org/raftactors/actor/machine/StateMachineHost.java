@@ -146,7 +146,7 @@ public final class StateMachineHost<C, Q, R> {
             && (start.hosted().range().isPresent()
                 || blueprint.environment().lookup().initialRange().isPresent());
     this.keys = new ChangedKeys<>(blueprint.codecs(), mayRefuseKeys);
-    this.calls = new CommandCalls<>(blueprint, progress, keys);
+    this.calls = new CommandCalls<>(blueprint, progress, keys, actor.getSystem());
     this.hosted = new HostedApplier<>(start, calls, answers, progress, actor.getSystem());
     this.digests = new DigestReports(start, shell);
     this.views = new HostViews(tenancy, source, progress);

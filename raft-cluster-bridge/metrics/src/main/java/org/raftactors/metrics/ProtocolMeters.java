@@ -13,6 +13,7 @@ final class ProtocolMeters {
   private final Meters meters;
   private final Monitor monitor;
   private final List<HistogramFeed> histograms;
+  private final HistogramFeed apply;
 
   ProtocolMeters(Meters meters, Monitor monitor) {
     this.meters = meters;
@@ -47,6 +48,7 @@ final class ProtocolMeters {
                 "raft.wal.batch.size",
                 "Entries in one write of a replica",
                 monitor.histogram(Distribution.WRITE_ENTRIES)::buckets));
+    apply = timer("raft.apply.duration", "Time in the state machine's apply", Distribution.APPLY);
     registerProtocol();
     registerSnapshots();
     registerPlans();
@@ -55,6 +57,7 @@ final class ProtocolMeters {
 
   void refresh() {
     histograms.forEach(HistogramFeed::refresh);
+    apply.refreshBySample();
   }
 
   private void registerProtocol() {
