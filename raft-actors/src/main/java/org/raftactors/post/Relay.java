@@ -7,10 +7,12 @@ import static java.util.stream.Collectors.toList;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -67,6 +69,9 @@ public final class Relay {
   /** Letters of this weight are settled at once. It is half of what a target is sure to have. */
   private static final long SETTLE_WEIGHT = 32 << 10;
 
+  private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);
+  private static final StepBound MOST_RETRIED = new StepBound("stalled pairs in a retry", 64, 2);
+
   private final Host host;
   private final Post post;
   private final Carrier carrier;
@@ -76,6 +81,7 @@ public final class Relay {
   private final long heaviestEntry;
   private final Map<KeyRange, Lane> lanes = new LinkedHashMap<>();
   private final Letters delivered = new Letters();
+  private @Nullable Retry retry;
   private BackOff settlePause = PAUSES;
   private long deliveredWeight;
   private boolean hasSettleTimer;
@@ -111,6 +117,7 @@ public final class Relay {
    */
   public void batchEnded(@Nullable List<Letter> due, Post.Backlog backlog) {
     shared.backlogs.put(this, backlog);
+    planRetry(backlog);
     if (due == null) {
       laneOf(allKeys).lag().step();
       return;
@@ -128,10 +135,24 @@ public final class Relay {
     shared.backlogs.remove(this);
     delivered.clear();
     lanes.values().forEach(Lane::forget);
+    if (retry != null) {
+      retry.page.clear();
+    }
+  }
+
+  private void planRetry(Post.Backlog backlog) {
+    if (retry == null && backlog.stalledPairs() > 0 && post.recorder().records()) {
+      retry = new Retry();
+      host.after(RETRY_PAUSE, whileOpen(retry::nextPage));
+    }
   }
 
   boolean leads() {
     return host.leads();
+  }
+
+  private List<Letter> nextAfter(List<Letter> marks) {
+    return post.query(new Packet(Kind.NEXT, marks));
   }
 
   private Lane laneOf(KeyRange range) {
@@ -237,6 +258,76 @@ public final class Relay {
     private void weigh(long more) {
       weight += more;
       shared.held.add(more);
+    }
+  }
+
+  /**
+   * Offers the first letter of each stalled pair once more, since new code may accept it. Its
+   * settlement ends the stall. The target's mark decides between a delivery and an operator's drop.
+   */
+  private final class Retry {
+    final Letters page = new Letters();
+    private final Set<KeyRange> unreachable = new HashSet<>();
+    private List<Letter> cursor = List.of();
+    private int unanswered;
+
+    void nextPage() {
+      page.clear();
+      if (shared.isFull()) {
+        host.after(Duration.ofSeconds(1), whileOpen(this::nextPage));
+        return;
+      }
+      List<Letter> stalls = post.query(new Packet(Kind.LIST_STALLED, cursor));
+      if (stalls.isEmpty()) {
+        retry = null;
+        planRetry(Objects.requireNonNull(shared.backlogs.get(Relay.this)));
+        return;
+      }
+      int most = Math.min(stalls.size(), MOST_RETRIED.get());
+      for (int i = 0; i < most && page.weight < heaviestEntry; i++) {
+        Letter stall = stalls.get(i);
+        cursor = List.of(stall);
+        boolean isHold = stall.hash() == 0;
+        if (!isHold && !unreachable.contains(carrier.rangeOf(stall.to()))) {
+          nextAfter(List.of(stall.before())).stream().filter(stall::matches).forEach(page::add);
+        }
+      }
+      unanswered = page.letters.size() + 1;
+      page.letters.forEach(each -> when(offer(each), this::answered, e -> failed(each, e)));
+      host.when(completedStage(whileOpen(() -> answered(List.of()))));
+    }
+
+    /** Gives the target's mark if the target has the letter, perhaps from an earlier offer. */
+    private CompletionStage<List<Letter>> offer(Letter letter) {
+      return carrier
+          .read(letter.to(), new Packet(Kind.MARKS, List.of(letter.none())))
+          .thenCompose(
+              marks ->
+                  letter.follows(marks.get(0))
+                      ? carrier
+                          .propose(letter.to(), Body.carrying(Kind.DELIVER, List.of(letter)))
+                          .thenApply(end -> end == Post.DONE ? List.of(letter.mark()) : List.of())
+                      : completedStage(
+                          marks.get(0).number() >= letter.number() ? marks : List.of()));
+    }
+
+    private void failed(Letter letter, Throwable failure) {
+      if (!(Stages.cause(failure) instanceof Declined no
+          && no.rejection().reason() == RejectReason.TOO_LARGE)) {
+        unreachable.add(carrier.rangeOf(letter.to()));
+      }
+      answered(List.of());
+    }
+
+    private void answered(List<Letter> marks) {
+      // An interrupted drop waits for its operator, because the next letter would erase its note.
+      marks.stream()
+          .filter(mark -> !mark.isDropped() && nextAfter(List.of(mark)).get(0).follows(mark))
+          .forEach(delivered::add);
+      if (--unanswered == 0) {
+        settle();
+        nextPage();
+      }
     }
   }
 
@@ -376,10 +467,6 @@ public final class Relay {
           carrier.read(pairs.get(0).to(), new Packet(Kind.MARKS, pairs)),
           marks -> compare(letters, oldest, marks),
           failure -> failed());
-    }
-
-    private List<Letter> nextAfter(List<Letter> marks) {
-      return post.query(new Packet(Kind.NEXT, marks));
     }
 
     /**

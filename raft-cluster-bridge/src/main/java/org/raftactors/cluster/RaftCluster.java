@@ -179,7 +179,7 @@ public final class RaftCluster {
   /**
    * Holds back the messages that one key sends to another from now on, until {@link #redeliver} or
    * {@link #dropMessage} lets the pair go on. The hold is durable, and loses no message. It raises
-   * the format level to 6. A pair that is already stalled stays as it is.
+   * the format level to 6. A pair that has stalled is held at that message.
    *
    * @param pair only its partition and its keys count
    * @return fails with an {@link IllegalArgumentException} if the pair has never used {@code

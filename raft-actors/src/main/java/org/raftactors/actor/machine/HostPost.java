@@ -138,14 +138,18 @@ final class HostPost implements Relay.Host, Carrier {
     LOG.about(reason)
         .error(
             "{} holds back message {} from the key at position {} to the key at position {}, and"
-                + " all later messages of that pair, because {}. List such pairs with"
+                + " all later messages of that pair, because {}. {}List such pairs with"
                 + " RaftCluster.stalledPairs or the command 'stalled-pairs', and have their"
                 + " messages delivered again or dropped",
             blueprint.label(),
             letter.number(),
             HexFormat.of().toHexDigits(keys.position(letter.from())),
             HexFormat.of().toHexDigits(keys.position(letter.to())),
-            reason);
+            reason,
+            Objects.requireNonNull(tenancy.post()).recorder().records()
+                ? "A refused message is offered again every minute, so refund it only after a"
+                    + " successful drop. "
+                : "");
   }
 
   @Override

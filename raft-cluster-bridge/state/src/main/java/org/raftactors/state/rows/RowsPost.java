@@ -236,16 +236,20 @@ final class RowsPost implements Post {
   private void stall(LetterRows rows, Letter mark) {
     if (waiting(rows, mark) != null && !isHeldBack(rows, mark)) {
       count(rows).stalledPairs += rows.get(STALLED, mark) == null ? 1 : 0;
-      rows.put(STALLED, mark);
+      rows.put(STALLED, isOnHold(rows, mark) ? mark.before().unsent() : mark);
     }
   }
 
-  /** A hold is a stall at a letter that has not been sent, so its mark has the hash 0. */
+  private static boolean isOnHold(LetterRows rows, Letter pair) {
+    Letter stall = rows.get(STALLED, pair);
+    return stall != null && stall.hash() == 0;
+  }
+
+  /** A hold is a stall that only an operator ends. Its mark has the hash 0. */
   private void hold(LetterRows rows, Letter pair) {
-    if (rows.get(STALLED, pair) == null) {
-      count(rows).stalledPairs++;
-      rows.put(STALLED, rows.mark(SENT, pair).unsent());
-    }
+    Letter stall = rows.get(STALLED, pair);
+    count(rows).stalledPairs += stall == null ? 1 : 0;
+    rows.put(STALLED, (stall == null ? rows.mark(SENT, pair) : stall.before()).unsent());
   }
 
   /** A mark that matches a letter proves that the target has all letters before it, too. */
@@ -257,7 +261,9 @@ final class RowsPost implements Post {
       count(rows).remove(BacklogCount.Item.of(letter, rows.call().keySpace));
       letter = letter.number() == 1 ? null : rows.get(WAITING, letter.before());
     }
-    if (endsStall) {
+    if (endsStall && !resumes && isOnHold(rows, mark)) {
+      rows.put(STALLED, mark.unsent()); // A retry was under way when the hold began.
+    } else if (endsStall) {
       count(rows).stalledPairs -= rows.get(STALLED, mark) == null ? 0 : 1;
       rows.delete(STALLED, mark);
       due = null;

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -45,8 +46,12 @@ class RelayWorkTest {
     final Post post;
 
     Partition(TestNode node) {
+      this(node, false);
+    }
+
+    Partition(TestNode node, boolean records) {
       var context = new OfflinePost(TestNode.context(1).spec(), () -> TestNode.KEYS, TEXT);
-      replica = node.start(context);
+      replica = records ? node.startRecorder(context) : node.start(context);
       post = Objects.requireNonNull(context.post());
     }
 
@@ -58,7 +63,7 @@ class RelayWorkTest {
   /** A sender and its relay. One state stands for all target partitions. */
   private static final class Scene implements Relay.Host, Carrier {
     final TestNode node = new TestNode();
-    final Partition sender = new Partition(node);
+    final Partition sender;
     final Partition target = new Partition(new TestNode());
     final List<String> applied = new ArrayList<>();
     private final ArrayDeque<Runnable> mailbox = new ArrayDeque<>();
@@ -70,7 +75,17 @@ class RelayWorkTest {
     int stalls;
     boolean stallsMisfit;
 
+    final ArrayDeque<Runnable> minutes = new ArrayDeque<>();
+    boolean refuses = true;
+    boolean losesSettlements;
+    int largestMailbox;
+
     Scene(int partitionBits) {
+      this(partitionBits, false);
+    }
+
+    Scene(int partitionBits, boolean records) {
+      this.sender = new Partition(node, records);
       this.partitionBits = partitionBits;
       relay = new Relay(this, sender.post, this, Posts.get(KIT.system()), true, 1 << 20);
     }
@@ -87,9 +102,30 @@ class RelayWorkTest {
       relay.batchEnded(null, Objects.requireNonNull(sender.post.backlog()));
     }
 
+    void drain() {
+      do {
+        endBatch();
+      } while (step());
+    }
+
+    void passMinute() {
+      assertThat(minutes).hasSize(1);
+      minutes.remove().run();
+      drain();
+    }
+
+    List<Letter> stalledAt() {
+      return sender.post.query(new Packet(Kind.LIST_STALLED, List.of()));
+    }
+
+    int operate(Kind kind, Letter... marks) {
+      return propose("", Body.carrying(kind, List.of(marks))).toCompletableFuture().join();
+    }
+
     /** Answers all requests that are in flight. */
     boolean step() {
       roundTrips++;
+      largestMailbox = Math.max(largestMailbox, mailbox.size());
       for (int left = mailbox.size(); left > 0; left--) {
         mailbox.remove().run();
       }
@@ -108,7 +144,7 @@ class RelayWorkTest {
 
     @Override
     public void after(Duration delay, Runnable next) {
-      timers.add(next);
+      (delay.toMinutes() == 1 ? minutes : timers).add(next);
     }
 
     @Override
@@ -128,9 +164,12 @@ class RelayWorkTest {
       Packet packet = Objects.requireNonNull(body.packet());
       if (stallsMisfit && packet.kind() == Kind.STALL) {
         return completedStage(Post.MISFIT);
+      } else if (losesSettlements && packet.kind() == Kind.SETTLE) {
+        return CompletableFuture.failedStage(new IllegalStateException("lost"));
       }
       settlements += packet.kind() == Kind.SETTLE ? 1 : 0;
-      Partition owner = packet.kind() == Kind.DELIVER ? target : sender;
+      Partition owner =
+          packet.kind() == Kind.DELIVER || packet.kind() == Kind.RESET ? target : sender;
       List<String> commands =
           body.commands().stream()
               .map(each -> TEXT.decode(each.bytes(), each.offset(), each.length()))
@@ -141,7 +180,7 @@ class RelayWorkTest {
               owner.replica.nextEntry(),
               packet,
               place -> {
-                if (commands.get(place).equals(REFUSED)) {
+                if (refuses && commands.get(place).equals(REFUSED)) {
                   throw new KeyNotOwnedException("foreign");
                 }
               });
@@ -268,5 +307,99 @@ class RelayWorkTest {
     scene.step();
     assertThat(scene.settlements).isEqualTo(2);
     assertThat(scene.timers).isEmpty();
+  }
+
+  /** Stalls a pair at the first of two messages, and then removes the cause. */
+  private static Scene stalledAndFixed(boolean records) {
+    Scene scene = new Scene(0, records);
+    scene.sender.send("payer", "payee", REFUSED);
+    scene.sender.send("payer", "payee", "later");
+    scene.drain();
+    assertThat(scene.stalledAt()).hasSize(1);
+    scene.refuses = false;
+    return scene;
+  }
+
+  @Test
+  void stalledPairs_areRetriedInPages_untilTheirTargetsAccept() {
+    Scene scene = new Scene(2, true);
+    IntStream.range(0, 600).forEach(i -> scene.sender.send("from" + i, "to" + i, REFUSED));
+    scene.drain();
+    scene.largestMailbox = 0;
+    scene.passMinute();
+    assertThat(scene.stalls).isEqualTo(600);
+    assertThat(scene.largestMailbox).isLessThan(100);
+
+    scene.refuses = false;
+    scene.passMinute();
+    assertThat(scene.applied).hasSize(600);
+    assertThat(scene.sender.post.backlog()).isEqualTo(Post.Backlog.NONE);
+  }
+
+  @Test
+  void stalledPair_waitsForAnOperator_withoutRecording() {
+    assertThat(stalledAndFixed(false).minutes).isEmpty();
+  }
+
+  @Test
+  void retry_deliversOnce_whenItsSettlementIsLost() {
+    Scene scene = stalledAndFixed(true);
+    Letter first = scene.stalledAt().get(0);
+    scene.losesSettlements = true;
+    scene.passMinute();
+    assertThat(scene.applied).containsExactly(REFUSED);
+    assertThat(scene.operate(Kind.RESET, first.none(), first.dropped())).isEqualTo(Post.MISFIT);
+
+    scene.losesSettlements = false;
+    scene.passMinute();
+    assertThat(scene.applied).containsExactly(REFUSED, "later");
+    assertThat(scene.stalledAt()).isEmpty();
+  }
+
+  @Test
+  void retry_leavesAnInterruptedDropToItsOperator() {
+    Scene scene = stalledAndFixed(true);
+    Letter first = scene.stalledAt().get(0);
+    scene.operate(Kind.RESET, first.none(), first.dropped());
+    scene.passMinute();
+    assertThat(scene.applied).isEmpty();
+
+    scene.operate(Kind.RESUME, first.dropped());
+    scene.drain();
+    assertThat(scene.applied).containsExactly("later");
+  }
+
+  @Test
+  void hold_endsTheRetriesOfAStalledPair() {
+    Scene scene = stalledAndFixed(true);
+    scene.operate(Kind.HOLD, Letter.none("payer", "payee"));
+    scene.passMinute();
+    assertThat(scene.applied).isEmpty();
+
+    scene.operate(Kind.RESUME, Letter.none("payer", "payee"));
+    scene.drain();
+    assertThat(scene.applied).containsExactly(REFUSED, "later");
+  }
+
+  @Test
+  void hold_outlastsARetryThatIsUnderWay() {
+    Scene scene = stalledAndFixed(true);
+    scene.minutes.remove().run();
+    scene.operate(Kind.HOLD, Letter.none("payer", "payee"));
+    scene.drain();
+    scene.passMinute();
+    assertThat(scene.applied).containsExactly(REFUSED);
+  }
+
+  @Test
+  void hold_outlastsTheRefusalOfAnEarlierMessage() {
+    Scene scene = new Scene(0, true);
+    scene.sender.send("payer", "payee", REFUSED);
+    scene.operate(Kind.HOLD, Letter.none("payer", "payee"));
+    scene.sender.send("payer", "payee", "held");
+    scene.drain();
+    scene.refuses = false;
+    scene.passMinute();
+    assertThat(scene.applied).isEmpty();
   }
 }

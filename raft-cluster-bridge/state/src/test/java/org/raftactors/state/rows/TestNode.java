@@ -74,6 +74,10 @@ final class TestNode implements Leases {
     return new TestReplica(factory.create(context));
   }
 
+  TestReplica startRecorder(ReplicaContext context) {
+    return new TestReplica(new DiskMachineFactory<>(this, new Steps(), true).create(context));
+  }
+
   /** Starts a replica that can send texts as messages. */
   TestReplica startSender(long partition) {
     return start(new OfflinePost(context(partition).spec(), () -> KEYS, PlainCodecs.TEXT));
