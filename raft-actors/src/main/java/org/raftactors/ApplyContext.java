@@ -4,7 +4,13 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** Log position, keys, time and randomness of a command: the same on every replica. */
+/**
+ * The log position, keys, time and randomness of a command, which are the same on every replica.
+ *
+ * <p>With {@code StateStore.recording}, only the leader runs a command, and the context describes
+ * the entry that it is about to append. If that entry is never committed, the command may run again
+ * with another context, and another command may get this position.
+ */
 public interface ApplyContext {
 
   /**

@@ -21,6 +21,10 @@ import org.raftactors.util.Hashes;
  * costs them at most 10 s. If writes are more than 10 s apart, or the leader changes, an id can
  * live much longer. The same holds for sessions and the outcomes of tickets.
  *
+ * <p>With {@code StateStore.recording}, an id and its result are a row on disk, and a command that
+ * throws leaves its id free for a retry. Other state machines keep a bounded number of ids on the
+ * heap.
+ *
  * <p>An id belongs to its key, with one exception. A log entry identifies its key by the key's
  * 64-bit hash and by a digest of 128 bits. The entry lacks the digest while the cluster is below
  * format level 4, or if its command is within 85 bytes of {@code
@@ -55,7 +59,7 @@ public final class RequestId {
    *
    * <p>The commands are compared as their codec encodes them. So a retry must send the same
    * command, without a new timestamp, random number or order of a hashed collection. It also fails
-   * if a new version of the application encodes the command differently, as after the renaming of a
+   * if a new version of the application encodes the command differently, as when it fills a new
    * field. Use {@link #of(String, byte[])} if retries must succeed in these cases. All attempts of
    * a request must make their id with the same method.
    *

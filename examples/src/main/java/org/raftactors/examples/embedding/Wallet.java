@@ -56,11 +56,7 @@ final class Wallet implements DiskMachine<Wallet.Command, String, Wallet.Result>
 
   record Withdraw(String account, int cents) implements Command {}
 
-  record Transfer(String account, String to, int cents) implements Command {
-    Transfer {
-      Objects.requireNonNull(to);
-    }
-  }
+  record Transfer(String account, String to, int cents) implements Command {}
 
   record Result(boolean accepted, long balance) {}
 
@@ -100,7 +96,7 @@ final class Wallet implements DiskMachine<Wallet.Command, String, Wallet.Result>
   }
 
   static RaftApplication<Command, String, Result> application(ActorSystem<?> system) {
-    return RaftApplication.of(CODECS, StateStore.get(system).factory(new Wallet()));
+    return RaftApplication.of(CODECS, StateStore.get(system).recording(new Wallet()));
   }
 
   record Reply(int status, String text) {}
@@ -129,7 +125,7 @@ final class Wallet implements DiskMachine<Wallet.Command, String, Wallet.Result>
           default -> new Transfer(write.group(1), write.group(3), cents);
         };
     try {
-      var sent = client.proposeOnce(command, RequestId.forCommand(id));
+      var sent = client.proposeOnce(command, RequestId.of(id, request.getBytes(UTF_8)));
       return reply(sent.toCompletableFuture().join());
     } catch (CompletionException e) {
       return new Reply(e.getCause() instanceof RequestIdReusedException ? 422 : 500, e.toString());

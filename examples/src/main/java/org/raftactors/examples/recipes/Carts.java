@@ -85,7 +85,7 @@ public final class Carts implements DiskMachine<Carts.Command, String, Carts.Res
 
   /** Makes the application for the node of an actor system. */
   public static RaftApplication<Command, String, Result> application(ActorSystem<?> system) {
-    return RaftApplication.of(CODECS, StateStore.get(system).factory(new Carts()));
+    return RaftApplication.of(CODECS, StateStore.get(system).recording(new Carts()));
   }
 
   // #apply

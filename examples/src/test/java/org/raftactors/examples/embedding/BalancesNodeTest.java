@@ -47,7 +47,7 @@ class BalancesNodeTest {
             .withKeys(Deposit::account, account -> account);
 
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "balances", config);
-    var application = RaftApplication.of(codecs, StateStore.get(system).factory(new Balances()));
+    var application = RaftApplication.of(codecs, StateStore.get(system).recording(new Balances()));
     RaftNode node = RaftNode.get(system);
     node.start(application);
     RaftClient<Deposit, String, Long> client = node.client(application);

@@ -32,7 +32,7 @@ class BalancesTest {
           .withKeys(Deposit::account, account -> account);
 
   static RaftApplication<Deposit, String, Long> application(ActorSystem<?> system) {
-    return RaftApplication.of(CODECS, StateStore.get(system).factory(new Balances()));
+    return RaftApplication.of(CODECS, StateStore.get(system).recording(new Balances()));
   }
 
   // #application

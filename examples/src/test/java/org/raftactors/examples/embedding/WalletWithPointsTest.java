@@ -47,7 +47,7 @@ class WalletWithPointsTest {
           new Codecs<>(
                   CborCodec.evolving(Deposit.class), PlainCodecs.TEXT, CborCodec.of(Long.class))
               .withKeys(Deposit::account, account -> account);
-      var balances = RaftApplication.of(codecs, StateStore.get(system).factory(new Balances()));
+      var balances = RaftApplication.of(codecs, StateStore.get(system).recording(new Balances()));
       var points = NamedApplication.of("points", 4, balances);
       var wallet = Wallet.application(system);
       node.start(wallet, List.of(points));

@@ -42,7 +42,7 @@ class LedgerTest {
           .withKeys(Order::account, account -> account);
 
   static RaftApplication<Order, String, Long> application(ActorSystem<?> system) {
-    return RaftApplication.of(CODECS, StateStore.get(system).factory(new Ledger()));
+    return RaftApplication.of(CODECS, StateStore.get(system).recording(new Ledger()));
   }
 
   // #application

@@ -84,7 +84,7 @@ class LimitsPageTest {
       | Sessions | {HostedTable#MAX_LANES} | A new session is rejected with `OVERLOADED`. |
       | Records of sessions from before a split or merge | {HostedTable#MAX_CLOSED_LANES} | The records nearest to expiry are dropped, and their open commands become `Unknown`. |
       | Commands of one session in flight | {HostedTable#WINDOW} | Further commands wait in the client. |
-      | Request ids, including the calls for timers | {HostedTable#MAX_IDS} | A new id is rejected with `OVERLOADED`. |
+      | Calls for timers, and request ids without recording | {HostedTable#MAX_IDS} | A new id is rejected with `OVERLOADED`. |
       | Tickets that are open or have a kept outcome | {HostedTable#MAX_TICKETS}, and {HostedTable#MAX_DEFERRED_BYTES bytes} of commands | A new ticket is rejected with `OVERLOADED`. |
       | Pending timers | {HostedTable#MAX_TIMERS}, and {HostedTable#MAX_DEFERRED_BYTES bytes} of commands | A new timer is rejected with `OVERLOADED`. |
       | Heap for all of these on one node | the [share](#the-heap) `tables` (`raft-actors.tables.memory`) | New requests are rejected, and retries are still answered. |

@@ -3,14 +3,15 @@ package org.raftactors.state;
 import org.raftactors.ApplyContext;
 
 /**
- * A deterministic state machine whose whole state is in rows on disk. A row is a named value that
- * belongs to one key. The library takes the snapshots, restores them, and splits and merges the
- * partition.
+ * A state machine whose whole state is in rows on disk. A row is a named value that belongs to one
+ * key. The library takes the snapshots, restores them, and splits and merges the partition.
  *
  * <p>One instance serves all replicas of a node, from several threads at once. It must therefore
- * keep nothing in its fields that changes. The same commands in the same order must write the same
- * rows and give the same results on every replica, so take the time and random numbers from the
- * {@link ApplyContext}.
+ * keep nothing in its fields that changes.
+ *
+ * <p>With {@link StateStore#recording}, only the leader runs a command, and there are two rules:
+ * touch only the rows of the command's key, and have no effect outside the rows. {@link
+ * StateStore#factory} has further rules.
  *
  * <p>The snapshots of a {@code DiskMachine} and of a state on the heap have different formats, so a
  * cluster cannot change from one kind to the other. A replica that is given a snapshot of the other
@@ -31,16 +32,17 @@ import org.raftactors.ApplyContext;
 public interface DiskMachine<C, Q, R> {
 
   /**
-   * Applies a committed command. The command sees what all earlier commands have written, and its
-   * own writes. After a crash, it is applied again to the rows as they were before it.
+   * Runs a command, which sees what all earlier commands have written, and its own writes. With
+   * {@link StateStore#recording}, this happens before the commit, so a command may run twice or in
+   * vain. Its writes count only if that run is committed.
    *
-   * <p>An exception stops the replica, so answer a command that cannot be obeyed with a result that
-   * says so. Let the exceptions of {@link DiskState} and {@link Rows} pass, since the library
-   * handles them.
+   * <p>An exception then undoes the request, which is rejected as {@code command-failed}. With
+   * {@link StateStore#factory}, an exception stops the replica. Let the exceptions of {@link
+   * DiskState} and {@link Rows} pass, since the library handles them.
    *
    * <p>A result that refuses the command does not undo what the command has written. A failed read
    * of the disk is a {@link org.raftactors.StorageFailure}. It never becomes a result, even if this
-   * method catches it: the replica restarts and applies the command again.
+   * method catches it: the replica restarts.
    *
    * @param context the position and time of the command in the log
    * @param command the decoded command

@@ -7,7 +7,14 @@ import org.raftactors.state.simulation.SimulatedStore;
 import org.raftactors.testkit.LoadGenerator;
 import org.raftactors.testkit.StateMachineSimulation;
 
-/** Tests a {@link DiskMachine} in a {@link StateMachineSimulation}. */
+/**
+ * Tests a {@link DiskMachine} in a {@link StateMachineSimulation}.
+ *
+ * <p>Every replica runs each command, as with {@link StateStore#factory}, and an exception fails
+ * the run. So the machine must be deterministic here, even if it runs with {@link
+ * StateStore#recording} in production. Take the time and random numbers from the {@link
+ * org.raftactors.ApplyContext}, or test with {@code TestCluster} instead.
+ */
 public final class DiskSimulation {
 
   private DiskSimulation() {}

@@ -52,7 +52,7 @@ public interface Rows {
    * Writes a row, and replaces an earlier value.
    *
    * @param name the row's name
-   * @param codec encodes the value, and must give the same bytes on every replica
+   * @param codec encodes the value; without recording, it must give the same bytes on every replica
    * @param value the value
    * @param <T> the type of the value
    * @throws IllegalArgumentException if the key, the name or the value is too large. Nothing is
@@ -64,7 +64,7 @@ public interface Rows {
    * Writes a row whose name is a text, and replaces an earlier value.
    *
    * @param name the row's name
-   * @param codec encodes the value, and must give the same bytes on every replica
+   * @param codec encodes the value; without recording, it must give the same bytes on every replica
    * @param value the value
    * @param <T> the type of the value
    * @throws IllegalArgumentException if the key, the name or the value is too large. Nothing is
@@ -123,13 +123,14 @@ public interface Rows {
    *
    * <p>If the target refuses the command, for example because it touches a key of another
    * partition, or because the codecs name another key than {@code to}, the message and all later
-   * messages to that target wait for an operator. In a partition that was created by name, a group
-   * or a plain actor, all keys are in that partition.
+   * messages to that target wait. With {@link StateStore#recording}, the message is retried every
+   * minute, and otherwise only by an operator. In a partition that was created by name, a group or
+   * a plain actor, all keys are in that partition.
    *
    * <p>The delivery holds across restarts, changes of the leader, splits, merges and moves. An
-   * exception from the target's {@code apply} is no refusal. It stops the target's replicas, as it
-   * does for a caller's command. Plain actors need {@code raft-actors.partition.hosted-entries =
-   * on}.
+   * exception from the target's {@code apply} is a refusal with recording. With {@link
+   * StateStore#factory}, it stops the target's replicas, and plain actors need {@code
+   * raft-actors.partition.hosted-entries = on}.
    *
    * <p>Each pair of keys that has ever exchanged a message keeps a small row at both keys for good,
    * which contains the other key. A stream of the target's partition has each delivered command
@@ -137,7 +138,7 @@ public interface Rows {
    *
    * @param to the target's key, which need not have rows, and may be this key
    * @param command a command of this state machine. The application's codec for commands encodes it
-   *     at once, and must give the same bytes on every replica
+   *     at once. Without recording, it must give the same bytes on every replica
    * @throws IllegalStateException in a query
    */
   default void send(String to, Object command) {

@@ -148,7 +148,7 @@ public final class Exits {
       return; // known-limits.md: a write waits for the answers of the other nodes.
     }
     if (Applications.explain(site, causes)) {
-      return; // state-machine.md, "When your code throws" and "Comparing what replicas write"
+      return; // determinism.md, "Exceptions" and "Comparing what replicas write"
     }
     if (machine.state().explains(causes)) {
       return; // disks.md: a failure of the state store restarts all its replicas.
