@@ -8,7 +8,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.hosted.Outcome.Kind;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
+import org.raftactors.post.Changes;
 import org.raftactors.testkit.fuzz.DecoderFuzz;
 
 class FuzzedHostedTest {
@@ -58,6 +61,24 @@ class FuzzedHostedTest {
             .toList());
   }
 
+  @Test
+  void damagedRecords_areRefusedOrRead() {
+    fuzz(
+        (Recorded record) -> record.around(RecordedTest.REQUEST).toArray(),
+        bytes -> {
+          Envelope.decode(Payload.of(bytes));
+          Recorded record = Recorded.of(new LogEntry(1, 1, 0, EntryKind.HOSTED, Payload.of(bytes)));
+          if (record == null) {
+            throw new IllegalArgumentException("the entry is bare");
+          } else if (record.verdict() instanceof Verdict.Done done) {
+            done.runs()
+                .forEach(run -> Changes.read(run.changes(), (kind, key, first, second) -> {}));
+          }
+          return record;
+        },
+        RecordedTest.SAMPLES);
+  }
+
   private static void applyTwiceAndRestore(byte[] bytes) {
     TestTable log = HostedFormatsTest.sample();
     try {
@@ -77,6 +98,7 @@ class FuzzedHostedTest {
         List.of(
             HostedFormatsTest.sample().table.image(),
             HostedFormatsTest.ownedSample().table.image(),
+            RecordedTest.withId(9).image(),
             HostedFormatsTest.sample().table.split(8, position -> true).image()));
   }
 

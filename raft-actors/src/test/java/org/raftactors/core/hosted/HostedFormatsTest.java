@@ -198,10 +198,10 @@ class HostedFormatsTest {
 
   @Test
   void laterFormats_areRefusedByName() {
-    Payload later = Payload.of(bytes("040000 #1 61"));
+    Payload later = Payload.of(bytes("050000 #1 61"));
     assertThat(HostedEntry.isNewer(later)).isTrue();
     assertThatThrownBy(() -> HostedEntry.decode(later))
-        .hasMessageContainingAll("version 4", "version 3");
+        .hasMessageContainingAll("version 5", "version 4");
     assertThatThrownBy(() -> Images.restore(bytes("07 00000001 00"), 0))
         .hasMessageContaining("section 7");
   }

@@ -1,0 +1,83 @@
+package org.raftactors.core.hosted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.Payload;
+
+class RecordedTest {
+
+  static final Payload REQUEST =
+      Payload.of(new HostedEntry.Plain(0, Body.of(Command.of(new byte[1]))).encode());
+  static final List<Recorded> SAMPLES =
+      List.of(
+          new Recorded(Verdict.Empty.PASSED, 0, 17, 5, Recorded.NO_ID),
+          new Recorded(Verdict.Empty.NOT_RUN, 1, 0, 0, Recorded.NO_ID),
+          new Recorded(
+              new Verdict.Done(List.of(new Verdict.Run(null, new byte[] {2, 1, 97, 0}))),
+              2,
+              0,
+              0,
+              Recorded.ID_ON_HEAP),
+          new Recorded(new Verdict.Failed(1, 9, "E"), 3, 0, 0, Recorded.NO_ID),
+          new Recorded(new Verdict.Answered(Outcome.of(Outcome.Kind.LOST)), 4, 0, 0, 7));
+
+  @Test
+  void records_haveTheirDocumentedBytes() {
+    assertThat(
+            SAMPLES.stream()
+                .map(each -> HexFormat.of().formatHex(each.around(Payload.EMPTY).toArray())))
+        .containsExactlyElementsOf(
+            """
+            04 05 ff 00000000 00000011 00000001 00
+            04 00 ff 00000001 00000000 00000001 01
+            04 00 fe 00000002 00000000 0000000d 02 ffffffff 00000004 02016100
+            04 00 ff 00000003 00000000 0000000e 03 00000001 0000000000000009 45
+            04 00 07 00000004 00000000 00000012 04 01 0000000000000000 0000000000000000
+            """
+                .replace(" ", "")
+                .lines()
+                .toList());
+    SAMPLES.forEach(
+        each ->
+            assertThat(HostedEntry.decode(each.around(REQUEST)))
+                .isEqualTo(HostedEntry.decode(REQUEST)));
+  }
+
+  @Test
+  void deadlinesOfIds_goThroughImagesSplitsAndMerges() {
+    HostedTable table = withId(9_000);
+    table.pass(1_000);
+    HostedTable child =
+        Images.restore(table.image().forRestoredBackup(), 0).split(8, position -> false);
+    HostedTable survivor = withId(2_000);
+
+    survivor.merge(child, 0);
+    table.merge(withId(2_000), 1_000);
+
+    assertThat(List.of(child, survivor, table))
+        .extracting(HostedTable::idRowsMillis)
+        .containsOnly(8_000L);
+  }
+
+  @Test
+  void overdueSection_stillHoldsItsIds_afterARestore() {
+    HostedTable table = withId(1);
+    table.pass(5_000);
+
+    assertThat(Images.restore(table.image(), 0).idRowsMillis()).isZero();
+  }
+
+  static HostedTable withId(long ttlMillis) {
+    HostedTable table = new HostedTable(Images.PARTITION, 0);
+    Envelope request =
+        new Envelope(
+            new HostedEntry.Once(0, new Id(1, 1), 0, ttlMillis, Body.NONE), Envelope.NO_OWNER, 0);
+    table.apply(new LogEntry(1, 1, 0, EntryKind.HOSTED, REQUEST), request, 2, hosted -> null);
+    return table;
+  }
+}
