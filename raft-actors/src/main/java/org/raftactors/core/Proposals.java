@@ -188,7 +188,8 @@ final class Proposals {
       entries.add(entry);
     }
     if (rounds != null) {
-      state.effect(new Effect.Evaluate(rounds.begin(entries, gathered, state.now())));
+      Round round = rounds.begin(entries, gathered, state.maxUncommittedBytes(), state.now());
+      state.effect(new Effect.Evaluate(round));
       return false;
     }
     appendGathered(entries, state.now());

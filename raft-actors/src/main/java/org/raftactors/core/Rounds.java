@@ -37,13 +37,13 @@ final class Rounds {
     return round == open;
   }
 
-  Round begin(List<LogEntry> entries, List<Proposal> gathered, long now) {
+  Round begin(List<LogEntry> entries, List<Proposal> gathered, long mostBytes, long now) {
     List<@Nullable Object> waiters = new ArrayList<>(entries.size());
     for (int i = 0; i < entries.size(); i++) {
       waiters.add(i < offeredBefore ? null : gathered.get(i).waiter());
     }
     beganAt = now;
-    open = new Round(entries, waiters);
+    open = new Round(entries, waiters, mostBytes);
     return open;
   }
 

@@ -106,7 +106,7 @@ final class Evaluation<C, R> {
       bytes += record.length();
       memory.holdRows(bytes + draft.bytes());
     } while (records.size() < round.entries().size()
-        && bytes < ROUND_BYTES.get()
+        && bytes < Math.min(ROUND_BYTES.get(), round.mostBytes())
         && !memory.isFull()
         && clock.nanos() - began < ROUND_NANOS);
     memory.end();
@@ -214,7 +214,7 @@ final class Evaluation<C, R> {
       ApplicationFailures.rethrowIfFatal(e);
       ApplicationFailures.rethrowIfOfStorage(e);
       draft.undoEntry();
-      return failure(request.entry, runs.size(), e);
+      return failure(request, runs.size(), e);
     }
   }
 
@@ -250,15 +250,19 @@ final class Evaluation<C, R> {
     return command;
   }
 
-  private Verdict failure(LogEntry entry, int place, Throwable thrown) {
+  private Verdict failure(Request request, int place, Throwable thrown) {
     if (thrown instanceof KeyNotOwnedException foreign) {
       NotOwned reason = applier.notOwned(foreign);
-      applier.refused(entry, reason, foreign, false);
+      applier.refused(request.entry, reason, foreign, false);
       return new Verdict.Failed(place, reason.position(), "");
     } else if (thrown instanceof Declined declined) {
       return new Verdict.Failed(place, Declined.positionOf(declined.rejection()), "");
     }
-    applier.failed(thrown);
+    // A relay divides the messages that are too large only together, so none of them has failed.
+    boolean isDivisible = request.body().packet() != null && place > 0;
+    if (!(isDivisible && thrown instanceof Changes.OutcomeTooLargeException)) {
+      applier.failed(thrown);
+    }
     long reason = Declined.positionOf(RejectCause.COMMAND_FAILED);
     return new Verdict.Failed(place, reason, thrown.getClass().getName());
   }

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.ReplicaLookup;
 import org.raftactors.StorageFailure;
 import org.raftactors.core.Effect;
 import org.raftactors.core.hosted.HostedEntry;
@@ -100,7 +101,7 @@ final class HostedReplay<C, Q, R> {
     long goal = own.position().index();
     boolean emptyAtBase =
         !durable.mayBeHosted(durable.base())
-            && !mayHaveBegunHosted(own.blueprint())
+            && !mayHaveBegunHosted(own, withinLog)
             && durable.base().configuration().fence().equals(Fence.INITIAL);
     long base = durable.base().position().index();
     if (durable.lastHostedIndex() == 0
@@ -131,12 +132,20 @@ final class HostedReplay<C, Q, R> {
         : null;
   }
 
-  /** The journal knows nothing of the snapshot that a founder was given before its first start. */
-  private static boolean mayHaveBegunHosted(ReplicaBlueprint<?, ?, ?> blueprint) {
+  /**
+   * The journal knows nothing of the snapshot that a founder was given before its first start.
+   * Without a node, no setting tells of the request ids that recording has stored.
+   */
+  private static boolean mayHaveBegunHosted(
+      RecoveredStateMachine<?, ?, ?> own, List<SnapshotInfo> snapshots) {
+    ReplicaBlueprint<?, ?, ?> blueprint = own.blueprint();
+    ReplicaLookup lookup = blueprint.environment().lookup();
+    boolean mayHaveRecorded = own.records() || snapshots.stream().anyMatch(SnapshotInfo::hosted);
     return blueprint.spec().founding()
         && blueprint.spec().beginning().index() > 0
         && (blueprint.settings().hostedEntries()
-            || blueprint.environment().lookup().beganWithHostedState());
+            || lookup.beganWithHostedState()
+            || (lookup.node().isEmpty() && mayHaveRecorded));
   }
 
   /** Completes with the outcome once its hosted state is as far as its state machine. */

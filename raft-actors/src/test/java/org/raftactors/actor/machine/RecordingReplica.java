@@ -116,7 +116,8 @@ final class RecordingReplica implements Recorder {
     Round round =
         new Round(
             entries,
-            new ArrayList<@Nullable Object>(Collections.nCopies(entries.size(), "nobody")));
+            new ArrayList<@Nullable Object>(Collections.nCopies(entries.size(), "nobody")),
+            Long.MAX_VALUE);
     return new Evaluation<>(
             round, quietMillis, new EntryContext(PARTITION, entries.get(0)), applier, calls, post)
         .run(new Clock(), BatchBudget.withoutNode());
