@@ -110,7 +110,7 @@ final class HostedWork {
     if (holdsTimers || recording.lacksLevel()) {
       timers.stop();
     } else {
-      timers.advance(progress.nextDueMillis(), now);
+      timers.advance(Math.min(progress.nextDueMillis(), host.scheduledMillis()), now);
     }
     monitor.unreadableTimers(progress.timersAside());
     quiet.advance(progress(), now);

@@ -22,10 +22,10 @@ import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.core.step.StepBound;
 
 /**
- * Proposes, at a leader, the entries that fire the timers in the log. One round at a time: wait
- * until the first is due, ask the host for those that are, propose them as the core has room, wait
- * until they are applied. Belongs to the shell. Nothing is durable: each leader begins with what it
- * has applied, and the table lets only one entry fire a timer.
+ * Proposes, at a leader, the entries that fire timers and scheduled commands. One round at a time:
+ * wait until the first is due, ask the host for those that are, propose them as the core has room,
+ * wait until they are applied. Belongs to the shell. Nothing is durable: each leader begins with
+ * what it has applied, and the table lets only one entry fire a timer.
  */
 final class TimerFiring {
   private static final long NEVER = Long.MAX_VALUE;
@@ -98,7 +98,7 @@ final class TimerFiring {
     timerFor = NEVER;
   }
 
-  void found(List<HostedEntry.Fire> timers) {
+  void found(List<HostedEntry> timers) {
     asking = false;
     timers.forEach(fire -> due.add(Payload.of(fire.encode())));
   }

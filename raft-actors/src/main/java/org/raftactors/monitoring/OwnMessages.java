@@ -48,6 +48,8 @@ final class OwnMessages {
           "state.rows.DiskMachineFactory",
           "state.rows.KeyRows",
           "state.rows.RowsMachine",
+          "state.rows.RowsPost",
+          "state.rows.ScheduledRows",
           "state.rows.SnapshotParser",
           "state.rows.SplitPart");
 

@@ -25,7 +25,9 @@ public final class Changes {
     /** The target's key and the command of a message. */
     SEND,
     /** The new value of the partition's clock (long). */
-    CLOCK
+    CLOCK,
+    /** The name of a scheduled command, and its time (long) and bytes, or nothing to cancel it. */
+    SCHEDULE
   }
 
   /** Takes each change other than {@link Kind#KEY}. */

@@ -1,6 +1,7 @@
 package org.raftactors.post;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -10,6 +11,7 @@ import org.raftactors.KeyRange;
 import org.raftactors.ReplicaContext;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
+import org.raftactors.memory.HeapShare;
 
 /** The letters and marks that a state machine stores. Called on the state machine's thread. */
 public interface Post {
@@ -24,6 +26,11 @@ public interface Post {
   interface Context extends ReplicaContext {
     /** Returns the codec of the application's commands. */
     Codec<?> commands();
+
+    /** Returns the key of a command, if the codecs name keys. */
+    default Optional<String> keyOf(Object command) {
+      return Optional.empty();
+    }
 
     /** Notes the post of the instance that is being created. */
     void attach(Post post);
@@ -45,6 +52,20 @@ public interface Post {
 
   /** Some letters, and the letter after which their scan continues; null at its end. */
   record Page(List<Letter> letters, @Nullable Letter last) {}
+
+  /** What a leader knows about the times of the scheduled commands. */
+  interface Schedule {
+    /** Returns the log time for the next call of {@link #findDue}, or {@link Long#MAX_VALUE}. */
+    long nextMillis();
+
+    /** Finds the pairs for one {@link Packet.Kind#DUE} in a short time, and may find none yet. */
+    List<Letter> findDue(long now, HeapShare memory);
+
+    /** Gives the memory back. The next search begins anew. */
+    void forget();
+  }
+
+  Schedule timetable();
 
   /** Notes an entry that nobody could retry. Its commands may send however many letters wait. */
   void withoutCaller(long index);

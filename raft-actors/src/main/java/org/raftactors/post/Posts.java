@@ -32,8 +32,8 @@ public final class Posts implements Extension {
 
   final Map<Relay, Post.Backlog> backlogs = new ConcurrentHashMap<>();
 
-  /** The weight of the letters that relays hold on the heap. */
-  final HeapShare held;
+  /** The weight of the letters that relays hold on the heap, and of the leaders' timetables. */
+  public final HeapShare held;
 
   private final Forwarding forwarding;
   private final Set<String> outboxFields = new ConcurrentSkipListSet<>();

@@ -1,5 +1,6 @@
 package org.raftactors.actor.machine;
 
+import java.util.OptionalLong;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -36,5 +37,10 @@ public interface BatchContext extends ApplyContext {
   /** Returns false if the command may send messages however many of them wait. */
   default boolean boundsMessages() {
     return true;
+  }
+
+  /** Returns the earliest time for which a bare command may schedule. Only simulations have one. */
+  default OptionalLong earliestSchedule() {
+    return OptionalLong.empty();
   }
 }

@@ -54,6 +54,9 @@ final class HostPost implements Relay.Host, Carrier {
   private @Nullable Carrier carrier;
   private @Nullable Relay relay;
 
+  /** Null unless this replica has searched it as a leader. */
+  private Post.@Nullable Schedule searched;
+
   HostPost(
       ActorContext<HostMessage> actor,
       ActorRef<RaftPartition.Command> shell,
@@ -98,6 +101,37 @@ final class HostPost implements Relay.Host, Carrier {
       due = due != null && due.size() == backlog.messages() ? due : null;
     }
     relay.batchEnded(due, backlog);
+  }
+
+  /** Returns the log time at which a leader must call {@link #addDue}. */
+  long nextScheduled() {
+    if (searched != null && !leads()) {
+      forgetSchedule();
+    }
+    Post post = tenancy.post();
+    return post == null ? Long.MAX_VALUE : post.timetable().nextMillis();
+  }
+
+  /** Adds an entry if it finds due commands, and returns the log time of the next call. */
+  long addDue(long now, List<HostedEntry> entries) {
+    Post post = tenancy.post();
+    if (post == null) {
+      return Long.MAX_VALUE;
+    }
+    searched = post.timetable();
+    List<Letter> due = searched.findDue(now, Posts.get(actor.getSystem()).held);
+    if (!due.isEmpty()) {
+      long position = blueprint.environment().lookup().keySpace().position(due.get(0).from());
+      entries.add(new HostedEntry.Plain(position, Body.carrying(Packet.Kind.DUE, due)));
+    }
+    return searched.nextMillis();
+  }
+
+  void forgetSchedule() {
+    if (searched != null) {
+      searched.forget();
+      searched = null;
+    }
   }
 
   /** Ends the relay, which must not outlive the keys or the instance that it was made for. */

@@ -231,7 +231,7 @@ public sealed interface ShellMessage extends RaftPartition.Command {
    *
    * @param timers their entries, perhaps none
    */
-  record Due(List<HostedEntry.Fire> timers) implements ShellMessage {}
+  record Due(List<HostedEntry> timers) implements ShellMessage {}
 
   /** Time to look at the next timer in the log. One that comes for nothing is harmless. */
   enum TimerTick implements ShellMessage {

@@ -3,6 +3,7 @@ package org.raftactors.actor.machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +23,7 @@ import org.raftactors.ResultStore;
 import org.raftactors.StateMachine;
 import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.Round;
+import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -233,7 +235,10 @@ public final class StateMachineHost<C, Q, R> {
     } else if (message instanceof HostMessage.FindKnown find) {
       shell.tell(new ShellMessage.Known(find.number(), hosted.state().knows(find.requests())));
     } else if (message instanceof HostMessage.FindDue find) {
-      shell.tell(new ShellMessage.Due(hosted.due(find)));
+      List<HostedEntry> due = new ArrayList<>(hosted.due(find));
+      boolean serves = stateMachine != null && !blocked;
+      progress.scheduledMillis(serves ? post.addDue(find.logMillis(), due) : Long.MAX_VALUE);
+      shell.tell(new ShellMessage.Due(due));
     } else if (message instanceof HostMessage.Compacted compacted) {
       hosted.compactedTo(compacted.index());
     } else if (message instanceof HostMessage.Staged staged) {
@@ -502,6 +507,7 @@ public final class StateMachineHost<C, Q, R> {
     store(machine, last.position(), digests.endBatch(last, hosted.state(), replica.replay()));
     progress.returned();
     hosted.publish();
+    progress.scheduledMillis(post.nextScheduled());
     answers.tellProposers();
     shell.tell(new ShellMessage.Applied(position.index(), bytes));
     facts.batchEnded(machine, Math.max(bytes, produced.end()));
@@ -559,6 +565,7 @@ public final class StateMachineHost<C, Q, R> {
     behind.stop();
     hosted.stop();
     post.stop();
+    post.forgetSchedule();
     try {
       views.withdraw();
     } finally { // whatever its closing throws: the next incarnation waits for this
@@ -573,6 +580,7 @@ public final class StateMachineHost<C, Q, R> {
           label + " is at " + position + " and is to go back to " + install.position());
     }
     post.stop();
+    post.forgetSchedule();
     behind.writeNow();
     stateMachine = null; // its memory is needed for the other
     lacked = null;

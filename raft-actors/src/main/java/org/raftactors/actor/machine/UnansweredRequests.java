@@ -40,7 +40,17 @@ public final class UnansweredRequests {
     private final AtomicLong returnedCalls = new AtomicLong();
     private final AtomicBoolean inOtherCall = new AtomicBoolean();
     private volatile HostedProgress hosted = HostedProgress.NONE;
+    private volatile long scheduledMillis = Long.MAX_VALUE;
     private Place lastServed = new Place();
+
+    /** The log time at which a leader must ask the host for due scheduled commands. */
+    public long scheduledMillis() {
+      return scheduledMillis;
+    }
+
+    void scheduledMillis(long next) {
+      scheduledMillis = next;
+    }
 
     /** At least as new as all that the host has told the shell. */
     public HostedProgress hosted() {

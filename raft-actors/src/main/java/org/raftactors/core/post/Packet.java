@@ -48,10 +48,12 @@ public record Packet(Kind kind, List<Letter> letters) {
      * hash} and {@code previous} are the uncut sizes of name and body. The last letter has the next
      * token.
      */
-    ROWS;
+    ROWS,
+    /** Lets each key send its due scheduled commands to itself. Needs format level 6. */
+    DUE;
 
     public boolean isCommand() {
-      return compareTo(RESET) <= 0 || this == HOLD;
+      return compareTo(RESET) <= 0 || this == HOLD || this == DUE;
     }
   }
 

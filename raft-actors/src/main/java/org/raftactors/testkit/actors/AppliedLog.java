@@ -47,6 +47,7 @@ final class AppliedLog {
   private final Findings findings;
   private final boolean compareResults;
   private final LongConsumer firsts;
+  boolean hasSchedules;
 
   /**
    * An empty one.

@@ -8,6 +8,7 @@ import org.raftactors.actor.machine.ReplicaClock;
  */
 final class NodeClock implements ReplicaClock {
 
+  static final long YEAR_MILLIS = 366 * 86_400_000L;
   private static final long MONOTONIC_START = 1_000_000_000L;
   private static final long EPOCH_MILLIS = 1_700_000_000_000L;
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -24,6 +25,11 @@ final class NodeClock implements ReplicaClock {
   NodeClock(EventLoop loop, double rate) {
     this.loop = loop;
     this.rate = rate;
+  }
+
+  /** After a skipped year, new commands wait for the next, so that recurring ones come to rest. */
+  static long earliestSchedule(long now) {
+    return now < EPOCH_MILLIS + YEAR_MILLIS / 2 ? 0 : now + YEAR_MILLIS / 2;
   }
 
   /** The time of day jumps. */

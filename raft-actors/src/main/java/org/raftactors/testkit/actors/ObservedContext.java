@@ -1,5 +1,6 @@
 package org.raftactors.testkit.actors;
 
+import java.util.Optional;
 import org.raftactors.Codec;
 import org.raftactors.KeySpace;
 import org.raftactors.ReplicaSpec;
@@ -12,6 +13,11 @@ record ObservedContext(Post.Context real, Runnable keepsResults) implements Post
   @Override
   public Codec<?> commands() {
     return real.commands();
+  }
+
+  @Override
+  public Optional<String> keyOf(Object command) {
+    return real.keyOf(command);
   }
 
   @Override

@@ -3,6 +3,7 @@ package org.raftactors.testkit.actors;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -39,7 +40,13 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
    * Hides the type name, by which the simulation tells equal commands apart. It also lifts the
    * bound on waiting messages, which the checks could not reproduce in a fresh instance.
    */
-  record Unnamed(ApplyContext context) implements BatchContext {
+  record Unnamed(ApplyContext context, AppliedLog log) implements BatchContext {
+    @Override
+    public OptionalLong earliestSchedule() {
+      log.hasSchedules = true;
+      return OptionalLong.of(NodeClock.earliestSchedule(timestamp().toEpochMilli()));
+    }
+
     @Override
     public long index() {
       return context.index();
@@ -170,7 +177,7 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
     R result;
     byte[] encoded;
     try {
-      result = machine.apply(new Unnamed(context), decoded);
+      result = machine.apply(new Unnamed(context, log), decoded);
       encoded = resultCodec.encode(result);
     } catch (RuntimeException | Error e) {
       failed(e, "threw " + e + " at index " + context.index());

@@ -204,7 +204,16 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
       findings.violated(Checks.LIVENESS, "the clients do not finish although all is healed");
     }
     serveWithoutOne(limit);
-    converge(limit);
+    if (!cluster.log().hasSchedules) {
+      converge(limit);
+    }
+    for (int year = 0; year < 3 && cluster.log().hasSchedules; year++) {
+      trace.add("run", "all replicas are down for a year, so that scheduled commands become due");
+      cluster.nodes().forEach(node -> node.clock().jump(NodeClock.YEAR_MILLIS));
+      cluster.nodes().forEach(nemesis::restart);
+      converge(limit); // This may end before the new leader has looked for them.
+      converge(limit);
+    }
     if (!loop.runUntil(() -> isDisturbed() || unanswered() == null, limit)) {
       findings.violated(Checks.ONE_ANSWER, "there is no answer to " + unanswered());
     }

@@ -147,7 +147,8 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
             new ObservedMachine.Unnamed(
                 message == null
                     ? context
-                    : context.of(Body.carrying(Packet.Kind.DELIVER, List.of(message)), 0)),
+                    : context.of(Body.carrying(Packet.Kind.DELIVER, List.of(message)), 0),
+                log),
             command);
     return plan.codecs().result().encode(result);
   }

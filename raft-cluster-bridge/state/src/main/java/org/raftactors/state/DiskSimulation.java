@@ -34,6 +34,9 @@ public final class DiskSimulation {
    * only when no message waits. {@link StateMachineSimulation#atRest} can then check the sum of a
    * ledger. The simulation has one partition, and no bound on the waiting messages.
    *
+   * <p>A run that uses {@link Rows#schedule} ends by skipping a year three times. Each time, the
+   * due commands arrive, and the commands that they schedule wait for the next time.
+   *
    * <p>The check {@code splitsAndMerges()} also does not suit a state machine that stores or
    * returns the keys that {@link DiskState#keys} lists. A second replica, which mostly sleeps,
    * shares each store and checks its own rows. The simulation writes no files.

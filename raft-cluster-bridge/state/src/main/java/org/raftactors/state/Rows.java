@@ -1,5 +1,6 @@
 package org.raftactors.state;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -143,6 +144,34 @@ public interface Rows {
    */
   default void send(String to, Object command) {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement send");
+  }
+
+  /**
+   * Schedules a command for this key, in the same atomic step as the rows that this command writes.
+   * Once the log time has reached the given time, the key {@linkplain #send sends} the command to
+   * itself. So it arrives exactly once, never early, and possibly late. The due commands of a key
+   * are sent in the order of their times, and then of their names.
+   *
+   * @param name replaces this key's scheduled command of that name; at most 1,024 bytes in UTF-8
+   * @param time may be in the past, but not after the year 9999
+   * @param command a command for this key, which weighs at most 64 KiB as a message
+   * @throws IllegalArgumentException if an argument breaks its rule. Nothing is changed then
+   * @throws IllegalStateException in a query, and unless the state machine runs in {@link
+   *     StateStore#recording} or a {@link DiskSimulation}
+   */
+  default void schedule(String name, Instant time, Object command) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement schedule");
+  }
+
+  /**
+   * Cancels a scheduled command, if it exists. A command that is due may have been sent already,
+   * and then still arrives. So it must check in the rows whether it is still wanted.
+   *
+   * @param name the name that was given to {@link #schedule}
+   * @throws IllegalStateException where {@link #schedule} throws it
+   */
+  default void cancel(String name) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement cancel");
   }
 
   /**

@@ -61,14 +61,17 @@ final class BacklogCount {
   /**
    * Each slice has room of its own, so a target that is down leaves room for its neighbours. Beyond
    * that, a pair that is not stalled may use what is left of its share.
+   *
+   * @param divisor of the bounds, by which scheduled commands leave room for callers
    */
-  boolean hasRoomFor(Item item, boolean stalled) {
-    if (weights.getOrDefault(item.slice(), 0L) < HEAVIEST_SHARE / SLICES_PER_SHARE) {
+  boolean hasRoomFor(Item item, boolean stalled, int divisor) {
+    long most = HEAVIEST_SHARE / divisor;
+    if (weights.getOrDefault(item.slice(), 0L) < most / SLICES_PER_SHARE) {
       return true;
     }
     long first = item.slice() - item.slice() % SLICES_PER_SHARE;
     LongStream share = LongStream.range(first, first + SLICES_PER_SHARE);
-    return !stalled && share.map(slice -> weights.getOrDefault(slice, 0L)).sum() < HEAVIEST_SHARE;
+    return !stalled && share.map(slice -> weights.getOrDefault(slice, 0L)).sum() < most;
   }
 
   Post.Backlog backlog() {

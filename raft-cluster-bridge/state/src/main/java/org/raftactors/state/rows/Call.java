@@ -3,8 +3,10 @@ package org.raftactors.state.rows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeySpace;
@@ -24,8 +26,9 @@ final class Call implements DiskState {
   }
 
   /** Listing keys steps over this many rows of a key before it seeks the next key. */
-  private static final StepBound ROWS_BEFORE_SEEK = new StepBound("rows before a seek", 16, 1);
+  static final StepBound ROWS_BEFORE_SEEK = new StepBound("rows before a seek", 16, 1);
 
+  final RowsPost post;
   final Access access;
   final Reader reader;
   final KeySpace keySpace;
@@ -35,6 +38,7 @@ final class Call implements DiskState {
   private long clock;
   private @Nullable RuntimeException refusal;
   private Sender sender = (from, to, command) -> {};
+  private Supplier<OptionalLong> earliestSchedule = OptionalLong::empty;
 
   /** Null unless the call runs on a draft. */
   private @Nullable Changes changes;
@@ -55,6 +59,7 @@ final class Call implements DiskState {
    * @param writes takes the changes of a command; null for a query
    */
   Call(
+      RowsPost post,
       Access access,
       Reader reader,
       KeySpace keySpace,
@@ -62,6 +67,7 @@ final class Call implements DiskState {
       long clock,
       Predicate<String> owned,
       @Nullable Overlay writes) {
+    this.post = post;
     this.access = access;
     this.reader = reader;
     this.keySpace = keySpace;
@@ -156,6 +162,17 @@ final class Call implements DiskState {
       refusal = Objects.requireNonNullElse(refusal, new Changes.OutcomeTooLargeException());
       throw refusal;
     }
+  }
+
+  void scheduleFrom(Supplier<OptionalLong> millis) {
+    earliestSchedule = millis;
+  }
+
+  /** Throws unless this call may schedule. A bare command could not wait for the format level. */
+  long earliestSchedule() {
+    writes();
+    String rule = "Rows.schedule and Rows.cancel need StateStore.recording, not StateStore.factory";
+    return earliestSchedule.get().orElseThrow(() -> new IllegalStateException(rule));
   }
 
   void sendBy(Sender post) {

@@ -53,7 +53,8 @@ final class FrozenRows implements AutoCloseable {
   }
 
   private int lowestVersion(Reader reader) {
-    if (Section.OF_IDS.stream().anyMatch(section -> section.hasRows(reader, spaces))) {
+    if (Section.OF_IDS.stream().anyMatch(section -> section.hasRows(reader, spaces))
+        || Section.SCHEDULED.hasRows(reader, spaces)) {
       return SnapshotWriter.WITH_IDS;
     }
     return LetterRows.hasMarks(reader, spaces)

@@ -14,7 +14,8 @@ import org.raftactors.state.storage.Reader;
  */
 final class KeyPage {
 
-  private static final List<Section> SHOWN = List.of(Section.WAITING, Section.ROWS);
+  private static final List<Section> SHOWN =
+      List.of(Section.WAITING, Section.SCHEDULED, Section.ROWS);
   private static final int MOST_ITEMS = 100;
   private static final int BEGINNING = 256;
   private static final HexFormat HEX = HexFormat.of();
@@ -59,6 +60,9 @@ final class KeyPage {
     if (section == Section.WAITING) {
       Letter it = LetterRows.decode(section, address, value);
       return item("message", Text.encode(it.to()), it.number(), it.sentAt(), it.body());
+    } else if (section == Section.SCHEDULED) {
+      return item(
+          "scheduled", ScheduledRows.nameOf(address), 0, ScheduledRows.timeOf(address), value);
     }
     return item("row", name, 0, 0, value);
   }

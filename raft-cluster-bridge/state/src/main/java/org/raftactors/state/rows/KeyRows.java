@@ -1,11 +1,14 @@
 package org.raftactors.state.rows;
 
+import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
+import org.raftactors.core.post.Letter;
 import org.raftactors.post.Changes;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;
@@ -38,18 +41,18 @@ final class KeyRows implements Rows {
   @Override
   public <T> void put(byte[] name, Codec<T> codec, T value) {
     Overlay writes = call.writes();
-    checkSize("key", prefix.length - Layout.KEY, MAX_KEY_BYTES);
-    checkSize("name", name.length, MAX_NAME_BYTES);
+    checkSize("key of a row", prefix.length - Layout.KEY, MAX_KEY_BYTES);
+    checkSize("name of a row", name.length, MAX_NAME_BYTES);
     byte[] encoded = codec.encode(value);
-    checkSize("value", encoded.length, MAX_VALUE_BYTES);
+    checkSize("value of a row", encoded.length, MAX_VALUE_BYTES);
     call.note(Changes.Kind.PUT, key, name, encoded);
     writes.put(Layout.join(prefix, name), encoded);
   }
 
-  private static void checkSize(String part, int bytes, int most) {
+  private static void checkSize(String part, long bytes, int most) {
     if (bytes > most) {
       throw new IllegalArgumentException(
-          "the " + part + " of a row has " + bytes + " bytes: it must have at most " + most);
+          "the " + part + " has " + bytes + " bytes: it must have at most " + most);
     }
   }
 
@@ -74,6 +77,26 @@ final class KeyRows implements Rows {
   @Override
   public void send(String to, Object command) {
     call.send(key, Objects.requireNonNull(to, "to"), Objects.requireNonNull(command, "command"));
+  }
+
+  @Override
+  public void schedule(String name, Instant time, Object command) {
+    long earliest = call.earliestSchedule();
+    byte[] named = Text.encode(Objects.requireNonNull(name, "name"));
+    long millis = ScheduledRows.millisOf(Objects.requireNonNull(time, "time"));
+    byte[] body = call.post.encodeFor(key, Objects.requireNonNull(command, "command"));
+    checkSize("name of a scheduled command", named.length, 1024);
+    long weight = new ScheduledRows(call, key).weightOf(body);
+    checkSize("message of a scheduled command", weight, Letter.MAX_WEIGHT);
+    ByteBuffer timed = ByteBuffer.allocate(Long.BYTES + body.length);
+    timed.putLong(Math.max(millis, earliest)).put(body);
+    call.post.schedule(call, key, named, timed.array());
+  }
+
+  @Override
+  public void cancel(String name) {
+    call.earliestSchedule();
+    call.post.schedule(call, key, Text.encode(Objects.requireNonNull(name, "name")), new byte[0]);
   }
 
   @Override

@@ -91,6 +91,9 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     }
     Call call = call(context::owns, open.rows);
     call.sendBy((from, to, message) -> post.send(call, context, from, to, message));
+    if (context instanceof BatchContext host) {
+      call.scheduleFrom(host::earliestSchedule);
+    }
     T result;
     try {
       result = call.run(state -> command.apply(call));
@@ -134,13 +137,13 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
 
   private Call call(Predicate<String> owns, @Nullable Overlay writes) {
     Reader reader = new OverlayReader(access.catalog().reader(), unwritten());
-    return new Call(access, reader, keySpace, spaces(), clock(), owns, writes);
+    return new Call(post, access, reader, keySpace, spaces(), clock(), owns, writes);
   }
 
   /** Returns a view of the applied rows with a draft's changes on top. */
   Call draft(Overlay changes) {
     Reader reader = new OverlayReader(call(key -> true, null).reader, changes);
-    return new Call(access, reader, keySpace, spaces(), clock(), key -> true, changes);
+    return new Call(post, access, reader, keySpace, spaces(), clock(), key -> true, changes);
   }
 
   private OpenBatch openBatch() {
@@ -170,6 +173,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   @Override
   public void onKeyRange(KeyRange range) {
     owned = range;
+    post.timetable().cover(range);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.raftactors.state.rows.Section.SENT;
 import static org.raftactors.state.rows.Section.STALLED;
 import static org.raftactors.state.rows.Section.WAITING;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,6 +53,7 @@ final class RowsPost implements Post {
   private final Reads reads;
   private final Writes writes;
   private final Recorder recorder;
+  private final Timetable timetable;
 
   /** Lacks the letters of the open entry. Null until it is needed. */
   private @Nullable BacklogCount count;
@@ -71,6 +73,12 @@ final class RowsPost implements Post {
     this.replica = replica;
     this.reads = reads;
     this.writes = writes;
+    this.timetable = new Timetable(this, reads);
+  }
+
+  @Override
+  public Timetable timetable() {
+    return timetable;
   }
 
   @Override
@@ -86,6 +94,55 @@ final class RowsPost implements Post {
               + " pass on unchanged. Test a state machine that sends with DiskSimulation");
     }
     return ((Codec<Object>) host.commands()).encode(command);
+  }
+
+  /** A command for another key would stall its pair, long after its caller has gone. */
+  byte[] encodeFor(String key, Object command) {
+    byte[] body = encode(command);
+    if (!((Post.Context) replica).keyOf(command).orElse(key).equals(key)) {
+      throw new IllegalArgumentException(
+          "the scheduled %s names another key: a key can schedule only its own commands"
+              .formatted(command.getClass().getName()));
+    }
+    return body;
+  }
+
+  /** A draft only notes the change, because an earlier entry of its round may send the command. */
+  void schedule(Call call, String key, byte[] name, byte[] timed) {
+    if (call.isOnDraft()) {
+      call.note(Changes.Kind.SCHEDULE, key, name, timed);
+      return;
+    } else if (timed.length > 0) {
+      timetable.note(call.keySpace.position(key), ByteBuffer.wrap(timed).getLong());
+    }
+    new ScheduledRows(call, key).set(name, timed);
+  }
+
+  /** Returns 0 if a key may send its due commands, or else the milliseconds until the next look. */
+  long pauseOf(Call call, String key) {
+    LetterRows rows = new LetterRows(call);
+    Letter pair = Letter.none(key, key);
+    if (count(rows).stalledPairs > 0 && rows.get(STALLED, pair) != null) {
+      return 10_000;
+    }
+    return count(rows).hasRoomFor(BacklogCount.Item.of(pair, call.keySpace), false, 2) ? 0 : 200;
+  }
+
+  /** Sends a key's first due command, and further commands within its part of the entry. */
+  private void sendDue(Call call, ApplyContext context, String key, int keys) {
+    ScheduledRows rows = new ScheduledRows(call, key);
+    long[] weight = {0};
+    Predicate<byte[]> sends =
+        body -> {
+          boolean fits =
+              weight[0] == 0 || weight[0] + rows.weightOf(body) <= Letter.MAX_WEIGHT / keys;
+          if (fits) {
+            weight[0] += rows.weightOf(body);
+            send(call, context, key, key, body, false);
+          }
+          return fits;
+        };
+    call.access.run(() -> rows.takeDue(context.timestamp().toEpochMilli(), sends));
   }
 
   /** Sends the message of a bare command. */
@@ -109,7 +166,7 @@ final class RowsPost implements Post {
     boolean heldBack = isHeldBack(rows, letter);
     if (letter.weight() > Letter.MAX_WEIGHT) {
       throw new Declined(RejectCause.MESSAGE_TOO_LARGE);
-    } else if (!count(rows).hasRoomFor(item, heldBack) && bounded) {
+    } else if (!count(rows).hasRoomFor(item, heldBack, 1) && bounded) {
       throw new Declined(RejectCause.MESSAGE_BACKLOG_FULL);
     } else if (call.isOnDraft()) {
       call.note(Changes.Kind.SEND, from, Text.encode(to), body);
@@ -152,6 +209,7 @@ final class RowsPost implements Post {
 
   /** Notes a restore, a split or a merge. */
   void rowsReplaced() {
+    timetable.forget();
     count = null;
     due = null;
     ofEntry.clear();
@@ -220,6 +278,7 @@ final class RowsPost implements Post {
             switch (command.kind()) {
               case DELIVER, RESET -> rows.put(RECEIVED, letter);
               case STALL -> stall(rows, letter);
+              case DUE -> sendDue(call, context, letter.from(), command.letters().size());
               case HOLD -> hold(rows, letter);
               default -> settle(rows, letter, command.kind() == Packet.Kind.RESUME);
             }

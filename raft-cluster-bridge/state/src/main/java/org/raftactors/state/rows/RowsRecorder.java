@@ -1,6 +1,7 @@
 package org.raftactors.state.rows;
 
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.raftactors.ApplyContext;
 import org.raftactors.core.post.IdRows;
@@ -60,6 +61,7 @@ final class RowsRecorder<C> implements Recorder {
         call.writes().deleteRange(Layout.join(prefix, first), end);
       }
       case SEND -> rows.post().send(call, context, key, text(first), second, false);
+      case SCHEDULE -> rows.post().schedule(call, key, first, second);
       case CLOCK -> call.raiseClock(ByteBuffer.wrap(first).getLong());
       default -> throw new IllegalArgumentException(kind + " changes nothing");
     }
@@ -104,9 +106,17 @@ final class RowsRecorder<C> implements Recorder {
     public Object run(ApplyContext context, Object command, boolean hasCaller, Changes changes) {
       Call call =
           new Call(
-              base.access, base.reader, base.keySpace, base.spaces, clock, context::owns, changed);
+              base.post,
+              base.access,
+              base.reader,
+              base.keySpace,
+              base.spaces,
+              clock,
+              context::owns,
+              changed);
       RowsPost post = rows.post();
       call.recordIn(changes);
+      call.scheduleFrom(records ? () -> OptionalLong.of(0) : OptionalLong::empty);
       call.sendBy(
           (from, to, message) ->
               post.send(call, context, from, to, post.encode(message), hasCaller));

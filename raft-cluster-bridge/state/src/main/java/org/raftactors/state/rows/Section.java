@@ -25,7 +25,11 @@ enum Section {
   IDS_0(5),
   IDS_1(6),
   IDS_2(7),
-  IDS_3(8);
+  IDS_3(8),
+  /** The commands that a key has scheduled, in the order of their times. */
+  SCHEDULED(9),
+  /** The time of each scheduled command by its name. */
+  TIMES(10);
 
   static final List<Section> OF_IDS = List.of(IDS_0, IDS_1, IDS_2, IDS_3);
 

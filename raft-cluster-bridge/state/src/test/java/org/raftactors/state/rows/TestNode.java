@@ -30,6 +30,8 @@ final class TestNode implements Leases {
   final List<StorageFailure> failures = new ArrayList<>();
   final DiskMachineFactory<Step, Step, Object> factory =
       new DiskMachineFactory<>(this, new Steps());
+  final DiskMachineFactory<Step, Step, Object> recording =
+      new DiskMachineFactory<>(this, new Steps(), true);
   private final SplittableRandom random;
   CountedDatabase database;
   Catalog catalog;

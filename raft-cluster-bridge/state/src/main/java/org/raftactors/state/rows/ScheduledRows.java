@@ -1,0 +1,72 @@
+package org.raftactors.state.rows;
+
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.post.Letter;
+import org.raftactors.state.storage.Reader;
+
+/**
+ * The scheduled commands of one key during one call. Each has two rows. In {@link
+ * Section#SCHEDULED}, its time (8 bytes) and name lead to the command. In {@link Section#TIMES},
+ * its name leads to the time.
+ */
+record ScheduledRows(Call call, String key) {
+
+  private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
+
+  /** Rounds up, so that no command is early. */
+  static long millisOf(Instant time) {
+    if (time.isAfter(LATEST)) {
+      throw new IllegalArgumentException("time = " + time + ": must not be after " + LATEST);
+    }
+    return time.isBefore(Instant.EPOCH) ? 0 : time.plusNanos(999_999).toEpochMilli();
+  }
+
+  static long timeOf(byte[] address) {
+    return ByteBuffer.wrap(address).getLong(Layout.nameOffset(address));
+  }
+
+  static byte[] nameOf(byte[] address) {
+    return Arrays.copyOfRange(address, Layout.nameOffset(address) + Long.BYTES, address.length);
+  }
+
+  long weightOf(byte[] command) {
+    return Letter.none(key, key).weight() + command.length;
+  }
+
+  /** Replaces the command of a name by a time (8 bytes) and a command, or by nothing. */
+  void set(byte[] name, byte[] timed) {
+    byte[] ofName = address(Section.TIMES, name);
+    byte[] old = call.access.<byte @Nullable []>get(() -> call.reader.get(ofName));
+    if (old != null) {
+      call.writes().delete(ofName);
+      call.writes().delete(address(Section.SCHEDULED, Layout.join(old, name)));
+    }
+    if (timed.length > 0) {
+      byte[] time = Arrays.copyOf(timed, Long.BYTES);
+      byte[] command = Arrays.copyOfRange(timed, Long.BYTES, timed.length);
+      call.writes().put(ofName, time);
+      call.writes().put(address(Section.SCHEDULED, Layout.join(time, name)), command);
+    }
+  }
+
+  /** Offers the due commands in their order until one is refused, and deletes the others. */
+  void takeDue(long now, Predicate<byte[]> taker) {
+    byte[] start = address(Section.SCHEDULED, new byte[0]);
+    try (Reader.Cursor rows = call.reader.cursor(start, Layout.afterKey(start), false)) {
+      while (rows.next() && timeOf(rows.key()) <= now && taker.test(rows.value())) {
+        call.writes().delete(address(Section.TIMES, nameOf(rows.key())));
+        call.writes().delete(rows.key());
+      }
+    }
+  }
+
+  private byte[] address(Section section, byte[] name) {
+    long position = call.keySpace.position(key);
+    long space = section.of(call.spaces.spaceOf(position));
+    return Layout.join(Layout.prefix(space, position, Text.encode(key)), name);
+  }
+}

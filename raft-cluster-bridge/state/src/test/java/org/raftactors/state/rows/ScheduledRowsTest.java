@@ -1,0 +1,227 @@
+package org.raftactors.state.rows;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.raftactors.PlainCodecs.TEXT;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.raftactors.KeyRange;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+import org.raftactors.core.post.Packet.Kind;
+import org.raftactors.memory.HeapShare;
+import org.raftactors.post.Changes;
+import org.raftactors.post.OfflinePost;
+import org.raftactors.post.Post;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.Rows;
+
+class ScheduledRowsTest {
+  private static final KeyRange ALL = new KeyRange(TestNode.KEYS, 0, -1);
+
+  private final TestNode node = new TestNode();
+  private HeapShare share = HeapShare.of(1 << 20);
+
+  /** A recording leader, with the test in the place of its shell and its relay. */
+  private final class Leader {
+    final TestReplica replica;
+    final Post post;
+
+    Leader(long partition) {
+      var context = new OfflinePost(TestNode.context(partition).spec(), () -> TestNode.KEYS, TEXT);
+      replica = new TestReplica(node.recording.create(context));
+      post = ((RowsMachine<?, ?, ?>) replica.machine).post();
+    }
+
+    byte[] evaluate(Consumer<DiskState> command) {
+      Changes changes = new Changes();
+      post.recorder().draft().run(replica.nextEntry(), TestReplica.step(command), true, changes);
+      return changes.endCommand();
+    }
+
+    void run(Consumer<DiskState> command) {
+      post.recorder().redo(replica.nextEntry(), evaluate(command));
+      replica.end();
+    }
+
+    void schedule(String key, String name, long millis) {
+      run(state -> state.of(key).schedule(name, Instant.ofEpochMilli(millis), key + name));
+    }
+
+    void take(Kind kind, List<Letter> letters) {
+      if (!letters.isEmpty()) {
+        Post.take(post, replica.nextEntry(), new Packet(kind, letters), place -> {});
+        replica.end();
+        post.takeDue();
+      }
+    }
+
+    void sendDue(long now) {
+      replica.millis = now;
+      for (int pages = 0; post.timetable().nextMillis() <= now; pages++) {
+        assertThat(pages).isLessThan(1_000);
+        take(Kind.DUE, post.timetable().findDue(now, share));
+      }
+    }
+
+    List<String> sentAt(long now) {
+      sendDue(now);
+      List<Letter> sent = post.scan(ALL, null, Integer.MAX_VALUE, Long.MAX_VALUE).letters();
+      take(Kind.SETTLE, sent);
+      return sent.stream().map(it -> TEXT.decode(it.body(), 0, it.body().length)).toList();
+    }
+  }
+
+  @Test
+  void commands_areSentOnceInTheOrderOfTheirTimes_whenProposalsAreEarlyOrLost() {
+    Leader leader = new Leader(1);
+    leader.schedule("k", "a", 30);
+    leader.schedule("k", "b", 20);
+    leader.run(state -> state.of("k").schedule("c", Instant.ofEpochSecond(0, 30_000_001), "kc"));
+    leader.run(state -> state.of("k").schedule("d", Instant.MIN, "kd"));
+    leader.take(Kind.DUE, List.of(Letter.none("k", "k"), Letter.none("k", "k")));
+
+    assertThat(leader.sentAt(19)).containsExactly("kd");
+    assertThat(leader.post.timetable().nextMillis()).isEqualTo(20);
+    assertThat(leader.post.timetable().findDue(30, share)).as("a lost proposal").hasSize(1);
+    assertThat(leader.sentAt(30)).containsExactly("kb", "ka");
+    assertThat(leader.sentAt(31)).containsExactly("kc");
+    assertThat(leader.post.timetable().nextMillis()).isEqualTo(Long.MAX_VALUE);
+    assertThat(node.rows()).as("only the pair's mark").isOne();
+  }
+
+  @Test
+  void commands_followAModel_throughRestartsSplitsMergesAndRestores() throws IOException {
+    SplittableRandom random = new SplittableRandom(1);
+    Map<String, Long> model = new HashMap<>();
+    Leader leader = new Leader(1);
+    for (int round = 0; round < 12; round++) {
+      long now = 100L * round;
+      for (int i = 0; i < 400; i++) {
+        String key = "k" + (i % 8 == 0 ? 0 : random.nextInt(700));
+        String name = "/" + random.nextInt(key.equals("k0") ? 100 : 2);
+        if (random.nextInt(5) == 0) {
+          leader.run(state -> state.of(key).cancel(name));
+          model.remove(key + name);
+        } else {
+          long time = now + random.nextInt(400);
+          leader.schedule(key, name, time);
+          model.put(key + name, time);
+        }
+        leader.post.timetable().findDue(now, share);
+      }
+      List<String> sent = new ArrayList<>();
+      if (round % 4 == 1) {
+        leader.replica.close();
+        leader = new Leader(1);
+      } else if (round % 4 == 2) {
+        leader.replica.restore(leader.replica.index + 1, leader.replica.snapshot());
+      } else if (round % 4 == 3) {
+        KeyRange upper = new KeyRange(TestNode.KEYS, random.nextLong(), -1);
+        TestReplica part = new TestReplica(leader.replica.machine.split(upper));
+        leader.replica.machine.onKeyRange(new KeyRange(TestNode.KEYS, 0, upper.first() - 1));
+        leader.replica.nextEntry();
+        leader.replica.end();
+        Leader child = new Leader(100 + round);
+        child.replica.restore(1, part.snapshot()).machine.onKeyRange(upper);
+        part.close();
+        sent.addAll(leader.sentAt(now + 50));
+        sent.addAll(child.sentAt(now + 50));
+        assertThat(sent.stream().sorted()).isEqualTo(dueIn(model, now + 50));
+        leader.replica.machine.merge(
+            node.temporary().restore(1, child.replica.snapshot()).machine, upper);
+        leader.replica.machine.onKeyRange(ALL);
+        leader.replica.nextEntry();
+        leader.replica.end();
+      }
+      sent.addAll(leader.sentAt(now + 99));
+      assertThat(sent.stream().sorted()).isEqualTo(dueIn(model, now + 99));
+      sent.forEach(model::remove);
+    }
+  }
+
+  private static List<String> dueIn(Map<String, Long> model, long now) {
+    return model.entrySet().stream()
+        .filter(it -> it.getValue() <= now)
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
+  @Test
+  void snapshot_keepsCommands_whenTheStateHasNothingElse() throws IOException {
+    Leader leader = new Leader(1);
+    leader.schedule("k", "a", 5);
+    Leader restored = new Leader(2);
+    restored.replica.restore(9, leader.replica.snapshot());
+
+    assertThat(restored.sentAt(5)).containsExactly("ka");
+  }
+
+  @Test
+  void search_readsFewRows_whileAllLeadersStayWithinHalfOfTheShare() {
+    share = HeapShare.of(2_048);
+    List<Leader> leaders = IntStream.rangeClosed(1, 8).mapToObj(Leader::new).toList();
+    for (Leader leader : leaders) {
+      IntStream.rangeClosed(1, 2_500).forEach(i -> leader.schedule("k" + i, "", i));
+      assertThat(leader.sentAt(1)).containsExactly("k1");
+    }
+    assertThat(share.used()).isBetween(512L, 1_024L);
+
+    long before = node.database.steps;
+    assertThat(leaders.get(0).sentAt(2)).containsExactly("k2");
+    assertThat(node.database.steps - before).isLessThan(300);
+    leaders.forEach(leader -> leader.post.timetable().forget());
+    assertThat(share.used()).isZero();
+  }
+
+  @Test
+  void dueCommands_leaveRoomForCallersAndWaitWhileTheirPairIsHeld() {
+    Leader leader = new Leader(1);
+    for (int i = 0; i < 40; i++) {
+      String name = "n" + i;
+      leader.run(state -> state.of("k").schedule(name, Instant.EPOCH, "x".repeat(40_000)));
+    }
+    leader.sendDue(1);
+    leader.run(state -> state.of("payer").send("k", "credit"));
+    assertThat(leader.sentAt(1)).hasSize(15).contains("credit");
+
+    leader.take(Kind.HOLD, List.of(Letter.none("k", "k")));
+    leader.schedule("other", "", 0);
+    assertThat(leader.sentAt(1_000)).containsExactly("other");
+    leader.take(Kind.RESUME, List.of(Letter.none("k", "k")));
+    assertThat(leader.sentAt(11_000)).hasSize(14);
+    assertThat(leader.sentAt(12_000)).hasSize(12);
+  }
+
+  @Test
+  void badInput_isNamedAndChangesNothing() {
+    Leader leader = new Leader(1);
+    Instant now = Instant.EPOCH;
+    byte[] changes =
+        leader.evaluate(
+            state -> {
+              Rows rows = state.of("k");
+              assertThatThrownBy(() -> rows.schedule("n".repeat(1_025), now, "c"))
+                  .hasMessageContainingAll("name", "1025", "1024");
+              assertThatThrownBy(() -> rows.schedule("n", Instant.MAX, "c"))
+                  .hasMessageContainingAll(Instant.MAX.toString(), "9999-12-31");
+              assertThatThrownBy(() -> rows.schedule("n", now, "c".repeat(65_405)))
+                  .hasMessageContainingAll("65537", "65536");
+            });
+    assertThat(changes).isEmpty();
+    var cancel = TestReplica.step(state -> state.of("k").cancel("n"));
+    assertThatThrownBy(() -> leader.replica.machine.query(cancel)).hasMessageContaining("query");
+    assertThatThrownBy(() -> node.startSender(2).call(cancel))
+        .hasMessageContaining("StateStore.recording");
+  }
+}
