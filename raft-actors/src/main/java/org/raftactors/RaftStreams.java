@@ -6,6 +6,8 @@ import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.stream.FollowedCommand;
 import org.raftactors.stream.LogFeed;
 import org.raftactors.stream.LogSource;
 import org.raftactors.stream.LogSource.Emits;
@@ -43,11 +45,18 @@ import org.raftactors.stream.LogSource.Emits;
  * @param <C> commands
  */
 public final class RaftStreams<C> {
-  private final Codec<C> codec;
+  private final Function<FollowedCommand, C> decoder;
+
+  /** The codec of the commands, or null if these streams have outcomes. */
+  private final @Nullable Codec<C> codec;
+
   private final Function<PartitionId, List<ActorRef<RaftPartition.Command>>> replicas;
 
   private RaftStreams(
-      Codec<C> codec, Function<PartitionId, List<ActorRef<RaftPartition.Command>>> replicas) {
+      Function<FollowedCommand, C> decoder,
+      @Nullable Codec<C> codec,
+      Function<PartitionId, List<ActorRef<RaftPartition.Command>>> replicas) {
+    this.decoder = decoder;
     this.codec = codec;
     this.replicas = replicas;
   }
@@ -63,7 +72,24 @@ public final class RaftStreams<C> {
    */
   public static <C> RaftStreams<C> of(
       Codec<C> codec, Function<PartitionId, List<ActorRef<RaftPartition.Command>>> replicas) {
-    return new RaftStreams<>(codec, replicas);
+    return new RaftStreams<>(command -> command.decode(codec), codec, replicas);
+  }
+
+  /**
+   * Adds each command's sender, result and changed rows. Replicas of release 0.4.0 cannot serve
+   * these streams.
+   *
+   * @param results the application's codec for results
+   * @param <R> results
+   * @return the same streams, with an {@link Applied} in the place of each command
+   * @throws IllegalStateException if these streams already have outcomes
+   */
+  public <R> RaftStreams<Applied<C, R>> withOutcomes(Codec<R> results) {
+    Codec<C> commands = codec;
+    if (commands == null) {
+      throw new IllegalStateException("these streams already have outcomes");
+    }
+    return new RaftStreams<>(command -> command.withOutcome(commands, results), null, replicas);
   }
 
   /**
@@ -137,6 +163,7 @@ public final class RaftStreams<C> {
   private Source<LogEvent<C>, NotUsed> events(
       PartitionId partition, Optional<Token> after, Emits emits) {
     return Source.fromGraph(
-        new LogSource<>(partition, after, () -> replicas.apply(partition), codec, emits));
+        new LogSource<>(
+            partition, after, () -> replicas.apply(partition), decoder, codec == null, emits));
   }
 }

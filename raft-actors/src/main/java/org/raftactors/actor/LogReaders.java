@@ -139,7 +139,7 @@ final class LogReaders {
 
   /** Answers a reader. After entries without effect it reads on, until there is a command. */
   private void found(ReadLog request, long from, List<LogEntry> entries) {
-    AppliedRange range = AppliedRange.of(log, entries);
+    AppliedRange range = AppliedRange.of(log, entries, false);
     if (from <= log.terms().baseIndex()) {
       readFrom(request, from); // compacted meanwhile
     } else if (entries.isEmpty()) {

@@ -3,6 +3,7 @@ package org.raftactors.actor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -29,6 +30,7 @@ import org.raftactors.snapshot.HostedProgress;
 import org.raftactors.stream.FollowLog;
 import org.raftactors.stream.FollowedEntry;
 import org.raftactors.stream.FollowedLog;
+import org.raftactors.stream.FollowedOutcomes;
 import org.raftactors.stream.FollowedPage;
 import org.raftactors.stream.RangeChanges;
 
@@ -127,7 +129,8 @@ final class ReplicaLog implements FollowedLog {
         types,
         commands,
         generationAt(entry.index()),
-        RangeChanges.of(blueprint.spec().partition(), entry));
+        RangeChanges.of(blueprint.spec().partition(), entry),
+        Optional.empty());
   }
 
   @Override
@@ -135,6 +138,7 @@ final class ReplicaLog implements FollowedLog {
     long bytes = 0;
     for (FollowedEntry entry : page.entries()) {
       bytes += RECORD_BYTES + (entry.change().isPresent() ? CHANGE_BYTES : 0);
+      bytes += entry.outcomes().map(FollowedOutcomes::bytes).orElse(0L);
       for (int i = 0; i < entry.commands().size(); i++) {
         bytes += sizeOf(entry.commands().get(i), entry.types().get(i));
       }

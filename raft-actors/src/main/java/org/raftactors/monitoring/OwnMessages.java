@@ -51,7 +51,8 @@ final class OwnMessages {
           "state.rows.RowsPost",
           "state.rows.ScheduledRows",
           "state.rows.SnapshotParser",
-          "state.rows.SplitPart");
+          "state.rows.SplitPart",
+          "stream.AppliedCommand");
 
   private OwnMessages() {}
 

@@ -19,9 +19,11 @@ public record AppliedRange(LogPosition end, List<FollowedEntry> effects) {
    *
    * @param log of the replica
    * @param entries applied and contiguous
+   * @param outcomes true to add the outcomes
    * @return null if not even the effect of the first is known
    */
-  public static @Nullable AppliedRange of(FollowedLog log, List<LogEntry> entries) {
+  public static @Nullable AppliedRange of(
+      FollowedLog log, List<LogEntry> entries, boolean outcomes) {
     List<FollowedEntry> effects = new ArrayList<>(entries.size());
     LogEntry last = null;
     for (LogEntry entry : entries) {
@@ -30,7 +32,7 @@ public record AppliedRange(LogPosition end, List<FollowedEntry> effects) {
         break;
       }
       if (!effect.commands().isEmpty() || effect.change().isPresent()) {
-        effects.add(effect);
+        effects.add(outcomes ? effect.with(FollowedOutcomes.of(entry)) : effect);
       }
       last = entry;
     }

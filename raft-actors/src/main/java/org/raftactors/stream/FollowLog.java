@@ -1,5 +1,6 @@
 package org.raftactors.stream;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
@@ -15,9 +16,18 @@ import org.raftactors.codec.JacksonMessage;
  * @param kind the operation
  * @param after position of the stream; empty to ask for the end of the committed log
  * @param replyTo gets the answer
+ * @param outcomes asks for {@link FollowedOutcomes}; release 0.4.0 ignores this
+ * @param holdMillis duration of the hold, or 0 for that of a stream, which release 0.4.0 always
+ *     uses
  */
 public record FollowLog(
-    String reader, long number, Kind kind, Optional<Token> after, ActorRef<FollowedPage> replyTo)
+    String reader,
+    long number,
+    Kind kind,
+    Optional<Token> after,
+    ActorRef<FollowedPage> replyTo,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean outcomes,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long holdMillis)
     implements RaftPartition.Command, JacksonMessage {
 
   /** Operation of a request. */

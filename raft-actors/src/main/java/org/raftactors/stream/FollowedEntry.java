@@ -1,5 +1,6 @@
 package org.raftactors.stream;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.RangeChange;
@@ -14,6 +15,7 @@ import org.raftactors.RangeChange;
  * @param commands in the order in which they were applied
  * @param generation in force from the entry on
  * @param change of the key range; such an entry has no commands
+ * @param outcomes present if the reader has asked for them
  */
 public record FollowedEntry(
     long index,
@@ -22,7 +24,13 @@ public record FollowedEntry(
     List<String> types,
     List<byte[]> commands,
     long generation,
-    Optional<RangeChange> change) {
+    Optional<RangeChange> change,
+    @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<FollowedOutcomes> outcomes) {
+
+  FollowedEntry with(FollowedOutcomes added) {
+    return new FollowedEntry(
+        index, term, millis, types, commands, generation, change, Optional.of(added));
+  }
 
   /** {@return the generation; a replica that tells none knows only the first} */
   @Override

@@ -71,7 +71,8 @@ public final class LogFeed {
       return;
     }
     reader.open = request.wantsAnswer() ? request : null;
-    reader.expiresAt = request.kind() == FollowLog.Kind.RELEASE ? now : now + HOLD;
+    long hold = request.holdMillis() > 0 ? request.holdMillis() * 1_000_000 : HOLD;
+    reader.expiresAt = request.kind() == FollowLog.Kind.RELEASE ? now : now + hold;
     Token after = request.after().orElse(null);
     reader.heldFrom =
         1 + (after == null ? log.commitIndex() : Math.min(after.index(), log.commitIndex()));
@@ -183,7 +184,7 @@ public final class LogFeed {
     } else if (entries.isEmpty()) {
       answer(reader, Outcome.UNAVAILABLE, LogPosition.ZERO);
     } else {
-      send(reader, request, AppliedRange.of(log, entries));
+      send(reader, request, AppliedRange.of(log, entries, request.outcomes()));
     }
   }
 

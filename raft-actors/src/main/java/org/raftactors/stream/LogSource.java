@@ -2,9 +2,11 @@ package org.raftactors.stream;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -16,7 +18,6 @@ import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.Codec;
 import org.raftactors.Committed;
 import org.raftactors.LogEvent;
 import org.raftactors.PartitionGoneException;
@@ -62,7 +63,8 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
   private final PartitionId partition;
   private final Optional<Token> start;
   private final Supplier<List<ActorRef<RaftPartition.Command>>> replicas;
-  private final Codec<C> codec;
+  private final Function<FollowedCommand, C> decoder;
+  private final boolean outcomes;
   private final Emits emits;
 
   /**
@@ -71,19 +73,22 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
    * @param partition the partition
    * @param start position to begin behind; empty for the end of the committed log
    * @param replicas gives the present replicas, the preferred one first
-   * @param codec of the commands
+   * @param decoder of the commands
+   * @param outcomes true if the decoder needs senders and outcomes
    * @param emits the kinds of elements
    */
   public LogSource(
       PartitionId partition,
       Optional<Token> start,
       Supplier<List<ActorRef<RaftPartition.Command>>> replicas,
-      Codec<C> codec,
+      Function<FollowedCommand, C> decoder,
+      boolean outcomes,
       Emits emits) {
     this.partition = partition;
     this.start = start;
     this.replicas = replicas;
-    this.codec = codec;
+    this.decoder = decoder;
+    this.outcomes = outcomes;
     this.emits = emits;
   }
 
@@ -98,11 +103,26 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
   }
 
   private LogEvent<C> decode(FollowedEntry entry) {
-    return new Committed<>(
-        new Token(partition, entry.generation(), entry.term(), entry.index()),
-        Instant.ofEpochMilli(entry.millis()),
-        entry.commands().stream().map(bytes -> codec.decode(bytes, 0, bytes.length)).toList(),
-        entry.typeNames());
+    Token token = new Token(partition, entry.generation(), entry.term(), entry.index());
+    Instant time = Instant.ofEpochMilli(entry.millis());
+    var senders = entry.outcomes().map(FollowedOutcomes::senders).orElse(List.of());
+    var runs = entry.outcomes().map(FollowedOutcomes::runs).orElse(List.of());
+    List<C> commands = new ArrayList<>(entry.commands().size());
+    for (int i = 0; i < entry.commands().size(); i++) {
+      var sender = Optional.ofNullable(senders.isEmpty() ? null : senders.get(i));
+      var run = runs.isEmpty() ? null : runs.get(i);
+      commands.add(
+          decoder.apply(new FollowedCommand(token, time, entry.commands().get(i), sender, run)));
+    }
+    return new Committed<>(token, time, commands, entry.typeNames());
+  }
+
+  /**
+   * A replica of release 0.4.0 names no senders, so its messages would look like callers' commands.
+   */
+  private FollowedPage usable(FollowedPage page) {
+    boolean lacks = outcomes && page.entries().stream().anyMatch(e -> e.outcomes().isEmpty());
+    return lacks ? FollowedPage.unavailable(page.number()) : page;
   }
 
   private final class Logic extends TimerGraphStageLogic
@@ -140,7 +160,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
       openStreams().opened(partition);
       getStageActor(
           received -> {
-            cursor.answered((FollowedPage) received._2(), process.nanoTime());
+            cursor.answered(usable((FollowedPage) received._2()), process.nanoTime());
             step();
             return BoxedUnit.UNIT;
           });
@@ -251,7 +271,8 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
         long number,
         FollowLog.Kind kind,
         Optional<Token> after) {
-      replica.tell(new FollowLog(reader, number, kind, after, Adapter.toTyped(stageActor().ref())));
+      ActorRef<FollowedPage> self = Adapter.toTyped(stageActor().ref());
+      replica.tell(new FollowLog(reader, number, kind, after, self, outcomes, 0));
     }
   }
 }

@@ -29,6 +29,7 @@ import org.raftactors.RangeChange;
 import org.raftactors.ReshapeResult;
 import org.raftactors.core.reshape.Span;
 import org.raftactors.stream.FollowedEntry;
+import org.raftactors.stream.FollowedOutcomes;
 import org.raftactors.stream.FollowedPage;
 
 /** Messages that go by Pekko's serializer with Jackson can grow. */
@@ -149,6 +150,20 @@ class JacksonMessageTest {
   }
 
   @Test
+  void outcomes_comeBack() {
+    var outcomes = Optional.of(new FollowedOutcomes(List.of("payer"), new byte[] {2, 7}));
+    var entry = new FollowedEntry(9, 1, 5, List.of(), List.of(), 3, Optional.empty(), outcomes);
+    var page = new FollowedPage(1, FollowedPage.Outcome.READ, 9, 1, List.of(entry), 3);
+    var serializer = (SerializerWithStringManifest) serialization.findSerializerFor(page);
+    Object read =
+        serialization
+            .deserialize(
+                serializer.toBinary(page), serializer.identifier(), serializer.manifest(page))
+            .get();
+    assertThat(read).usingRecursiveComparison().isEqualTo(page);
+  }
+
+  @Test
   void changesOfTheRange_comeBack() {
     Optional<RangeChange> change =
         Optional.of(
@@ -158,7 +173,8 @@ class JacksonMessageTest {
                 Optional.of(new PartitionId(7)),
                 Optional.of(new Span(3, 5, -1)),
                 2));
-    FollowedEntry entry = new FollowedEntry(9, 1, 5, List.of(), List.of(), 3, change);
+    FollowedEntry entry =
+        new FollowedEntry(9, 1, 5, List.of(), List.of(), 3, change, Optional.empty());
     for (Object message :
         List.of(
             new FollowedPage(1, FollowedPage.Outcome.READ, 9, 1, List.of(entry), 3),

@@ -97,6 +97,7 @@ final class ModelReplica implements FollowedLog {
             Collections.nCopies(commands.size(), ""),
             commands,
             generationAt(index),
+            Optional.empty(),
             Optional.empty());
   }
 

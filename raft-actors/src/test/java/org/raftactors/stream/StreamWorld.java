@@ -118,7 +118,10 @@ final class StreamWorld {
     public void send(
         ModelReplica replica, long number, FollowLog.Kind kind, Optional<Token> after) {
       requests++;
-      transmit(() -> replica.feed.receive(new FollowLog(name, number, kind, after, NOBODY), now));
+      transmit(
+          () ->
+              replica.feed.receive(
+                  new FollowLog(name, number, kind, after, NOBODY, false, 0), now));
     }
   }
 

@@ -6,26 +6,30 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.Codec;
 import org.raftactors.Committed;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.projection.Target;
+import org.raftactors.stream.FollowedCommand;
 
 /** Connects a runner, which knows only bytes and offsets, to the application's types. */
-record ProjectionTarget<C, Q, R, T>(
+record ProjectionTarget<C, E, Q, R, T>(
     String name,
     RaftClient<C, Q, R> client,
     OffsetStore<T> store,
-    RaftProjection.Handler<T, C> handler,
+    RaftProjection.Handler<T, E> handler,
+    Function<FollowedCommand, E> decoder,
+    boolean outcomes,
     Target.@Nullable Rebuilder rebuild)
     implements Target {
 
   private static final Duration READ_DEADLINE = Duration.ofSeconds(10);
 
-  ProjectionTarget<C, Q, R, T> with(Q query, RaftProjection.Rebuild<T, R> steps) {
+  ProjectionTarget<C, E, Q, R, T> with(
+      Q query, Function<R, Optional<Q>> next, RaftProjection.Rebuild<T, R> steps) {
     Rebuilder rebuilder =
         new Rebuilder() {
           @Override
@@ -35,19 +39,38 @@ record ProjectionTarget<C, Q, R, T>(
 
           @Override
           public CompletionStage<State> read(PartitionId partition) {
-            // The call throws if the partition has just gone. That must fail the stage instead.
-            return CompletableFuture.completedFuture(query)
-                .thenCompose(q -> client.read(partition, q, ReadLevel.LINEARIZABLE, READ_DEADLINE))
-                .thenApply(result -> stateOf(partition, result, steps));
+            return ask(partition, query)
+                .thenApply(
+                    first -> new State(first.token(), commitOf(within -> load(within, first))));
+          }
+
+          private void load(T within, ReadResult.Answered<R> first) throws Exception {
+            PartitionId partition = first.token().partition();
+            steps.load(within, first.result());
+            for (Optional<Q> more = next.apply(first.result()); more.isPresent(); ) {
+              ReadResult.Answered<R> page = ask(partition, more.get()).get();
+              if (page.token().generation() != first.token().generation()) {
+                throw new IllegalStateException(
+                    partition + " was split or merged between two pages");
+              }
+              steps.load(within, page.result());
+              more = next.apply(page.result());
+            }
           }
         };
-    return new ProjectionTarget<>(name, client, store, handler, rebuilder);
+    return new ProjectionTarget<>(name, client, store, handler, decoder, outcomes, rebuilder);
   }
 
-  private State stateOf(
-      PartitionId partition, ReadResult<R> result, RaftProjection.Rebuild<T, R> steps) {
+  private CompletableFuture<ReadResult.Answered<R>> ask(PartitionId partition, Q query) {
+    // The call throws if the partition has just gone. That must fail the stage instead.
+    return CompletableFuture.completedFuture(query)
+        .thenCompose(q -> client.read(partition, q, ReadLevel.LINEARIZABLE, READ_DEADLINE))
+        .thenApply(result -> answerOf(partition, result));
+  }
+
+  private ReadResult.Answered<R> answerOf(PartitionId partition, ReadResult<R> result) {
     if (result instanceof ReadResult.Answered<R> answer) {
-      return new State(answer.token(), commitOf(within -> steps.load(within, answer.result())));
+      return answer;
     }
     throw new IllegalStateException("the rebuild cannot read " + partition + ": " + result);
   }
@@ -59,12 +82,12 @@ record ProjectionTarget<C, Q, R, T>(
   }
 
   @Override
-  public Commit handle(List<Committed<byte[]>> entries) {
+  public Commit handle(List<Committed<FollowedCommand>> entries) {
     if (entries.isEmpty()) {
       return commitOf(transaction -> {});
     }
     return (expected, next) -> {
-      List<Committed<C>> decoded = entries.stream().map(this::decoded).toList();
+      List<Committed<E>> decoded = entries.stream().map(this::decoded).toList();
       return store.commit(name, expected, next, within -> handler.handle(within, decoded));
     };
   }
@@ -73,10 +96,8 @@ record ProjectionTarget<C, Q, R, T>(
     return (expected, next) -> store.commit(name, expected, next, work);
   }
 
-  private Committed<C> decoded(Committed<byte[]> entry) {
-    Codec<C> codec = client.plain().codecs().command();
-    List<C> commands =
-        entry.commands().stream().map(bytes -> codec.decode(bytes, 0, bytes.length)).toList();
+  private Committed<E> decoded(Committed<FollowedCommand> entry) {
+    List<E> commands = entry.commands().stream().map(decoder).toList();
     return new Committed<>(entry.token(), entry.timestamp(), commands, entry.typeNames());
   }
 

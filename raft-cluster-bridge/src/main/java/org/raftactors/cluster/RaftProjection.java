@@ -1,11 +1,13 @@
 package org.raftactors.cluster;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -15,10 +17,13 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.Applied;
+import org.raftactors.Codec;
 import org.raftactors.Committed;
 import org.raftactors.cluster.projection.ClientLogs;
 import org.raftactors.cluster.projection.Runner;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.stream.FollowedCommand;
 
 /**
  * Keeps another system up to date with the commands that an application's partitions have applied.
@@ -36,24 +41,26 @@ import org.raftactors.process.ProcessEnvironment;
  * <p><b>Failures.</b> If the handler, the store or the codec throws, the runner loads the offset
  * again and retries, after a pause that grows from 100 ms to 10 s. If the log no longer has the
  * entries after the offset, the runner ends with a {@link ProjectionGapException}, unless the
- * projection can be {@linkplain #withRebuild rebuilt}. If a partition has no available replica, the
- * runner waits for that partition and continues with the others. It logs its retries as warnings,
- * without the messages of your exceptions, because those may quote commands. It has no timeout for
- * your code.
+ * projection can be {@linkplain #withRebuild(Object, Rebuild) rebuilt}. If a partition has no
+ * available replica, the runner waits for that partition and continues with the others. It logs its
+ * retries as warnings, without the messages of your exceptions, because those may quote commands.
+ * It has no timeout for your code.
  *
  * <p><b>Holds.</b> A runner makes every replica keep its log from the stored offset on, even while
  * the handler fails. This includes the logs of partitions whose split the projection has not
  * reached yet. Until a runner has loaded its offset, it holds all logs of its application. The
- * holds last for at least 25 s after a runner has stopped or crashed, so that the next runner can
- * take them over. A new replica begins with a snapshot, so the holds do not survive the loss or
- * move of all replicas. A merge or removal waits for a projection for {@code
+ * holds last for {@linkplain #withHold ten minutes} after a runner has stopped or crashed, so that
+ * the next runner can take them over. A new replica begins with a snapshot, so the holds do not
+ * survive the loss or move of all replicas. A replica that restarts or is born without a runner has
+ * no hold. A merge or removal waits for a projection for {@code
  * raft-actors.reshaping.wait-for-readers}, and for less time if the surviving partition needs a
  * repair.
  *
  * <p><b>Resources.</b> Every commit writes the whole offset. Log entries without commands, such as
  * those of elections, also cause a commit, but no call of the handler. For each partition, the
  * runner keeps one page of the log and one entry in memory. Beyond that, it buffers at most two
- * batches or about 16 MiB of commands. It uses up to two of each replica's {@code log-readers}.
+ * batches or about 16 MiB of commands and outcomes. It uses up to two of each replica's {@code
+ * log-readers}.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -159,13 +166,16 @@ public final class RaftProjection<C, Q, R, T> {
   }
 
   private final ClientLogs logs;
-  private final ProjectionTarget<C, Q, R, T> target;
+  private final ProjectionTarget<C, ?, Q, R, T> target;
   private final int batchSize;
+  private final Duration hold;
 
-  private RaftProjection(ClientLogs logs, ProjectionTarget<C, Q, R, T> target, int batchSize) {
+  private RaftProjection(
+      ClientLogs logs, ProjectionTarget<C, ?, Q, R, T> target, int batchSize, Duration hold) {
     this.logs = logs;
     this.target = target;
     this.batchSize = batchSize;
+    this.hold = hold;
   }
 
   /**
@@ -186,6 +196,42 @@ public final class RaftProjection<C, Q, R, T> {
    */
   public static <C, Q, R, T> RaftProjection<C, Q, R, T> of(
       String name, RaftClient<C, Q, R> client, OffsetStore<T> store, Handler<T, C> handler) {
+    Codec<C> codec = client.plain().codecs().command();
+    return create(name, client, store, handler, command -> command.decode(codec), false);
+  }
+
+  /**
+   * Describes a projection as {@link #of} does, whose handler also gets each command's sender,
+   * result and changed rows.
+   *
+   * @param name as for {@link #of}
+   * @param client of an application that uses {@code StateStore.recording}
+   * @param store keeps the offset under the projection's name
+   * @param handler gets an {@link Applied} in the place of each command
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @param <T> the transaction of the offset store
+   * @return a projection that does not run yet
+   * @throws IllegalArgumentException if the name is malformed
+   */
+  public static <C, Q, R, T> RaftProjection<C, Q, R, T> ofOutcomes(
+      String name,
+      RaftClient<C, Q, R> client,
+      OffsetStore<T> store,
+      Handler<T, Applied<C, R>> handler) {
+    Codec<C> commands = client.plain().codecs().command();
+    Codec<R> results = client.plain().codecs().result();
+    return create(name, client, store, handler, each -> each.withOutcome(commands, results), true);
+  }
+
+  private static <C, E, Q, R, T> RaftProjection<C, Q, R, T> create(
+      String name,
+      RaftClient<C, Q, R> client,
+      OffsetStore<T> store,
+      Handler<T, E> handler,
+      Function<FollowedCommand, E> decoder,
+      boolean outcomes) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException("name = \"" + name + "\": must match " + NAME);
     }
@@ -196,8 +242,11 @@ public final class RaftProjection<C, Q, R, T> {
             client,
             Objects.requireNonNull(store, "store"),
             Objects.requireNonNull(handler, "handler"),
+            decoder,
+            outcomes,
             null),
-        500);
+        500,
+        Duration.ofMinutes(10));
   }
 
   /**
@@ -208,18 +257,48 @@ public final class RaftProjection<C, Q, R, T> {
    * projection. A rebuild continues after a restart of the runner. It begins again if a partition
    * that it has not read yet is split or merged.
    *
-   * <p>An answer from another node has at most 16 MiB. For a larger state, use a trivial query, and
-   * let {@link Rebuild#load} copy the state with reads of its own. Those reads may already reflect
-   * commands that the handler gets later, so the handler must be idempotent. To accept a gap and
-   * continue from the present, use a trivial query and leave both methods of the rebuild empty.
+   * <p>An answer from another node has at most 16 MiB. Read a larger state {@linkplain
+   * #withRebuild(Object, Function, Rebuild) in pages}. To accept a gap and continue from the
+   * present, use a trivial query and leave both methods of the rebuild empty.
    *
    * @param query is sent to each partition, and returns all that the projection needs from there
    * @param rebuild replaces the projected data with the answers
    * @return a copy of this projection with the rebuild
    */
   public RaftProjection<C, Q, R, T> withRebuild(Q query, Rebuild<T, R> rebuild) {
-    return new RaftProjection<>(
-        logs, target.with(query, Objects.requireNonNull(rebuild, "rebuild")), batchSize);
+    return withRebuild(query, state -> Optional.empty(), rebuild);
+  }
+
+  /**
+   * Adds a {@linkplain #withRebuild(Object, Rebuild) rebuild} that reads each partition in pages,
+   * and loads them in one transaction. The handler then gets the commands after the first page.
+   * Later pages may already reflect some of those commands, so <b>the handler must be
+   * idempotent</b>.
+   *
+   * @param first is sent to each partition, and returns its first page
+   * @param next gives the query for the page after a page, or empty after the last page
+   * @param rebuild replaces the projected data with the pages
+   * @return a copy of this projection with the rebuild
+   */
+  public RaftProjection<C, Q, R, T> withRebuild(
+      Q first, Function<R, Optional<Q>> next, Rebuild<T, R> rebuild) {
+    Objects.requireNonNull(next, "next");
+    Objects.requireNonNull(rebuild, "rebuild");
+    return new RaftProjection<>(logs, target.with(first, next, rebuild), batchSize, hold);
+  }
+
+  /**
+   * Sets how long the replicas keep the unhandled log after a runner's last renewal, which it sends
+   * every 5 s. They keep at most {@code raft-actors.partition.log-kept-for-readers-bytes}.
+   *
+   * @param time from 30 seconds to 7 days; the default is 10 minutes
+   * @return a copy of this projection with that time
+   */
+  public RaftProjection<C, Q, R, T> withHold(Duration time) {
+    if (time.compareTo(Duration.ofSeconds(30)) < 0 || time.compareTo(Duration.ofDays(7)) > 0) {
+      throw new IllegalArgumentException("hold = " + time + ": must be from 30 seconds to 7 days");
+    }
+    return new RaftProjection<>(logs, target, batchSize, time);
   }
 
   /**
@@ -234,7 +313,7 @@ public final class RaftProjection<C, Q, R, T> {
       throw new IllegalArgumentException(
           "batch size = " + entries + ": must be from 1 to " + LARGEST_BATCH);
     }
-    return new RaftProjection<>(logs, target, entries);
+    return new RaftProjection<>(logs, target, entries, hold);
   }
 
   /**
@@ -253,6 +332,8 @@ public final class RaftProjection<C, Q, R, T> {
             logs,
             target,
             batchSize,
+            hold,
+            target.outcomes(),
             (reached, cause) -> new ProjectionGapException(name, reached, cause),
             trouble::set,
             ended);

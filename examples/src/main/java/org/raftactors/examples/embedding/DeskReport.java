@@ -65,7 +65,6 @@ public final class DeskReport implements RaftProjection.Rebuild<Connection, Long
     // #leader-work
   }
 
-  // #projection
   private RaftProjection<?, ?, ?, ?> projection() {
     OffsetStore<Connection> offsets = OffsetStore.jdbc(database, "offsets");
     return RaftProjection.of("report-" + desk, client, offsets, this::count)
@@ -82,9 +81,6 @@ public final class DeskReport implements RaftProjection.Rebuild<Connection, Long
     update(transaction, ADD, taken);
   }
 
-  // #projection
-
-  // #rebuild
   @Override
   public void clear(Connection transaction) throws SQLException {
     update(transaction, SET, 0);
@@ -94,8 +90,6 @@ public final class DeskReport implements RaftProjection.Rebuild<Connection, Long
   public void load(Connection transaction, Long taken) throws SQLException {
     update(transaction, ADD, taken); // Partitions without the desk answer 0.
   }
-
-  // #rebuild
 
   private void update(Connection transaction, String sql, long value) throws SQLException {
     try (PreparedStatement statement = transaction.prepareStatement(sql)) {

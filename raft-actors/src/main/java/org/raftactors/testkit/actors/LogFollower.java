@@ -135,7 +135,7 @@ final class LogFollower {
             if (target != null) {
               Network.Sender process = node.process();
               ActorRef<Object> replyTo = endpoints.waiting(true, page -> onAnswer(process, page));
-              target.tell(new FollowLog(reader, number, kind, after, replyTo.narrow()));
+              target.tell(new FollowLog(reader, number, kind, after, replyTo.narrow(), false, 0));
             }
           });
     }

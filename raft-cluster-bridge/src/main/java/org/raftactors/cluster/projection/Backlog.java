@@ -13,6 +13,7 @@ import org.raftactors.LogEvent;
 import org.raftactors.PartitionId;
 import org.raftactors.RangeChange;
 import org.raftactors.Token;
+import org.raftactors.stream.FollowedCommand;
 
 /**
  * The elements that have arrived from the streams and are not committed yet. It decides which of
@@ -29,10 +30,10 @@ final class Backlog {
    * @param events the elements that the commit consumes, in the order of their arrival
    * @param after the offset after these elements
    */
-  record Batch(List<LogEvent<byte[]>> events, Offset after) {}
+  record Batch(List<LogEvent<FollowedCommand>> events, Offset after) {}
 
   private final int batchSize;
-  private final List<LogEvent<byte[]>> events = new ArrayList<>();
+  private final List<LogEvent<FollowedCommand>> events = new ArrayList<>();
   private final Map<PartitionId, Integer> counts = new HashMap<>();
 
   /** Survivors whose last element is an absorption, which may have to wait for its source. */
@@ -57,7 +58,7 @@ final class Backlog {
     return counts.containsKey(partition);
   }
 
-  void add(LogEvent<byte[]> event) {
+  void add(LogEvent<FollowedCommand> event) {
     events.add(event);
     counts.merge(event.token().partition(), 1, Integer::sum);
     bytes += sizeOf(event);
@@ -72,10 +73,10 @@ final class Backlog {
       return new Batch(List.of(), offset);
     }
     SortedMap<PartitionId, Token> tokens = new TreeMap<>(offset.tokens());
-    List<LogEvent<byte[]>> chosen = new ArrayList<>();
+    List<LogEvent<FollowedCommand>> chosen = new ArrayList<>();
     for (int i = 0; i < events.size() && chosen.size() < batchSize; i++) {
-      LogEvent<byte[]> event = events.get(i);
-      if (!(event instanceof LogEvent.RangeChanged<byte[]> changed)
+      LogEvent<FollowedCommand> event = events.get(i);
+      if (!(event instanceof LogEvent.RangeChanged<FollowedCommand> changed)
           || passes(changed.change(), tokens)) {
         tokens.replace(event.token().partition(), event.token()); // An absorbed source stays out.
         chosen.add(event);
@@ -100,7 +101,7 @@ final class Backlog {
   /** Forgets the elements of a batch that was committed. */
   void remove(Batch batch) {
     Set<Token> done = new HashSet<>();
-    for (LogEvent<byte[]> event : batch.events()) {
+    for (LogEvent<FollowedCommand> event : batch.events()) {
       done.add(event.token());
       counts.computeIfPresent(event.token().partition(), (id, n) -> n == 1 ? null : n - 1);
       bytes -= sizeOf(event);
@@ -118,14 +119,14 @@ final class Backlog {
     bytes = 0;
   }
 
-  private static boolean isAbsorption(LogEvent<byte[]> event) {
-    return event instanceof LogEvent.RangeChanged<byte[]> changed
+  private static boolean isAbsorption(LogEvent<FollowedCommand> event) {
+    return event instanceof LogEvent.RangeChanged<FollowedCommand> changed
         && changed.change().kind() == RangeChange.Kind.ABSORBED;
   }
 
-  private static long sizeOf(LogEvent<byte[]> event) {
-    return event instanceof Committed<byte[]> entry
-        ? entry.commands().stream().mapToLong(command -> command.length).sum()
+  private static long sizeOf(LogEvent<FollowedCommand> event) {
+    return event instanceof Committed<FollowedCommand> entry
+        ? entry.commands().stream().mapToLong(FollowedCommand::size).sum()
         : 0;
   }
 }

@@ -18,9 +18,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.LogEvent;
 import org.raftactors.PartitionId;
-import org.raftactors.PlainCodecs;
 import org.raftactors.Token;
 import org.raftactors.process.Stages;
+import org.raftactors.stream.FollowedCommand;
 import org.raftactors.stream.LogSource;
 
 /**
@@ -49,15 +49,22 @@ final class Feeds {
   private final ProjectedLogs logs;
   private final Backlog backlog;
   private final Executor actor;
+  private final boolean outcomes;
   private final SortedMap<PartitionId, Feed> feeds = new TreeMap<>();
   private final SortedMap<PartitionId, Throwable> failures = new TreeMap<>();
   private final Queue<Paused> paused = new ArrayDeque<>();
 
-  Feeds(ActorSystem<?> system, ProjectedLogs logs, Backlog backlog, Executor actor) {
+  Feeds(
+      ActorSystem<?> system,
+      ProjectedLogs logs,
+      Backlog backlog,
+      Executor actor,
+      boolean outcomes) {
     this.system = system;
     this.logs = logs;
     this.backlog = backlog;
     this.actor = actor;
+    this.outcomes = outcomes;
   }
 
   /** Opens and closes streams to fit an offset, and resumes those that have room again. */
@@ -88,18 +95,19 @@ final class Feeds {
    * The offset must also pass entries without commands. Otherwise a quiet partition whose replicas
    * have moved would seem to have a gap, because a new replica's log begins after those entries.
    */
-  private Source<LogEvent<byte[]>, ?> eventsAfter(Token after) {
+  private Source<LogEvent<FollowedCommand>, ?> eventsAfter(Token after) {
     return Source.fromGraph(
         new LogSource<>(
             after.partition(),
             Optional.of(after),
             () -> logs.replicas(after.partition()),
-            PlainCodecs.BYTES,
+            command -> command,
+            outcomes,
             LogSource.Emits.POSITIONS));
   }
 
   /** Runs on the stream's thread. */
-  private CompletableFuture<Done> deliver(Feed feed, LogEvent<byte[]> event) {
+  private CompletableFuture<Done> deliver(Feed feed, LogEvent<FollowedCommand> event) {
     Paused stream = new Paused(feed, new CompletableFuture<>());
     actor.execute(
         () -> {

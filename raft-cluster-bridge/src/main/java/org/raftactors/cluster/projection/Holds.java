@@ -1,5 +1,6 @@
 package org.raftactors.cluster.projection;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -10,6 +11,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.Token;
 import org.raftactors.stream.FollowLog;
 import org.raftactors.stream.FollowedPage;
+import org.raftactors.stream.LogFeed;
 
 /**
  * Makes all replicas keep their logs from the stored offset on. A stream is not enough for that: it
@@ -24,13 +26,15 @@ final class Holds {
   private static final int TICKS = 5;
 
   private final String reader;
+  private final long millis;
   private final ProjectedLogs logs;
   private final ActorRef<FollowedPage> unanswered;
   private SortedMap<PartitionId, Token> held = new TreeMap<>();
   private long ticks;
 
-  Holds(String projection, ProjectedLogs logs, ActorRef<FollowedPage> unanswered) {
+  Holds(String projection, Duration hold, ProjectedLogs logs, ActorRef<FollowedPage> unanswered) {
     this.reader = "projection " + projection;
+    this.millis = hold.toMillis();
     this.logs = logs;
     this.unanswered = unanswered;
   }
@@ -39,6 +43,11 @@ final class Holds {
   void tick(Lineage lineage, Offset offset) {
     long turn = ++ticks % TICKS;
     update(lineage, offset, id -> id.value() % TICKS == turn || isPlanned(lineage, id));
+    // A lost release, or the hold of an earlier runner, would delay the end of a log for minutes.
+    lineage
+        .ending()
+        .filter(id -> !held.containsKey(id))
+        .forEach(id -> send(FollowLog.Kind.RELEASE, LogFeed.start(id)));
   }
 
   /** Follows a new map. A partition that is about to be merged must have its hold by now. */
@@ -73,7 +82,8 @@ final class Holds {
   }
 
   private void send(FollowLog.Kind kind, Token after) {
-    FollowLog request = new FollowLog(reader, 0, kind, Optional.of(after), unanswered);
+    FollowLog request =
+        new FollowLog(reader, 0, kind, Optional.of(after), unanswered, false, millis);
     try {
       logs.replicas(after.partition()).forEach(replica -> replica.tell(request));
     } catch (PartitionGoneException | IllegalArgumentException e) {

@@ -109,7 +109,18 @@ public record Lineage(ClusterMap map, Predicate<MappedPartition> covers, boolean
     for (Plan plan : map.plans()) {
       needed.computeIfPresent(plan.source(), (id, at) -> isSealReached(plan, at) ? null : at);
     }
+    // Loading a state can take long, and its token is stored only afterwards.
+    offset.unread().keySet().forEach(id -> needed.putIfAbsent(id, LogFeed.start(id)));
     return needed;
+  }
+
+  /** Returns the followed partitions whose logs an open merge or removal will delete. */
+  Stream<PartitionId> ending() {
+    return map.plans().stream()
+        .filter(plan -> plan.kind() != Plan.Kind.SPLIT)
+        .flatMap(plan -> Stream.ofNullable(map.partition(plan.source())))
+        .filter(covers)
+        .map(MappedPartition::id);
   }
 
   private static boolean isSealReached(Plan plan, Token token) {

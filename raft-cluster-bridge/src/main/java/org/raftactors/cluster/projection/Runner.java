@@ -35,6 +35,7 @@ import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.Stages;
+import org.raftactors.stream.FollowedCommand;
 import org.raftactors.stream.FollowedPage;
 import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
@@ -61,6 +62,8 @@ public final class Runner {
       ProjectedLogs logs,
       Target target,
       int batchSize,
+      Duration hold,
+      boolean outcomes,
       BiFunction<Token, Throwable, RuntimeException> gap,
       Consumer<@Nullable Throwable> trouble,
       CompletableFuture<Done> ended) {}
@@ -100,10 +103,11 @@ public final class Runner {
     this.actor = self::tell;
     this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     this.backlog = new Backlog(setup.batchSize());
-    this.feeds = new Feeds(context.getSystem(), setup.logs(), backlog, actor);
+    this.feeds = new Feeds(context.getSystem(), setup.logs(), backlog, actor, setup.outcomes());
     this.holds =
         new Holds(
             setup.name(),
+            setup.hold(),
             setup.logs(),
             context.messageAdapter(FollowedPage.class, any -> () -> {}));
     this.unwatch = setup.logs().watch(() -> self.tell(this::mapChanged));
@@ -184,10 +188,10 @@ public final class Runner {
     }
   }
 
-  private static List<Committed<byte[]>> entriesOf(Backlog.Batch batch) {
+  private static List<Committed<FollowedCommand>> entriesOf(Backlog.Batch batch) {
     return batch.events().stream()
-        .filter(event -> event instanceof Committed<byte[]>)
-        .map(event -> (Committed<byte[]>) event)
+        .filter(event -> event instanceof Committed<FollowedCommand>)
+        .map(event -> (Committed<FollowedCommand>) event)
         .filter(entry -> !entry.commands().isEmpty())
         .toList();
   }

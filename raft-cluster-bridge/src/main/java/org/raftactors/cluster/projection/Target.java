@@ -6,6 +6,7 @@ import java.util.concurrent.CompletionStage;
 import org.raftactors.Committed;
 import org.raftactors.PartitionId;
 import org.raftactors.Token;
+import org.raftactors.stream.FollowedCommand;
 
 /** The application's handler and offset store, without their types. */
 public interface Target {
@@ -32,7 +33,7 @@ public interface Target {
   String load() throws Exception;
 
   /** Returns the commit that decodes and handles some entries, which may be none. */
-  Commit handle(List<Committed<byte[]>> entries);
+  Commit handle(List<Committed<FollowedCommand>> entries);
 
   /** Returns the rebuilder, if the application has given one. */
   Optional<Rebuilder> rebuilder();

@@ -325,6 +325,26 @@ class ApplicationScenariosTest {
     }
   }
 
+  @Test
+  void stoppedProjection_findsNoGap_afterNineMinutes() {
+    try (var cluster = new ApplicationCluster(3, Map.of()).start()) {
+      Listing listing = new Listing();
+      RemoteProcess remote = cluster.remote(cluster.node(1));
+      RaftProjection.Running first = listing.start(cluster, remote, Clients.KEYS.get(0));
+      cluster.write(remote, Clients.KEYS, "a");
+      cluster.until("the first commands", () -> listing.commands.size() == Clients.KEYS.size());
+      cluster.until("the stop", cluster.call(remote, first::stop).toCompletableFuture()::isDone);
+      cluster.write(remote, Clients.KEYS, "b");
+      PartitionChange merge = cluster.ask(node -> node.cluster().partitions().merge(P1, P2));
+      cluster.pass(9 * 60);
+
+      listing.start(cluster, remote, Clients.KEYS.get(0));
+
+      cluster.until("all commands", () -> listing.commands.size() == 2 * Clients.KEYS.size());
+      assertDone(cluster, merge);
+    }
+  }
+
   /** Opens a merge that waits for the projection of a client without a replica. */
   private static PartitionChange mergeBesideStuckProjection(
       ApplicationCluster cluster, RemoteProcess remote, Listing listing) {

@@ -11,6 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.RecoveredMap;
+import org.raftactors.stream.FollowedCommand;
 import org.slf4j.LoggerFactory;
 
 /** A runner takes over a rebuild, which may have begun with a later map than its own. */
@@ -98,6 +100,8 @@ class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
                 this,
                 this,
                 1,
+                Duration.ofMinutes(10),
+                false,
                 (at, cause) -> new IllegalArgumentException(cause),
                 any -> {},
                 new CompletableFuture<>())));
@@ -131,7 +135,7 @@ class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
   }
 
   @Override
-  public Commit handle(List<Committed<byte[]>> entries) {
+  public Commit handle(List<Committed<FollowedCommand>> entries) {
     return (expected, next) -> calls.add("handle");
   }
 

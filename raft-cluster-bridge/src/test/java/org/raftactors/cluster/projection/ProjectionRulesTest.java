@@ -13,6 +13,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.RangeChange;
 import org.raftactors.RangeChange.Kind;
 import org.raftactors.Token;
+import org.raftactors.stream.FollowedCommand;
 
 /** The stored form of offsets, and the order and bounds of the backlog. */
 class ProjectionRulesTest {
@@ -27,7 +28,9 @@ class ProjectionRulesTest {
         new Committed<>(
             Token.parse(token),
             Instant.EPOCH,
-            List.of(new byte[bytes]),
+            List.of(
+                new FollowedCommand(
+                    Token.parse(token), Instant.EPOCH, new byte[bytes], Optional.empty(), null)),
             List.of(Optional.empty())));
   }
 

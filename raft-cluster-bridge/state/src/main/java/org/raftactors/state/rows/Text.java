@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.util.Wtf8;
 
 /**
  * Encodes keys and row names in UTF-8, without losing half of a surrogate pair. Java encodes such a
@@ -38,18 +39,7 @@ public final class Text {
 
   /** Reverses {@link #encode} for the bytes from {@code start} up to but without {@code end}. */
   public static String decode(byte[] bytes, int start, int end) {
-    StringBuilder text = new StringBuilder(end - start);
-    int from = start;
-    for (int i = start; i + 2 < end; i++) {
-      if (bytes[i] == (byte) 0xed
-          && (bytes[i + 1] & 0xe0) == 0xa0
-          && (bytes[i + 2] & 0xc0) == 0x80) {
-        text.append(new String(bytes, from, i - from, UTF_8));
-        text.append((char) (0xd000 | ((bytes[i + 1] & 0x3f) << 6) | (bytes[i + 2] & 0x3f)));
-        from = i + 3;
-      }
-    }
-    return text.append(new String(bytes, from, end - from, UTF_8)).toString();
+    return Wtf8.decode(bytes, start, end);
   }
 
   /** Finds the next surrogate that has no partner, or gives -1. */

@@ -1,0 +1,74 @@
+package org.raftactors;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An applied command with its outcome, from {@link RaftStreams#withOutcomes} or {@code
+ * RaftProjection.ofOutcomes}. Each method decodes its value when it is called, and throws what the
+ * codec throws. So a reader of rows needs no new build for a new kind of command. Thread-safe.
+ *
+ * @param <C> commands
+ * @param <R> results
+ */
+public interface Applied<C, R> {
+
+  /** {@return the position of the log entry, which all commands of that entry share} */
+  Token token();
+
+  /** {@return the value of {@link ApplyContext#timestamp()} for the command} */
+  Instant timestamp();
+
+  /** {@return the command} */
+  C command();
+
+  /** {@return the value of {@link ApplyContext#sender()} for the command} */
+  Optional<String> sender();
+
+  /**
+   * Tells whether the log has the outcome. If it does not, {@link #result}, {@link #changes} and
+   * {@link #sent} throw an {@link IllegalStateException}.
+   *
+   * @return true if the leader has recorded the command, as it does with {@code
+   *     StateStore.recording}
+   */
+  boolean hasOutcome();
+
+  /** {@return the result, or empty if it was null or the leader could not encode it} */
+  Optional<R> result();
+
+  /** {@return the command's writes and deletions of rows, in their order} */
+  List<Change> changes();
+
+  /** {@return the target's key and the command of each message that was sent, in their order} */
+  List<Map.Entry<String, C>> sent();
+
+  /** The write of a row, or the deletion of a row or a range. Deleted rows may not have existed. */
+  interface Change {
+    /** {@return the key that the row belongs to} */
+    String key();
+
+    /** {@return the name of the row, or the lowest name of the range, as a new array} */
+    byte[] nameBytes();
+
+    /** {@return the same name as a text} */
+    String name();
+
+    /**
+     * Decodes the row's new value.
+     *
+     * @param codec the codec that the row was written with
+     * @param <T> the type of the value
+     * @return the value, or empty for a deletion
+     */
+    <T> Optional<T> value(Codec<T> codec);
+
+    /** {@return true for the deletion of a range} */
+    boolean isRange();
+
+    /** {@return the lowest name after the range; empty for one row, or a range without an end} */
+    Optional<byte[]> rangeEnd();
+  }
+}

@@ -1,0 +1,123 @@
+package org.raftactors.stream;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.raftactors.Applied;
+import org.raftactors.Codec;
+import org.raftactors.Token;
+import org.raftactors.core.hosted.Verdict;
+import org.raftactors.post.Changes;
+import org.raftactors.post.Changes.Kind;
+import org.raftactors.util.Wtf8;
+
+/** Decodes the parts of a command's record on demand. */
+record AppliedCommand<C, R>(FollowedCommand encoded, Codec<C> commands, Codec<R> results)
+    implements Applied<C, R> {
+
+  @Override
+  public Token token() {
+    return encoded.token();
+  }
+
+  @Override
+  public Instant timestamp() {
+    return encoded.time();
+  }
+
+  @Override
+  public C command() {
+    return encoded.decode(commands);
+  }
+
+  @Override
+  public Optional<String> sender() {
+    return encoded.sender();
+  }
+
+  @Override
+  public boolean hasOutcome() {
+    return encoded.run() != null;
+  }
+
+  @Override
+  public Optional<R> result() {
+    return Optional.ofNullable(run().result()).map(bytes -> results.decode(bytes, 0, bytes.length));
+  }
+
+  @Override
+  public List<Change> changes() {
+    List<Change> rows = new ArrayList<>();
+    Changes.read(
+        run().changes(),
+        (kind, key, first, second) -> {
+          if (kind == Kind.PUT || kind == Kind.DELETE || kind == Kind.DELETE_RANGE) {
+            rows.add(new RowChange(kind, key, first, second));
+          }
+        });
+    return rows;
+  }
+
+  @Override
+  public List<Map.Entry<String, C>> sent() {
+    List<Map.Entry<String, C>> messages = new ArrayList<>();
+    Changes.read(
+        run().changes(),
+        (kind, key, to, command) -> {
+          if (kind == Kind.SEND) {
+            messages.add(Map.entry(text(to), commands.decode(command, 0, command.length)));
+          }
+        });
+    return messages;
+  }
+
+  private Verdict.Run run() {
+    if (encoded.run() == null) {
+      throw new IllegalStateException(
+          "entry %s has no outcome: only StateStore.recording records one. Check hasOutcome() first"
+              .formatted(token().asText()));
+    }
+    return encoded.run();
+  }
+
+  private static String text(byte[] bytes) {
+    return Wtf8.decode(bytes, 0, bytes.length);
+  }
+
+  @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+  private record RowChange(Kind kind, byte[] ofKey, byte[] first, byte[] second) implements Change {
+    @Override
+    public String key() {
+      return text(ofKey);
+    }
+
+    @Override
+    public byte[] nameBytes() {
+      return first.clone();
+    }
+
+    @Override
+    public String name() {
+      return text(first);
+    }
+
+    @Override
+    public <T> Optional<T> value(Codec<T> codec) {
+      return kind == Kind.PUT
+          ? Optional.of(codec.decode(second, 0, second.length))
+          : Optional.empty();
+    }
+
+    @Override
+    public boolean isRange() {
+      return kind == Kind.DELETE_RANGE;
+    }
+
+    @Override
+    public Optional<byte[]> rangeEnd() {
+      return isRange() && second.length > 0 ? Optional.of(second.clone()) : Optional.empty();
+    }
+  }
+}
