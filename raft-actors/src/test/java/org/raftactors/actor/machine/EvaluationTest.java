@@ -175,6 +175,23 @@ class EvaluationTest {
   }
 
   @Test
+  void requestThatIsTurnedAway_voidsAllLaterVerdictsOfItsRound() {
+    Id ticket = new Id(1, 1);
+    round(Payload.of(new HostedEntry.Prepare(0, ticket, 1, 1, ADD).encode()));
+    Payload commit = Payload.of(new HostedEntry.Decide(0, ticket, true, ADD).encode());
+    Payload plain = Payload.of(new HostedEntry.Plain(0, ADD).encode());
+    List<Payload> records =
+        replica.evaluate(
+            List.of(commit, once(1, ADD), once(1, ADD), once(2, body("throw")), plain));
+    replica.millis++; // The forecast has not seen the ticket expire.
+
+    assertThat(records.stream().map(this::apply))
+        .containsExactly("EXPIRED", "EARLY", "EARLY", "EARLY", "state-machine-unavailable");
+    assertThat(replica.ids.rows()).isEmpty();
+    assertThat(round(once(1, ADD))).containsExactly("1");
+  }
+
+  @Test
   void round_endsEarly_whenCommandsAreSlow() {
     replica.nanosOfACommand = 8_000_000;
     Payload plain = Payload.of(new HostedEntry.Plain(0, ADD).encode());

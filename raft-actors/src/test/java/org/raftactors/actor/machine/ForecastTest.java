@@ -63,9 +63,8 @@ class ForecastTest {
     assertThat(replica.state().writes().lastRefused()).isZero();
   }
 
-  /** The replica checks that no record builds on a write that never happened. */
   @Test
-  void wrongForecast_voidsTheRestOfItsRoundAlsoInAReplay() {
+  void replay_skipsTheSameEntries_afterWrongForecasts() {
     playRounds(60, true);
 
     assertThat(replica.state().writes().lastRefused()).isPositive();
