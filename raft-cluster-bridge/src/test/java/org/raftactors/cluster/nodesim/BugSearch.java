@@ -29,7 +29,7 @@ import org.raftactors.cluster.nodesim.resources.HeavySchedules;
 import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Storm;
-import org.raftactors.cluster.nodesim.state.OnDisk;
+import org.raftactors.cluster.nodesim.state.Recording;
 
 /**
  * Searches for the planted bugs with random schedules. It runs in a class loader in which all bugs
@@ -121,7 +121,7 @@ public final class BugSearch implements Callable<List<String>> {
     if (HeavySchedules.isDue(seed)) {
       return Scarcity.addTo(plain);
     }
-    Schedule onDisk = OnDisk.addTo(plain);
+    Schedule onDisk = Recording.addTo(plain);
     boolean isChanged =
         onDisk.steps().stream().anyMatch(step -> step.action() == ApplicationFault.CHANGED_APPLY);
     return WithArchive.addTo(

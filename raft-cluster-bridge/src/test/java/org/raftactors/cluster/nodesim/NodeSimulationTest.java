@@ -22,6 +22,7 @@ import org.raftactors.cluster.nodesim.network.SimulatedLinks;
 import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.state.OnDisk;
+import org.raftactors.cluster.nodesim.state.Recording;
 
 /**
  * Runs real nodes through random schedules. The README here describes the simulation and the system
@@ -72,7 +73,8 @@ class NodeSimulationTest {
     List<String> failures = new ArrayList<>();
     Path journal = Files.writeString(output("schedules-from-" + firstSeed + ".txt"), "");
     for (long seed = firstSeed; seed < firstSeed + schedules; seed++) {
-      Schedule schedule = chosenSteps(Scarcity.addTo(archive.apply(OnDisk.addTo(Run.draw(seed)))));
+      Schedule schedule =
+          chosenSteps(Scarcity.addTo(archive.apply(Recording.addTo(Run.draw(seed)))));
       if (schedule.steps().stream().noneMatch(step -> step.action().name().matches(WITH))
           && STEPS == null) {
         continue;

@@ -1,5 +1,7 @@
 package org.raftactors.cluster.nodesim.archive;
 
+import static org.raftactors.cluster.nodesim.machine.Ledger.UNOBSERVED;
+
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -20,7 +22,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
-import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.backup.BackupFile;
@@ -62,16 +63,6 @@ final class Restores {
   /** What a snapshot holds beside the application's state. The ids include tickets and timers. */
   private record Hosted(
       LogPosition position, OptionalLong digest, WriteDigest writes, List<String> ids) {}
-
-  private static final Ledger.Observer UNOBSERVED =
-      new Ledger.Observer() {
-        @Override
-        public void applied(
-            PartitionId partition, ApplyContext context, String key, String value) {}
-
-        @Override
-        public void restored(PartitionId partition, String key, String value) {}
-      };
 
   private final Site site;
   private final World world;

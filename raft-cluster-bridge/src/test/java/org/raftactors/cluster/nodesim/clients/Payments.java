@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim.clients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.raftactors.ProposalResult;
@@ -17,6 +18,7 @@ import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.money.Order.Kind;
 import org.raftactors.cluster.nodesim.money.Pair;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.Spills;
 
 /** The clients that deposit money and pay it to other accounts, in one cluster. */
@@ -32,6 +34,7 @@ public final class Payments {
   private final Money money;
   private final RandomGenerator random;
   private final PairOperator operator;
+  private final Optional<LateRetries> retries;
   private final boolean hasSecond;
   private final boolean refusals;
   private final boolean batches;
@@ -45,8 +48,14 @@ public final class Payments {
     this.random = calls.world.random("payments of " + calls.chronicle.cluster());
     this.hasSecond = SecondLedger.isIn(site.shape().settings());
     this.refusals = (boolean) site.shape().settings().getOrDefault(REFUSALS, random.nextBoolean());
-    this.batches = site.shape().settings().containsKey(Spills.SETTING);
+    this.batches =
+        site.shape().settings().containsKey(Spills.SETTING)
+            || Recording.isIn(site.shape().settings());
     this.operator = new PairOperator(calls, this);
+    this.retries =
+        Optional.of(site.shape().settings())
+            .filter(Recording::isIn)
+            .map(settings -> new LateRetries(settings, calls, this::newId));
     next();
   }
 
@@ -86,6 +95,7 @@ public final class Payments {
     if (at == null) {
       return;
     }
+    retries.ifPresent(each -> each.sendSometimes(at));
     Order order = anyOrder();
     if (batches && random.nextInt(8) == 0) {
       sendBatch(at, order.account());
@@ -128,6 +138,9 @@ public final class Payments {
               if (isCommitted || result instanceof ProposalResult.Rejected<String>) {
                 money.answered(order, isCommitted);
               }
+              if (result instanceof ProposalResult.Committed<String> committed) {
+                money.confirmed(order, committed.result());
+              }
               return isCommitted;
             });
   }
@@ -155,14 +168,19 @@ public final class Payments {
         });
   }
 
+  static RequestId idOf(Order order) {
+    return RequestId.of("order " + order.request());
+  }
+
   private void sendWithId(Caller at, Order order) {
     String key = order.account();
-    RequestId id = RequestId.of("order " + order.id());
+    RequestId id = idOf(order);
+    retries.ifPresent(each -> each.sent(order));
     calls.judge(
         calls.call(at, order.toString(), () -> at.client(key).propose(key, order.toString(), id)),
         result -> {
-          if (result instanceof ProposalResult.Committed<String>) {
-            money.answered(order, true);
+          if (result instanceof ProposalResult.Committed<String> committed) {
+            money.confirmed(order, committed.result());
           }
         });
   }
@@ -197,6 +215,7 @@ public final class Payments {
 
   /** Demands that all messages arrive, and that the sum is exact. The cluster must have healed. */
   void finish() {
+    retries.ifPresent(each -> each.finish(backups));
     int booked;
     Backup atRest;
     do { // A request from the last storm may still be applied.

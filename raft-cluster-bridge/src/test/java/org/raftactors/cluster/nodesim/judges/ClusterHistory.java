@@ -12,6 +12,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.nodesim.judges.Linearizability.Request;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.money.Booking;
 import org.raftactors.cluster.nodesim.money.Books;
 import org.raftactors.cluster.nodesim.process.World;
 
@@ -126,6 +127,11 @@ public final class ClusterHistory {
       @Override
       public void restored(PartitionId partition, String key, String value) {
         replayed.add(value);
+      }
+
+      @Override
+      public void booked(PartitionId partition, ApplyContext context, Booking booking) {
+        chronicle.money().copied(context, booking);
       }
     };
   }

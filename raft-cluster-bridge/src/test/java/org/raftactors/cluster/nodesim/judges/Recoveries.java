@@ -29,6 +29,8 @@ import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Books;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.state.DiskLedger;
+import org.raftactors.cluster.nodesim.state.Recording;
+import org.raftactors.cluster.nodesim.state.Redos;
 import org.raftactors.cluster.recovery.PlannedPartition;
 import org.raftactors.cluster.recovery.PlannedPartition.Loss;
 import org.raftactors.cluster.recovery.RecoveryPlan;
@@ -130,12 +132,16 @@ public final class Recoveries {
         if (!written.add(id)) {
           fail("two survivors have a recovered log of " + id);
         }
+        if (Recording.isIn(site.shape().settings())) { // Only rows can take records.
+          readAccounts(replica, after, observer).forEach(line -> take(id, line.split("=", 2)));
+          continue;
+        }
         try (PastState<String, String> state =
             replica.asOf(last, Ledger.CODECS.command(), any -> new Ledger(id, observer))) {
           state.query(Ledger.ALL).lines().forEach(line -> take(id, line.split("=", 2)));
         }
         if (site.shape().settings().containsKey(Bank.SETTING)) {
-          readAccounts(replica, after);
+          readAccounts(replica, after, Ledger.UNOBSERVED);
         }
       }
     }
@@ -150,8 +156,12 @@ public final class Recoveries {
         .withKeySpace(() -> new KeySpace(partitions));
   }
 
-  /** Replays a log with its state on disk, since only that state has messages. */
-  private void readAccounts(ReplicaData replica, ClusterHistory after) throws IOException {
+  /**
+   * Replays a log with its state on disk, since only that state has messages. Returns the lines of
+   * the other keys.
+   */
+  private List<String> readAccounts(
+      ReplicaData replica, ClusterHistory after, Ledger.Observer ofRecords) throws IOException {
     DiskLedger others = new DiskLedger(replica.partition(), null, true); // It observes nothing.
     var store =
         new SimulatedStore<>(new Bank(others, after.chronicle().money()::copied), 0).start(() -> 0);
@@ -165,7 +175,7 @@ public final class Recoveries {
 
           @Override
           public StateMachine<String, String, String> create(ReplicaContext context) {
-            made.add(store.createTemporary(context, replica.partition()).orElseThrow());
+            made.add(Redos.forReplay(store, context, ofRecords));
             return made.get(0);
           }
         };
@@ -174,7 +184,9 @@ public final class Recoveries {
       site.world().count("recovered log that splits state on disk");
     }
     books.add(made.get(0).snapshot());
+    List<String> lines = state.query(Ledger.ALL).lines().toList();
     state.close();
+    return lines;
   }
 
   private boolean holds(PartitionId partition, String key) {

@@ -14,6 +14,7 @@ import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.money.Booking;
 import org.raftactors.cluster.nodesim.money.Money;
+import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.schedule.Site;
 
 /**
@@ -77,6 +78,17 @@ public final class Clusters {
       @Override
       public void mailed(String mailbox, List<String> journal) {
         of(machine).chronicle().mail().noted(machine, mailbox, journal);
+      }
+
+      /** A timer would be retried only after a minute, for which no calm waits. */
+      @Override
+      public boolean letsFail(ApplyContext context, String command) {
+        if (!loading || command.endsWith(ClusterHistory.TIMER)) {
+          return false;
+        }
+        Money money = of(machine).chronicle().money();
+        context.sender().ifPresent(from -> money.pair(from, Order.parse(command).account()).held());
+        return true;
       }
     };
   }

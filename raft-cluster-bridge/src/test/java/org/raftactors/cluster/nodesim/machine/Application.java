@@ -151,6 +151,11 @@ public final class Application {
     return Collections.unmodifiableMap(symptoms);
   }
 
+  /** Notes that a state machine applies a command for a key, or its record. */
+  public void applies(String key) {
+    appliedAt.put(key, machine.world().now());
+  }
+
   /** Tells whether a state machine has applied a command for a key since some time. */
   public boolean hasAppliedSince(long time, String key) {
     return appliedAt.getOrDefault(key, -1L) >= time;
@@ -230,7 +235,7 @@ public final class Application {
       if (call.equals("merge")) {
         arguments[0] = ((Calls) Proxy.getInvocationHandler(arguments[0])).target;
       } else if (call.equals("apply")) {
-        appliedAt.put(((String) arguments[1]).split(" ", 2)[0], machine.world().now());
+        applies(((String) arguments[1]).split(" ", 2)[0]);
       } else if (call.equals("restore")) {
         restoredAt = machine.world().now();
       }

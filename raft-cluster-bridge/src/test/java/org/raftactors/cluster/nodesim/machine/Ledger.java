@@ -49,7 +49,22 @@ public final class Ledger implements StateMachine<String, String, String> {
 
     /** A command has added the last line to the journal of a mailbox. */
     default void mailed(String mailbox, List<String> journal) {}
+
+    /** Tells whether a recording leader may throw for a command now, and expects that if so. */
+    default boolean letsFail(ApplyContext context, String command) {
+      return false;
+    }
   }
+
+  public static final Observer UNOBSERVED =
+      new Observer() {
+        @Override
+        public void applied(
+            PartitionId partition, ApplyContext context, String key, String value) {}
+
+        @Override
+        public void restored(PartitionId partition, String key, String value) {}
+      };
 
   public static final String ALL = "*";
 

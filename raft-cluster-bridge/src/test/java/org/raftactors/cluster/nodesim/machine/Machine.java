@@ -325,7 +325,7 @@ public final class Machine {
     return name + "#" + ++starts;
   }
 
-  Ledger.Observer observer() {
+  public Ledger.Observer observer() {
     return observer;
   }
 

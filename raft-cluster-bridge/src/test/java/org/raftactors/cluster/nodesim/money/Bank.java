@@ -33,6 +33,7 @@ public final class Bank implements DiskMachine<String, String, String> {
   private static final String OPEN = "open";
 
   private final DiskMachine<String, String, String> others;
+  private final Rules rules;
   private final BiConsumer<ApplyContext, Booking> observer;
 
   /** A refusal undoes its whole entry, so the observer hears only of complete entries. */
@@ -40,7 +41,15 @@ public final class Bank implements DiskMachine<String, String, String> {
 
   public Bank(
       DiskMachine<String, String, String> others, BiConsumer<ApplyContext, Booking> observer) {
+    this(others, Rules.FIXED, observer);
+  }
+
+  public Bank(
+      DiskMachine<String, String, String> others,
+      Rules rules,
+      BiConsumer<ApplyContext, Booking> observer) {
     this.others = others;
+    this.rules = rules;
     this.observer = observer;
   }
 
@@ -68,8 +77,8 @@ public final class Bank implements DiskMachine<String, String, String> {
     Order order = Order.parse(command);
     Rows rows = state.of(order.account());
     Booking booking = book(context, order, rows);
-    rows.put(BOOKING + (100_000 + booking.number()), PlainCodecs.TEXT, booking.toString());
-    rows.put(LAST, PlainCodecs.TEXT, booking.toString());
+    rows.put(BOOKING + (100_000 + booking.number()), PlainCodecs.TEXT, rules.encode(booking));
+    rows.put(LAST, PlainCodecs.TEXT, rules.encode(booking));
     if ((order.kind() == Kind.CREDIT || order.kind() == Kind.DEPOSIT)
         && order.id().endsWith(Order.REFUSED)) {
       refuseUnlessPermitted(order, state); // The refusal must undo the booking.
@@ -78,10 +87,10 @@ public final class Bank implements DiskMachine<String, String, String> {
     if (context.placeInEntry() == context.commandsInEntry() - 1) {
       ofEntry.forEach(each -> observer.accept(context, each));
     }
-    return booking.toString();
+    return rules.encode(booking);
   }
 
-  private static Booking book(ApplyContext context, Order order, Rows rows) {
+  private Booking book(ApplyContext context, Order order, Rows rows) {
     Optional<Booking> last = rows.get(LAST, PlainCodecs.TEXT).map(Booking::parse);
     long balance = last.map(Booking::balance).orElse(0L);
     long millis = context.timestamp().toEpochMilli();
@@ -90,23 +99,24 @@ public final class Bank implements DiskMachine<String, String, String> {
     if (order.kind() == Kind.PERMIT) {
       rows.put(order.other(), PlainCodecs.TEXT, "");
     } else if (order.kind() == Kind.PAY) {
-      if (balance >= order.cents()) {
+      if (order.cents() <= Math.min(balance, rules.limit())) {
         balance -= order.cents();
         message = new Order(order.other(), Kind.CREDIT, order.id(), order.cents(), "-");
       }
     } else if (order.kind() == Kind.CREDIT && rows.get(OPEN, PlainCodecs.TEXT).isEmpty()) {
       // A restored account can get a credit again, and its second refund is another message.
       message = new Order(sender, Kind.REFUND, order.id() + "@" + millis, order.cents(), "-");
-    } else {
+    } else if (order.kind() != Kind.RETRY) {
       balance += order.cents();
       rows.put(OPEN, PlainCodecs.TEXT, "");
     }
     if (message != null) {
-      rows.send(message.account(), message.toString());
+      rows.send(message.account(), rules.encode(message));
     }
     int number = last.map(each -> each.number() + 1).orElse(0);
     String sent = message == null ? "" : message.toString();
-    return new Booking(number, order.toString(), sender, sent, millis, balance);
+    return new Booking(
+        number, order.toString(), sender, sent, millis, balance, rules.stamps().get());
   }
 
   /** Touches a key of another partition if there is one, and sends too large a message. */
@@ -120,6 +130,8 @@ public final class Bank implements DiskMachine<String, String, String> {
 
   @Override
   public String query(String query, DiskState state) {
-    return others.query(query, state);
+    return has(query)
+        ? state.of(query).get(LAST, PlainCodecs.TEXT).orElse("")
+        : others.query(query, state);
   }
 }

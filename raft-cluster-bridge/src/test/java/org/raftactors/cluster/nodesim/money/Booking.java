@@ -8,11 +8,23 @@ package org.raftactors.cluster.nodesim.money;
  * @param sent the message that the command has sent; empty if there is none
  * @param millis the time of the log
  * @param balance the cents in the account afterwards
+ * @param stamp {@code PROCESS@MILLIS} of the run that was recorded; empty without recording
  */
 public record Booking(
-    int number, String command, String sender, String sent, long millis, long balance) {
+    int number,
+    String command,
+    String sender,
+    String sent,
+    long millis,
+    long balance,
+    String stamp) {
+
+  private static final String REVERSED = "<";
 
   public static Booking parse(String text) {
+    if (text.startsWith(REVERSED)) {
+      return parse(new StringBuilder(text.substring(1)).reverse().toString());
+    }
     String[] parts = text.split("\\|", -1);
     return new Booking(
         Integer.parseInt(parts[0]),
@@ -20,7 +32,18 @@ public record Booking(
         parts[2],
         parts[3],
         Long.parseLong(parts[4]),
-        Long.parseLong(parts[5]));
+        Long.parseLong(parts[5]),
+        parts.length > 6 ? parts[6] : "");
+  }
+
+  /** Returns the second encoding that {@link #parse} reads. */
+  String reversed() {
+    return REVERSED + new StringBuilder(toString()).reverse();
+  }
+
+  /** Returns the virtual milliseconds of the stamp, which no log knows. */
+  long ranAt() {
+    return Long.parseLong(stamp.substring(stamp.lastIndexOf('@') + 1));
   }
 
   public String account() {
@@ -29,6 +52,7 @@ public record Booking(
 
   @Override
   public String toString() {
-    return number + "|" + command + "|" + sender + "|" + sent + "|" + millis + "|" + balance;
+    String text = number + "|" + command + "|" + sender + "|" + sent + "|" + millis + "|" + balance;
+    return stamp.isEmpty() ? text : text + "|" + stamp;
   }
 }

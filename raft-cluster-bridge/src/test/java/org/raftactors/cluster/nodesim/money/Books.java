@@ -20,6 +20,7 @@ import org.raftactors.cluster.nodesim.state.DiskLedger;
 public final class Books {
 
   private static final int SEED_FLAG = 21;
+  private static final int FIRST_SECTION_OF_IDS = 5;
 
   /** A stored message, or without a command its mark. */
   record Mark(long number, long millis, long previous, long hash, String command) {
@@ -51,6 +52,8 @@ public final class Books {
   /** The numbers by {@link Money#nameOf the name} of their pair. */
   final Map<String, Numbers> pairs = new TreeMap<>();
 
+  private boolean hasIds;
+
   /** Adds the state of one partition, and closes the view. */
   public void add(SnapshotView view) throws IOException {
     try (view) {
@@ -73,6 +76,7 @@ public final class Books {
       switch (tag) {
         case 1 -> key = text(item(in));
         case 2 -> addRow(section, key, item(in), item(in));
+        case 4 -> in.position(in.position() + Long.BYTES);
         default -> section = in.get();
       }
     }
@@ -84,10 +88,18 @@ public final class Books {
         bookings.computeIfAbsent(key, any -> new ArrayList<>()).add(Booking.parse(text(value)));
       }
       return;
+    } else if (section >= FIRST_SECTION_OF_IDS) {
+      hasIds = true;
+      return;
     }
     String other = text(name.slice(Integer.BYTES, name.getInt(0)));
     Mark mark =
-        new Mark(value.getLong(), value.getLong(), value.getLong(), value.getLong(), text(value));
+        new Mark(
+            value.getLong(),
+            value.getLong(),
+            value.getLong(),
+            value.getLong(),
+            text(value).strip());
     String pair = section == 3 ? Money.nameOf(other, key) : Money.nameOf(key, other);
     Numbers numbers = pairs.computeIfAbsent(pair, any -> new Numbers());
     switch (section) {
@@ -123,6 +135,11 @@ public final class Books {
   /** Returns the names of the pairs whose numbers do not fit. */
   public List<String> misfits() {
     return pairs.keySet().stream().filter(name -> !pairs.get(name).fit()).toList();
+  }
+
+  /** Tells whether any request id is stored as a row. */
+  public boolean hasIds() {
+    return hasIds;
   }
 
   /** Returns the sum of all balances. */

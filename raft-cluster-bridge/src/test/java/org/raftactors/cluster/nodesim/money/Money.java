@@ -26,6 +26,7 @@ public final class Money {
 
   private final World world;
   private final String cluster;
+  private final RequestIds ids;
   private final Map<String, List<Booking>> bookings = new TreeMap<>();
   private final Map<String, Pair> pairs = new TreeMap<>();
   private final Set<String> applied = new HashSet<>();
@@ -39,6 +40,11 @@ public final class Money {
   public Money(World world, String cluster) {
     this.world = world;
     this.cluster = cluster;
+    this.ids = new RequestIds(world);
+  }
+
+  public RequestIds ids() {
+    return ids;
   }
 
   static String nameOf(String from, String to) {
@@ -56,6 +62,7 @@ public final class Money {
         });
     cents = books.cents() + pairs.values().stream().mapToLong(Pair::centsAway).sum();
     parent.demandDueMessagesIn(books);
+    ids.beginWith(books, parent.ids);
   }
 
   /** A sender must never lose a message without the command that sent it. */
@@ -88,6 +95,7 @@ public final class Money {
     if (booking.number() == known.size()) {
       known.add(booking);
       judgeNew(machine, booking);
+      ids.booked(booking);
     } else if (booking.number() > known.size() || !known.get(booking.number()).equals(booking)) {
       world.fail(JUDGE, machine + " has booked " + booking + ", which does not continue " + known);
     }
@@ -125,9 +133,18 @@ public final class Money {
     }
   }
 
+  /** Judges the result that a caller got, which must be the one booking of its order. */
+  public void confirmed(Order order, String result) {
+    Booking booking = Booking.parse(result);
+    if (!booking.command().equals(order.toString())
+        || !bookings.getOrDefault(order.account(), List.of()).contains(booking)) {
+      world.fail(JUDGE, order + " was wrongly acknowledged with " + booking);
+    }
+  }
+
   /** Judges a command in a stream, which must leave out the deliveries that had no effect. */
   public void streamed(long index, String command) {
-    if (!places.contains(index + " " + command)) {
+    if (!places.contains(index + " " + command.strip())) {
       world.fail(JUDGE, "a stream has " + command + " at " + index + ", where it was not applied");
     }
   }

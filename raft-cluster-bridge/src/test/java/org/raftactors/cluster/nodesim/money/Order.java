@@ -4,7 +4,7 @@ package org.raftactors.cluster.nodesim.money;
  * A command for an account. Its text begins with its key, like that of any other command.
  *
  * @param id is used by only one caller's command, and by the message that this command sends
- * @param other the account to pay, or the id to permit; else a dash
+ * @param other the account to pay, or the id to permit or retry; else a dash
  */
 public record Order(String account, Kind kind, String id, long cents, String other) {
 
@@ -22,6 +22,8 @@ public record Order(String account, Kind kind, String id, long cents, String oth
     PAY,
     /** Lets the account accept a credit that it would refuse. */
     PERMIT,
+    /** Moves no money, and has the request id of an earlier order. */
+    RETRY,
     /** A message that adds money, or sends a refund if the account is not open. */
     CREDIT,
     /** A message that adds money. */
@@ -32,6 +34,11 @@ public record Order(String account, Kind kind, String id, long cents, String oth
     String[] words = command.split(" ", -1);
     return new Order(
         words[0], Kind.valueOf(words[1]), words[2], Long.parseLong(words[3]), words[4]);
+  }
+
+  /** Returns the id of the order whose request id this order uses. */
+  public String request() {
+    return kind == Kind.RETRY ? other : id;
   }
 
   @Override

@@ -141,7 +141,7 @@ public final class Pair {
     return !first.fit() && !isTouched;
   }
 
-  /** Notes a call of the operator that holds the pair. */
+  /** Notes a call of the operator that holds the pair, or an exception at its target. */
   public void held() {
     mayStall = true;
   }

@@ -11,6 +11,7 @@ import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Trigger;
+import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.testkit.actors.Randoms;
 
 /** Gives a schedule a bandwidth and small steps, or replaces it by a heavy schedule. */
@@ -28,7 +29,7 @@ public final class Scarcity {
 
   /** Changes a schedule of the ledgers. */
   public static Schedule addTo(Schedule schedule) {
-    return HeavySchedules.isDue(schedule.seed())
+    return HeavySchedules.isDue(schedule.seed()) && !Recording.isForced()
         ? HeavySchedules.draw(schedule.seed(), Map.of(), List.of(Shipment.values()))
         : tighten(schedule);
   }

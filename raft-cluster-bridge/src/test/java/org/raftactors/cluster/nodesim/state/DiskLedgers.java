@@ -33,6 +33,10 @@ public record DiskLedgers(
 
   private StateMachineFactory<String, String, String> real(
       PartitionId partition, @Nullable ReplicaSpec replica, OpenBatches batches) {
+    if (Recording.isIn(machine.settings())) {
+      return StateStore.get(system.get())
+          .recording(new Opaque(Optional.of(Build.of(machine).code(partition))));
+    }
     boolean changed = system.get().settings().config().hasPath(DiskLedger.CHANGED);
     var ledger = batches.around(new DiskLedger(partition, observer, changed));
     if (machine.settings().containsKey(Application.SETTING)) {
@@ -69,10 +73,19 @@ public record DiskLedgers(
     PartitionId partition = replica.spec().partition();
     machine.discarded().remove(partition);
     OpenBatches batches = new OpenBatches(machine);
+    Redos redos = new Redos(partition, observer);
     StateMachine<String, String, String> made =
-        real(partition, replica.spec(), batches).create(replica);
+        real(partition, replica.spec(), batches)
+            .create(Recording.isIn(machine.settings()) ? redos.around(replica) : replica);
     var life = machine.state().crashes().created(replica.spec(), made.durableIndex());
-    return new Watched(this, partition, made, life, batches);
+    Watched watched = new Watched(this, partition, made, life, batches);
+    redos.follow(
+        made,
+        (context, key) -> {
+          machine.application().applies(key);
+          return watched.beforeCommand(context);
+        });
+    return watched;
   }
 
   @Override
@@ -122,8 +135,12 @@ public record DiskLedgers(
 
     @Override
     public String apply(ApplyContext context, String command) {
+      return real.apply(beforeCommand(context), command);
+    }
+
+    ApplyContext beforeCommand(ApplyContext context) {
       writes = true;
-      return real.apply(spills.before(context), command);
+      return spills.before(context);
     }
 
     @Override

@@ -39,10 +39,11 @@ public final class OnDisk {
       case "transfers" -> Deployments.addChangedApplyTo(withTransfers(schedule));
       case "disk" -> Deployments.addChangedApplyTo(of(schedule));
       case "refusals" -> withRefusals(of(schedule));
+      case "recording" -> Recording.of(schedule);
       case "heap" -> schedule;
       default ->
           throw new IllegalArgumentException(
-              "nodes.state must be disk, refusals, transfers or heap");
+              "nodes.state must be disk, refusals, transfers, recording or heap");
     };
   }
 
@@ -50,6 +51,8 @@ public final class OnDisk {
   public static String option(Schedule schedule) {
     if (schedule.shape().settings().containsKey(REFUSALS)) {
       return " -Dnodes.state=refusals";
+    } else if (Recording.isIn(schedule.shape().settings())) {
+      return " -Dnodes.state=recording";
     } else if (schedule.shape().settings().containsKey(Bank.SETTING)) {
       return " -Dnodes.state=transfers";
     }
@@ -89,6 +92,10 @@ public final class OnDisk {
    * restore or a recovery, and half of them get {@link Spills}.
    */
   public static Schedule withTransfers(Schedule schedule) {
+    return withTransfers(schedule, true);
+  }
+
+  static Schedule withTransfers(Schedule schedule, boolean maySpill) {
     Schedule onDisk = of(schedule);
     RandomGenerator random = new Randoms(schedule.seed()).of("transfers");
     List<Step> steps = new ArrayList<>(onDisk.steps());
@@ -116,7 +123,7 @@ public final class OnDisk {
       steps.add(step(steps, round, at + storm / 10, NetworkFault.PARTIAL_CUT));
       steps.add(step(steps, round, at + storm / 5, loss));
     }
-    Shape shape = random.nextBoolean() ? Spills.addTo(onDisk.shape()) : onDisk.shape();
+    Shape shape = maySpill && random.nextBoolean() ? Spills.addTo(onDisk.shape()) : onDisk.shape();
     return new Schedule(schedule.seed(), with(shape, Bank.SETTING), schedule.rounds(), steps);
   }
 

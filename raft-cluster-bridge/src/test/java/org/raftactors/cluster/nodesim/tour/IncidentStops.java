@@ -27,6 +27,7 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.cluster.nodesim.tour.Inquiry.Due;
 import org.raftactors.cluster.system.MappedNode;
@@ -109,7 +110,8 @@ record IncidentStops(Visit visit, Writes writes, Roles roles) {
     String command = writes.to(scene.key).command() + Ledger.STRAYS;
     var outcome = visit.ask(scene.at(), () -> scene.at().client().propose(scene.key, command));
     writes.expectRejection("a command with a foreign key", outcome, RejectCause.KEY_NOT_OWNED);
-    scene.inquiry.await(Due.of("key-not-owned").at(scene.node()));
+    Due finding = Due.of("key-not-owned"); // With recording, only the leader has run the command.
+    scene.inquiry.await(roles.sets(Recording.SETTING) ? finding : finding.at(scene.node()));
   }
 
   void failingSnapshots() {

@@ -24,6 +24,7 @@ import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
+import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.store.StoreDevice;
 import org.raftactors.core.hosted.TableUsage;
 import org.raftactors.monitoring.Monitor;
@@ -214,7 +215,10 @@ record LoadStops(Visit visit, Writes writes, Roles roles) {
               };
       Object outcome = visit.ask(at, () -> call.get().thenApply(Object.class::cast));
       writes.noteRejection(write, outcome);
-      visit.need(isOverBudget(outcome), "a new " + kind + " beyond the budget ends as " + outcome);
+      boolean needsNoRoom = kind.equals("id") && roles.sets(Recording.SETTING); // It becomes a row.
+      visit.need(
+          needsNoRoom ? outcome instanceof ProposalResult.Committed : isOverBudget(outcome),
+          "a new " + kind + " beyond the budget ends as " + outcome);
     }
   }
 }
