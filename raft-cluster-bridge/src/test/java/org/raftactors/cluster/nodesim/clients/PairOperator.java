@@ -72,7 +72,7 @@ final class PairOperator {
 
   /** Names a pair that need not be stalled, and a message that need not be the next. */
   private void makeAMistake(NodeProcess at) {
-    List<Pair> all = money.pairs();
+    List<Pair> all = money.pairs().stream().filter(pair -> !payments.isForReminders(pair)).toList();
     List<Pair> busy = all.stream().filter(pair -> pair.missing().isPresent()).toList();
     List<Pair> pairs = busy.isEmpty() ? all : busy;
     Pair pair = pairs.isEmpty() ? null : pairs.get(random.nextInt(pairs.size()));

@@ -35,6 +35,7 @@ public final class Payments {
   private final RandomGenerator random;
   private final PairOperator operator;
   private final Optional<LateRetries> retries;
+  private final Optional<Reminders> reminders;
   private final boolean hasSecond;
   private final boolean refusals;
   private final boolean batches;
@@ -56,6 +57,7 @@ public final class Payments {
         Optional.of(site.shape().settings())
             .filter(Recording::isIn)
             .map(settings -> new LateRetries(settings, calls, this::newId));
+    this.reminders = retries.map(any -> new Reminders(calls, this));
     next();
   }
 
@@ -96,7 +98,7 @@ public final class Payments {
       return;
     }
     retries.ifPresent(each -> each.sendSometimes(at));
-    Order order = anyOrder();
+    Order order = orAReminder(anyOrder());
     if (batches && random.nextInt(8) == 0) {
       sendBatch(at, order.account());
     } else if (random.nextInt(4) > 0) {
@@ -119,7 +121,16 @@ public final class Payments {
     return new Order(account, Kind.PAY, id, random.nextInt(1, 100), to);
   }
 
-  private String newId() {
+  private Order orAReminder(Order order) {
+    return reminders.map(each -> each.sometimesInsteadOf(order)).orElse(order);
+  }
+
+  /** Tells whether a pair carries reminders, whose numbers no judge knows before they arrive. */
+  boolean isForReminders(Pair pair) {
+    return reminders.isPresent() && pair.from().equals(pair.to());
+  }
+
+  String newId() {
     return calls.chronicle.cluster() + ++orders;
   }
 
@@ -128,7 +139,7 @@ public final class Payments {
     return send(at, new Order(account, Kind.PERMIT, newId(), 0, id));
   }
 
-  private CompletableFuture<Boolean> send(Caller at, Order order) {
+  CompletableFuture<Boolean> send(Caller at, Order order) {
     String key = order.account();
     return calls
         .call(at, order.toString(), () -> at.client(key).propose(key, order.toString()))
@@ -151,7 +162,7 @@ public final class Payments {
     List<Order> batch = new ArrayList<>();
     for (int left = random.nextInt(1, 4); left > 0; left--) {
       String to = accounts.get(random.nextInt(accounts.size()));
-      batch.add(new Order(key, Kind.PAY, newId(), random.nextInt(1, 20), to));
+      batch.add(orAReminder(new Order(key, Kind.PAY, newId(), random.nextInt(1, 20), to)));
     }
     String last = newId() + (random.nextBoolean() ? Order.REFUSED : "");
     batch.add(new Order(key, Kind.DEPOSIT, last, 1, "-"));
@@ -215,6 +226,10 @@ public final class Payments {
 
   /** Demands that all messages arrive, and that the sum is exact. The cluster must have healed. */
   void finish() {
+    if (reminders.isPresent()) {
+      operator.finish();
+      reminders.get().finish();
+    }
     retries.ifPresent(each -> each.finish(backups));
     int booked;
     Backup atRest;

@@ -106,7 +106,14 @@ public final class Bank implements DiskMachine<String, String, String> {
     } else if (order.kind() == Kind.CREDIT && rows.get(OPEN, PlainCodecs.TEXT).isEmpty()) {
       // A restored account can get a credit again, and its second refund is another message.
       message = new Order(sender, Kind.REFUND, order.id() + "@" + millis, order.cents(), "-");
-    } else if (order.kind() != Kind.RETRY) {
+    } else if (order.kind() == Kind.SCHEDULE) {
+      rows.schedule(
+          order.other(),
+          context.timestamp().plusMillis(order.cents()),
+          rules.encode(order.reminder()));
+    } else if (order.kind() == Kind.CANCEL) {
+      rows.cancel(order.other());
+    } else if (order.kind() != Kind.RETRY && order.kind() != Kind.REMINDER) {
       balance += order.cents();
       rows.put(OPEN, PlainCodecs.TEXT, "");
     }

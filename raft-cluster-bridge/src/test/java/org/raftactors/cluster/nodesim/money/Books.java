@@ -6,8 +6,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.raftactors.SnapshotView;
 import org.raftactors.cluster.nodesim.state.DiskLedger;
@@ -21,6 +23,7 @@ public final class Books {
 
   private static final int SEED_FLAG = 21;
   private static final int FIRST_SECTION_OF_IDS = 5;
+  private static final int SECTION_OF_SCHEDULED = 9;
 
   /** A stored message, or without a command its mark. */
   record Mark(long number, long millis, long previous, long hash, String command) {
@@ -51,6 +54,8 @@ public final class Books {
 
   /** The numbers by {@link Money#nameOf the name} of their pair. */
   final Map<String, Numbers> pairs = new TreeMap<>();
+
+  final Set<Order> scheduled = new HashSet<>();
 
   private boolean hasIds;
 
@@ -89,7 +94,10 @@ public final class Books {
       }
       return;
     } else if (section >= FIRST_SECTION_OF_IDS) {
-      hasIds = true;
+      hasIds |= section < SECTION_OF_SCHEDULED;
+      if (section == SECTION_OF_SCHEDULED) {
+        scheduled.add(Order.parse(text(value)));
+      }
       return;
     }
     String other = text(name.slice(Integer.BYTES, name.getInt(0)));

@@ -27,6 +27,7 @@ public final class Money {
   private final World world;
   private final String cluster;
   private final RequestIds ids;
+  private final Agenda agenda;
   private final Map<String, List<Booking>> bookings = new TreeMap<>();
   private final Map<String, Pair> pairs = new TreeMap<>();
   private final Set<String> applied = new HashSet<>();
@@ -41,6 +42,11 @@ public final class Money {
     this.world = world;
     this.cluster = cluster;
     this.ids = new RequestIds(world);
+    this.agenda = new Agenda(world);
+  }
+
+  public Agenda agenda() {
+    return agenda;
   }
 
   public RequestIds ids() {
@@ -63,6 +69,7 @@ public final class Money {
     cents = books.cents() + pairs.values().stream().mapToLong(Pair::centsAway).sum();
     parent.demandDueMessagesIn(books);
     ids.beginWith(books, parent.ids);
+    agenda.beginWith(books);
   }
 
   /** A sender must never lose a message without the command that sent it. */
@@ -96,6 +103,7 @@ public final class Money {
       known.add(booking);
       judgeNew(machine, booking);
       ids.booked(booking);
+      agenda.booked(booking);
     } else if (booking.number() > known.size() || !known.get(booking.number()).equals(booking)) {
       world.fail(JUDGE, machine + " has booked " + booking + ", which does not continue " + known);
     }
@@ -112,6 +120,8 @@ public final class Money {
       world.fail(JUDGE, machine + " has applied " + order + " twice");
     } else if (order.kind() == Order.Kind.CREDIT || order.kind() == Order.Kind.REFUND) {
       pair(booking.sender(), order.account()).arrived(order);
+    } else if (order.kind() == Order.Kind.REMINDER) {
+      pair(order.account(), order.account()).reminded(order, booking.millis());
     } else if (rejected.contains(booking.command())
         || !order.id().startsWith(cluster)
         || !booking.sender().isEmpty()) {
@@ -192,6 +202,7 @@ public final class Money {
     } else if (!books.bookings.equals(bookings)) {
       world.fail(JUDGE, "the accounts have " + books.bookings + " instead of " + bookings);
     }
+    agenda.demandExact(books);
     world.count(EXACT);
   }
 }

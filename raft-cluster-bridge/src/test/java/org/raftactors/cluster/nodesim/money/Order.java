@@ -4,7 +4,8 @@ package org.raftactors.cluster.nodesim.money;
  * A command for an account. Its text begins with its key, like that of any other command.
  *
  * @param id is used by only one caller's command, and by the message that this command sends
- * @param other the account to pay, or the id to permit or retry; else a dash
+ * @param other the account to pay, the id to permit or retry, or the name of a reminder; else a
+ *     dash
  */
 public record Order(String account, Kind kind, String id, long cents, String other) {
 
@@ -24,6 +25,12 @@ public record Order(String account, Kind kind, String id, long cents, String oth
     PERMIT,
     /** Moves no money, and has the request id of an earlier order. */
     RETRY,
+    /** Schedules a reminder. It moves no money, and {@code cents} is the delay in milliseconds. */
+    SCHEDULE,
+    /** Cancels a reminder. */
+    CANCEL,
+    /** A scheduled command, which moves no money. */
+    REMINDER,
     /** A message that adds money, or sends a refund if the account is not open. */
     CREDIT,
     /** A message that adds money. */
@@ -39,6 +46,11 @@ public record Order(String account, Kind kind, String id, long cents, String oth
   /** Returns the id of the order whose request id this order uses. */
   public String request() {
     return kind == Kind.RETRY ? other : id;
+  }
+
+  /** Returns the command that this order schedules. */
+  Order reminder() {
+    return new Order(account, Kind.REMINDER, id, 0, other);
   }
 
   @Override

@@ -68,6 +68,14 @@ public final class Pair {
     owe(new Message(++sent, booking.millis(), Order.parse(booking.sent())));
   }
 
+  /** No judge sees when a reminder is sent, unless the first state has it as a message. */
+  void reminded(Order reminder, long millis) {
+    if (due.isEmpty()) {
+      owe(new Message(++sent, millis, reminder));
+    }
+    arrived(reminder);
+  }
+
   void arrived(Order order) {
     if (due.stream().noneMatch(each -> each.order.equals(order))) {
       fail("has delivered " + order + ", which is not among the due " + due);
