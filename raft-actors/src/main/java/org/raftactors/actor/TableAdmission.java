@@ -134,7 +134,8 @@ final class TableAdmission {
     }
     log.warn(
         "{} refuses new request ids, tickets, timers and sessions, because {} has used up {}."
-            + " Raise that setting or the heap, or shorten id-time-to-live",
+            + " Raise that setting or the heap, or shorten id-time-to-live. With"
+            + " StateStore.recording, the ids of commands need no heap and are not refused",
         label,
         elsewhere ? "the node of a follower" : "this node",
         TableBudget.SETTING);

@@ -272,6 +272,11 @@ final class WriteChecks implements WriteComparison.Shell {
     String label = incarnation.blueprint().label();
     WriteAlarms.get(context.getSystem()).writesDiffer(label + " " + text);
     AlarmCounters.get(context.getSystem()).stateDiffers();
-    incarnation.monitor().failures().about(text).error("{} {} {}", label, text, advice);
+    String scope =
+        core.evaluatesProposals()
+            ? " Recorded outcomes differ only through damage or a bug of Raft Actors, so keep the"
+                + " files. The rest applies only to commands from before the switch to recording."
+            : "";
+    incarnation.monitor().failures().about(text).error("{} {}{} {}", label, text, scope, advice);
   }
 }

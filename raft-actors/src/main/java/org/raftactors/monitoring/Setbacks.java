@@ -7,7 +7,7 @@ import org.apache.pekko.annotation.InternalApi;
  * Work that a replica cannot do, although it serves.
  *
  * @param unreadableTimers number of due timers that it has left pending as the leader, because its
- *     codec cannot read their commands
+ *     codec cannot read their commands, or these have failed
  * @param snapshotFailure reason why its last attempt at a snapshot failed; empty after a success
  * @param receiveFailure reason why it did not get the last snapshot that its leader sent; empty
  *     after a success

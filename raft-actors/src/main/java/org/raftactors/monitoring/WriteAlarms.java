@@ -1,5 +1,14 @@
 package org.raftactors.monitoring;
 
+import org.raftactors.process.ProcessEnvironment;
+import org.slf4j.LoggerFactory;
+import org.raftactors.PartitionId;
+import java.util.stream.Stream;
+import java.util.function.LongSupplier;
+import java.util.Map;
+import java.util.List;
+import java.util.LinkedHashMap;
+import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -14,10 +23,19 @@ public final class WriteAlarms implements Extension {
   public static final String DISPUTED =
       "its state differs from that of another voter, and no majority has decided which is right";
 
+  /** It exceeds the pause between two attempts at a failing timer or message. */
+  private static final Duration QUIET = Duration.ofMinutes(5);
+
+  private static final int MOST_NAMED = 16;
+
+  /** A series of exceptions of one class, with the partitions that have had the latest of them. */
+  public record Failures(
+      String exception, long count, List<PartitionId> partitions, long lastNanos) {}
+
   private static final class Id extends ExtensionId<WriteAlarms> {
     @Override
     public WriteAlarms createExtension(ActorSystem<?> system) {
-      return new WriteAlarms();
+      return new WriteAlarms(ProcessEnvironment.of(system)::nanoTime);
     }
   }
 
@@ -28,7 +46,13 @@ public final class WriteAlarms implements Extension {
   private final LongAdder voidEntries = new LongAdder();
   private volatile String lastWriteDifference = "";
 
-  private WriteAlarms() {}
+  private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(WriteAlarms.class));
+  private final Map<String, Failures> failures = new LinkedHashMap<>();
+  private final LongSupplier nanos;
+
+  WriteAlarms(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
 
   /** Gives the alarms of an actor system. */
   public static WriteAlarms get(ActorSystem<?> system) {
@@ -55,9 +79,32 @@ public final class WriteAlarms implements Extension {
     return refusedEntries.sum();
   }
 
-  /** Counts a command that has thrown at a recording leader. */
-  public void commandFailed() {
+  /** Counts and logs a command that has thrown at a recording leader. */
+  public void commandFailed(PartitionId partition, Throwable thrown) {
     failedCommands.increment();
+    note(partition, thrown.getClass().getName());
+    log.error(
+        "{} rejects a command as command-failed, and has undone its writes",
+        partition,
+        LogText.redact(thrown));
+  }
+
+  private synchronized void note(PartitionId partition, String exception) {
+    if (recentFailures().size() == MOST_NAMED && !failures.containsKey(exception)) {
+      failures.remove(failures.keySet().iterator().next());
+    }
+    Failures before = failures.remove(exception);
+    Stream<PartitionId> earlier = before == null ? Stream.empty() : before.partitions.stream();
+    var latest = Stream.concat(Stream.of(partition), earlier).distinct().limit(MOST_NAMED).toList();
+    long count = before == null ? 1 : before.count + 1;
+    failures.put(exception, new Failures(exception, count, latest, nanos.getAsLong()));
+  }
+
+  /** {@return the series that have had an exception within the last five minutes} */
+  public synchronized List<Failures> recentFailures() {
+    long now = nanos.getAsLong();
+    failures.values().removeIf(each -> now - each.lastNanos >= QUIET.toNanos());
+    return List.copyOf(failures.values());
   }
 
   public long failedCommands() {

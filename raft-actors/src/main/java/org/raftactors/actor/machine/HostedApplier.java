@@ -1,5 +1,6 @@
 package org.raftactors.actor.machine;
 
+import org.raftactors.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -230,10 +231,6 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
 
   /** Reports the exception of a command that this leader has run. */
   void failed(Throwable thrown) {
-    alarms.commandFailed();
-    repeated.error(
-        "{} rejects a command as command-failed, and has undone its writes",
-        label,
-        LogText.redact(thrown));
+    alarms.commandFailed(new PartitionId(partition), thrown);
   }
 }

@@ -83,6 +83,10 @@ final class NodeMeters {
         "Committed commands that replicas here refused for a key of another partition",
         WriteAlarms.get(system)::refusedEntries);
     meters.counter(
+        "raft.commands.failed",
+        "Commands that threw an exception at a recording leader here, including retries",
+        WriteAlarms.get(system)::failedCommands);
+    meters.counter(
         "raft.clock.differences",
         "Reports of wall clocks that differ",
         () -> node.alarms().clockDifferences());

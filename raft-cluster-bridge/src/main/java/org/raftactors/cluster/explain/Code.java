@@ -79,6 +79,12 @@ enum Code {
   STATES_DIFFER,
   /** The node's replicas have refused commands that touched a key of another partition. */
   KEY_NOT_OWNED,
+  /** Commands have thrown an exception at a recording leader within the last five minutes. */
+  COMMANDS_FAILING,
+  /** Because of a bug of the library, some recorded requests had no effect and needed a retry. */
+  OUTCOMES_VOID,
+  /** Recording leaders reject writes, because the named nodes may run an older release. */
+  LEVEL_NOT_RAISED,
   /**
    * The node's budget for request ids, tickets, timers and sessions is used up, or a partition has
    * reached one of its limits for them.
@@ -100,7 +106,7 @@ enum Code {
    */
   MESSAGES_UNAUDITED,
   /**
-   * A pair of keys waits for an operator, because it is held, or its target has refused a message
+   * A pair of keys delivers no messages, because it is held, or its target has refused a message
    * or expects another number.
    */
   MESSAGES_STALLED,
@@ -167,7 +173,7 @@ enum Code {
   STATE_MACHINE_SLOW,
   /** A replica has lost its snapshots. */
   STATE_MISSING,
-  /** The leader does not fire timers that are due, because its codec cannot read their commands. */
+  /** Timers that are due stay pending, because their commands are unreadable or have failed. */
   TIMERS_UNREADABLE,
   /** A replica's last attempt to take a snapshot has failed. The finding gives the cause. */
   SNAPSHOTS_FAIL,

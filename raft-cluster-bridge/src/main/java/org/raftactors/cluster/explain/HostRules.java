@@ -84,6 +84,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
                   + " or add nodes.");
     }
     stateMachines(life);
+    life.recording().ifPresent(this::recording);
     if (life.mapVersion() > Math.max(0, survey.map().version())
         && !node.id().equals(survey.self())) {
       findings
@@ -135,6 +136,30 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               "Correct the application, so that a command touches only the key that it is proposed"
                   + " with. The node's log names the entries. Nobody else is told if the command"
                   + " of a timer is refused.");
+    }
+  }
+
+  private void recording(NodeFacts.Recording facts) {
+    for (var each : facts.failures()) {
+      String text = "has had %s fail with %s, most recently in %s";
+      String count = Words.count(each.count(), "command");
+      text = text.formatted(count, each.exception(), each.partitions().get(0));
+      Findings.Draft draft = warning(Code.COMMANDS_FAILING, text).cause(each.exception());
+      each.partitions().forEach(draft::in);
+      draft
+          .figure("failed", each.count())
+          .remedy("Deploy a fix. The commands had no effect. The node's log has the stack trace.");
+    }
+    if (facts.voidEntries() > 0) {
+      warning(Code.OUTCOMES_VOID, "has ignored, since its start, outcomes that a leader recorded")
+          .figure("entries", facts.voidEntries())
+          .remedy("No data is lost. Please report this bug of Raft Actors with the node's log.");
+    }
+    if (facts.obstacle().isPresent()) {
+      String text = "Recording leaders reject writes, because " + facts.obstacle().get();
+      findings
+          .of(Severity.CRITICAL, Code.LEVEL_NOT_RAISED, text)
+          .remedy("Run this release on those nodes. The level then rises by itself.");
     }
   }
 

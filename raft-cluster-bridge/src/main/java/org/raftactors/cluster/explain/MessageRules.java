@@ -68,7 +68,7 @@ record MessageRules(NodeId node, Findings findings) {
       findings
           .warning(
               Code.MESSAGES_STALLED,
-              "%s holds back the messages of %d pairs of keys until an operator acts"
+              "%s holds back the messages of %d pairs of keys "
                   .formatted(node, facts.stalledPairs()))
           .at(node)
           .figure("pairs", facts.stalledPairs())
@@ -76,7 +76,8 @@ record MessageRules(NodeId node, Findings findings) {
               LIST
                   + "If the pair is held or its target has refused a message, remove the cause and"
                   + " run `redeliver`, or run `drop-message`. If the numbers differ, correct both"
-                  + " keys from your own records first.");
+                  + " keys from your own records first. A recording leader retries refused messages"
+                  + " every minute, so refund one only after a successful drop.");
     }
     if (facts.waiting() > 0) {
       boolean isLong = facts.oldestMillis() >= LONG_WAIT.toMillis();

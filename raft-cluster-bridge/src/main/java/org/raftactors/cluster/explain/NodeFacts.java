@@ -1,5 +1,6 @@
 package org.raftactors.cluster.explain;
 
+import org.raftactors.monitoring.WriteAlarms;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
@@ -113,6 +114,10 @@ public record NodeFacts(
     public static final String JOINER = "it asks to join, but ";
   }
 
+  /** The troubles of recording. The obstacle names the nodes that keep the format level too low. */
+  public record Recording(
+      List<WriteAlarms.Failures> failures, long voidEntries, Optional<String> obstacle) {}
+
   /**
    * The node as a whole.
    *
@@ -137,7 +142,8 @@ public record NodeFacts(
       long stateDifferences,
       Optional<String> writesDiffer,
       long refusedEntries,
-      boolean stopping) {
+      boolean stopping,
+      Optional<Recording> recording) {
 
     /** The life of a node whose state machines have given no cause for a finding. */
     public static Life of(
@@ -158,7 +164,8 @@ public record NodeFacts(
           stateDifferences,
           Optional.empty(),
           0,
-          false);
+          false,
+          Optional.empty());
     }
   }
 

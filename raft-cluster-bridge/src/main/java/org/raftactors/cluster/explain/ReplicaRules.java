@@ -94,11 +94,11 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
       found(
               Severity.WARNING,
               Code.TIMERS_UNREADABLE,
-              "does not fire timers that are due, because its codec cannot read their commands")
+              "leaves due timers pending, because their commands are unreadable or have failed")
           .figure("timers", setbacks.unreadableTimers())
           .remedy(
-              "Deploy a codec that reads the old form of these commands, and the timers fire; or"
-                  + " cancel the timers. The node's log has the codec's exception.");
+              "Deploy code that reads and applies these commands, and the timers fire; or"
+                  + " cancel the timers. The node's log has the exception.");
     }
     setbacks
         .snapshotFailure()

@@ -22,7 +22,7 @@ record TableRules(NodeId node, Findings findings) {
                   + TableBudget.SETTING
                   + ", or add nodes. Otherwise keep fewer: shorten id-time-to-live, use sessions"
                   + " instead of request ids, decide open tickets, and cancel timers, which do not"
-                  + " expire.");
+                  + " expire. With StateStore.recording, the ids of commands need no heap.");
     }
     if (tables.fullestPartition() >= 1) {
       found(
@@ -32,7 +32,7 @@ record TableRules(NodeId node, Findings findings) {
           .remedy(
               "Split the partition that rejects with the cause table-full. Otherwise keep fewer:"
                   + " shorten id-time-to-live, close unused sessions, decide open tickets, and"
-                  + " cancel timers.");
+                  + " cancel timers. With StateStore.recording, the ids of commands do not count.");
     }
   }
 

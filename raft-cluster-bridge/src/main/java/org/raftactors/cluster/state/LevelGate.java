@@ -252,6 +252,12 @@ public final class LevelGate implements HostedGate {
                 .formatted(features, level, String.join("; ", reasons)));
   }
 
+  /** Names the nodes because of which a replica here cannot record. */
+  public Optional<String> obstacleToRecording(ClusterMap map) {
+    return refusal(map, true, Feature.RECORDING.level(), "recorded outcomes")
+        .filter(any -> Feature.RECORDING.isIn(neededByData.get()));
+  }
+
   private String reason(MappedNode older) {
     return releases.wasHeard(older.id())
         ? "node %s reads up to %d: upgrade it first".formatted(older.id(), releases.level(older))

@@ -198,6 +198,7 @@ record OwnFacts(
   private NodeFacts.Life life(long overloadedBefore) {
     boolean stopped = state.stopped().isDone();
     WriteAlarms alarms = WriteAlarms.get(system);
+    Optional<String> old = state.releases().gate().obstacleToRecording(state.map());
     return new NodeFacts.Life(
         state.started().isDone(),
         stopped,
@@ -208,7 +209,8 @@ record OwnFacts(
         Alarms.of(system).stateDifferences(),
         Optional.of(alarms.lastWriteDifference()).filter(text -> !text.isEmpty()),
         alarms.refusedEntries(),
-        state.isStopping());
+        state.isStopping(),
+        Optional.of(new NodeFacts.Recording(alarms.recentFailures(), alarms.voidEntries(), old)));
   }
 
   private List<NodeFacts.Peer> peers() {

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.explain;
 
+import org.raftactors.monitoring.WriteAlarms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -399,7 +400,7 @@ class DiagnosisTest {
   @Test
   void differentWritesAndRefusedCommands_areNamed() {
     n2.life =
-        new NodeFacts.Life(true, false, "", false, 0, 0, 1, Optional.of("differs is 7"), 3, false);
+        new NodeFacts.Life(true, false, "", false, 0, 0, 1, Optional.of("differs is 7"), 3, false, Optional.empty());
 
     assertThat(found()).containsExactly("CRITICAL states-differ n2", "INFO key-not-owned n2");
   }
@@ -454,5 +455,21 @@ class DiagnosisTest {
     n3.kind = Kind.SILENT;
 
     assertThat(text()).contains("1 of its 3 voters can vote", "n2 has a");
+  }
+
+
+  @Test
+  void troublesOfRecording_areNamed() {
+    var failures = new WriteAlarms.Failures("a.Bug", 7, List.of(new PartitionId(1)), 0);
+    var facts = Optional.of(new NodeFacts.Recording(List.of(failures), 2, Optional.of("n3 is old")));
+    n2.life = new NodeFacts.Life(true, false, "", false, 0, 0, 0, Optional.empty(), 0, false, facts);
+
+    assertThat(found())
+        .containsExactly(
+            "CRITICAL level-not-raised", "WARNING commands-failing n2", "WARNING outcomes-void n2");
+    assertThat(scene.explain(Optional.empty()).findings())
+        .extracting(Finding::text)
+        .contains("n2 has had 7 commands fail with a.Bug, most recently in p1.");
+    assertThat(FactsFormat.read(FactsFormat.write(scene.answer(2).facts())).life()).isEqualTo(n2.life);
   }
 }

@@ -189,4 +189,17 @@ class LevelGateTest {
     assertThat(map.level()).isEqualTo(level);
     assertThat(gate.askFor(Feature.NEWEST_LEVEL + 1)).isFalse();
   }
+
+
+  @Test
+  void olderNode_isNamed_onceAReplicaMustRecord() {
+    introduce(5);
+    assertThat(gate.obstacleToRecording(map)).isEmpty();
+
+    gate.dataNeeds(Feature.RECORDING);
+    assertThat(gate.obstacleToRecording(map).orElseThrow()).contains("level 6", "node n2");
+
+    introduce(6);
+    assertThat(gate.obstacleToRecording(map)).isEmpty();
+  }
 }

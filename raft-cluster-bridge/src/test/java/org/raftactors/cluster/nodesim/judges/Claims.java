@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.judges;
 
+import org.raftactors.monitoring.WriteAlarms;
 import com.typesafe.config.Config;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -96,6 +97,9 @@ final class Claims {
         "electing",
         (claims, in) ->
             claims.isAtRest(in) || (claims.hasTheNewestMap() && claims.cannotElect(in)));
+    refute("outcomes-void", (claims, finding) -> true);
+    refute("level-not-raised", (claims, finding) -> claims.isAllWell());
+    refuteAt("commands-failing", Claims::hasFailedNoCommand);
     refute("unstable-leader", Claims::hasFewerTerms);
     refute("overloaded", (claims, finding) -> claims.isAllWell());
 
@@ -310,6 +314,12 @@ final class Claims {
     return witnesses.keySet().stream()
         .filter(each -> witnesses.get(each) == machine)
         .allMatch(each -> each.system().settings().config().getAnyRef(path).equals(usual));
+  }
+
+  private boolean hasFailedNoCommand(Machine machine) {
+    return witnesses.keySet().stream()
+        .filter(each -> witnesses.get(each) == machine)
+        .allMatch(each -> WriteAlarms.get(each.system()).failedCommands() == 0);
   }
 
   private boolean agreeOn(String path) {

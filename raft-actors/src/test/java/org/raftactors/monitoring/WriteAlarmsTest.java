@@ -1,0 +1,45 @@
+package org.raftactors.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.raftactors.PartitionId;
+import org.raftactors.monitoring.WriteAlarms.Failures;
+
+class WriteAlarmsTest {
+  private long minutes;
+  private final WriteAlarms alarms = new WriteAlarms(() -> Duration.ofMinutes(minutes).toNanos());
+
+  @Test
+  void failuresOfManyPartitions_areOneBoundedSeries() {
+    for (int partition = 1; partition <= 5_000; partition++) {
+      alarms.commandFailed(new PartitionId(partition), new ArithmeticException());
+    }
+
+    assertThat(alarms.recentFailures()).extracting(Failures::count).containsExactly(5_000L);
+    assertThat(alarms.recentFailures().get(0).partitions())
+        .hasSize(16)
+        .startsWith(new PartitionId(5_000));
+  }
+
+  @Test
+  void series_ends_afterFiveQuietMinutes() {
+    PartitionId partition = new PartitionId(1);
+    alarms.commandFailed(partition, new ArithmeticException());
+    alarms.commandFailed(partition, new IllegalStateException());
+    minutes = 4;
+    alarms.commandFailed(partition, new IllegalStateException());
+    minutes = 5;
+    alarms.commandFailed(partition, new ArithmeticException());
+
+    assertThat(alarms.recentFailures())
+        .extracting(Failures::exception, Failures::count)
+        .containsExactly(
+            tuple("java.lang.IllegalStateException", 2L), tuple("java.lang.ArithmeticException", 1L));
+    minutes = 10;
+    assertThat(alarms.recentFailures()).isEmpty();
+    assertThat(alarms.failedCommands()).isEqualTo(4);
+  }
+}
