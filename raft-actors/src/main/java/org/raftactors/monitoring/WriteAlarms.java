@@ -1,19 +1,19 @@
 package org.raftactors.monitoring;
 
-import org.raftactors.process.ProcessEnvironment;
-import org.slf4j.LoggerFactory;
-import org.raftactors.PartitionId;
-import java.util.stream.Stream;
-import java.util.function.LongSupplier;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.PartitionId;
+import org.raftactors.process.ProcessEnvironment;
+import org.slf4j.LoggerFactory;
 
 /** What the replicas of an actor system have noticed about the writes of their commands. */
 @InternalApi

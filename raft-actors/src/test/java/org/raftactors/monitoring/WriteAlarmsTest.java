@@ -37,7 +37,8 @@ class WriteAlarmsTest {
     assertThat(alarms.recentFailures())
         .extracting(Failures::exception, Failures::count)
         .containsExactly(
-            tuple("java.lang.IllegalStateException", 2L), tuple("java.lang.ArithmeticException", 1L));
+            tuple("java.lang.IllegalStateException", 2L),
+            tuple("java.lang.ArithmeticException", 1L));
     minutes = 10;
     assertThat(alarms.recentFailures()).isEmpty();
     assertThat(alarms.failedCommands()).isEqualTo(4);

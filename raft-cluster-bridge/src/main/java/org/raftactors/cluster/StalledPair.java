@@ -4,8 +4,8 @@ import java.util.Optional;
 import org.raftactors.PartitionId;
 
 /**
- * A sender and a target between which no message is delivered until an operator acts, or until
- * the target accepts a refused message, which a recording leader retries every minute. Obtained from
+ * A sender and a target between which no message is delivered until an operator acts, or until the
+ * target accepts a refused message, which a recording leader retries every minute. Obtained from
  * {@link RaftCluster#stalledPairs}. The messages of a pair are numbered from 1.
  *
  * @param partition the partition of the sender

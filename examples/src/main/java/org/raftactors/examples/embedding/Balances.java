@@ -17,7 +17,7 @@ public final class Balances implements DiskMachine<Balances.Deposit, String, Lon
   @Override
   public Long apply(ApplyContext context, Deposit deposit, DiskState state) {
     Rows rows = state.of(deposit.account());
-    long balance = rows.get("balance", AMOUNT).orElse(0L) + deposit.amount();
+    long balance = Math.addExact(rows.get("balance", AMOUNT).orElse(0L), deposit.amount());
     rows.put("balance", AMOUNT, balance);
     return balance;
   }

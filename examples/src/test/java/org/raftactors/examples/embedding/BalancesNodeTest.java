@@ -64,12 +64,13 @@ class BalancesNodeTest {
       assertThat(get(write).resultOrThrow()).isEqualTo(100);
       assertThat(get(read).resultOrThrow()).isEqualTo(100);
       assertThat(get(client.proposeOnce(new Deposit("alice", 100), id))).isEqualTo(get(write));
-    assertThat(get(client.propose(new Deposit("alice", Long.MAX_VALUE))))
+      assertThat(get(client.propose(new Deposit("alice", Long.MAX_VALUE))))
           .isInstanceOf(ProposalResult.Rejected.class);
       assertThat(get(node.cluster().explain()).findings())
           .filteredOn(finding -> finding.code().equals("commands-failing"))
           .singleElement()
-          .satisfies(it -> assertThat(it.text()).contains("1 command", "ArithmeticException", "p1"));
+          .satisfies(
+              it -> assertThat(it.text()).contains("1 command", "ArithmeticException", "p1"));
       assertThat(get(node.health()).ready()).isTrue();
     } finally {
       system.terminate();

@@ -1,12 +1,12 @@
 package org.raftactors.actor.machine;
 
-import org.raftactors.PartitionId;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.KeyNotOwnedException;
+import org.raftactors.PartitionId;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.StateMachine;
 import org.raftactors.core.hosted.Command;

@@ -106,8 +106,8 @@ enum Code {
    */
   MESSAGES_UNAUDITED,
   /**
-   * A pair of keys delivers no messages, because it is held, or its target has refused a message
-   * or expects another number.
+   * A pair of keys delivers no messages, because it is held, or its target has refused a message or
+   * expects another number.
    */
   MESSAGES_STALLED,
   /**

@@ -1,12 +1,12 @@
 package org.raftactors.cluster.explain;
 
-import org.raftactors.monitoring.WriteAlarms;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.disk.NodeCondition;
+import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.post.Forwarding;
 
 /**

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.explain;
 
-import org.raftactors.monitoring.WriteAlarms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,6 +30,7 @@ import org.raftactors.core.MachineCondition;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.format.Feature;
+import org.raftactors.monitoring.WriteAlarms;
 
 /** Findings for states that are hard to hold still in a real cluster, and their absence. */
 class DiagnosisTest {
@@ -400,7 +400,18 @@ class DiagnosisTest {
   @Test
   void differentWritesAndRefusedCommands_areNamed() {
     n2.life =
-        new NodeFacts.Life(true, false, "", false, 0, 0, 1, Optional.of("differs is 7"), 3, false, Optional.empty());
+        new NodeFacts.Life(
+            true,
+            false,
+            "",
+            false,
+            0,
+            0,
+            1,
+            Optional.of("differs is 7"),
+            3,
+            false,
+            Optional.empty());
 
     assertThat(found()).containsExactly("CRITICAL states-differ n2", "INFO key-not-owned n2");
   }
@@ -457,12 +468,13 @@ class DiagnosisTest {
     assertThat(text()).contains("1 of its 3 voters can vote", "n2 has a");
   }
 
-
   @Test
   void troublesOfRecording_areNamed() {
     var failures = new WriteAlarms.Failures("a.Bug", 7, List.of(new PartitionId(1)), 0);
-    var facts = Optional.of(new NodeFacts.Recording(List.of(failures), 2, Optional.of("n3 is old")));
-    n2.life = new NodeFacts.Life(true, false, "", false, 0, 0, 0, Optional.empty(), 0, false, facts);
+    var facts =
+        Optional.of(new NodeFacts.Recording(List.of(failures), 2, Optional.of("n3 is old")));
+    n2.life =
+        new NodeFacts.Life(true, false, "", false, 0, 0, 0, Optional.empty(), 0, false, facts);
 
     assertThat(found())
         .containsExactly(
@@ -470,6 +482,7 @@ class DiagnosisTest {
     assertThat(scene.explain(Optional.empty()).findings())
         .extracting(Finding::text)
         .contains("n2 has had 7 commands fail with a.Bug, most recently in p1.");
-    assertThat(FactsFormat.read(FactsFormat.write(scene.answer(2).facts())).life()).isEqualTo(n2.life);
+    assertThat(FactsFormat.read(FactsFormat.write(scene.answer(2).facts())).life())
+        .isEqualTo(n2.life);
   }
 }

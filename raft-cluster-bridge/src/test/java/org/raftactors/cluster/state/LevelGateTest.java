@@ -190,7 +190,6 @@ class LevelGateTest {
     assertThat(gate.askFor(Feature.NEWEST_LEVEL + 1)).isFalse();
   }
 
-
   @Test
   void olderNode_isNamed_onceAReplicaMustRecord() {
     introduce(5);

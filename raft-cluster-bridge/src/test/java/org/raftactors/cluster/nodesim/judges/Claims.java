@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.judges;
 
-import org.raftactors.monitoring.WriteAlarms;
 import com.typesafe.config.Config;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -30,6 +29,7 @@ import org.raftactors.cluster.nodesim.state.OnDisk;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.monitoring.WriteAlarms;
 
 /**
  * Compares the findings of one node with the real state of the machines, disks and network. Each
