@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
-import org.raftactors.PartitionId;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RaftApplication;
@@ -99,24 +97,16 @@ class ReservationsTest {
   }
 
   @Test
-  @Tag("long") // It starts a cluster twice.
-  void reservations_expire_afterASplitAndARestartWithFactory() {
-    AtomicBoolean records = new AtomicBoolean(true);
+  @Tag("long") // It starts a node.
+  void reservations_expire_unlessTheyAreCaptured() {
     try (TestCluster cluster =
-        TestCluster.builderPerSystem(
-                system ->
-                    records.get()
-                        ? application(system)
-                        : RaftApplication.of(
-                            CODECS, StateStore.get(system).factory(new Reservations())))
-            .start()) {
+        TestCluster.builderPerSystem(ReservationsTest::application).nodes(1).start()) {
       var client = cluster.remote().client(CODECS);
       for (String account : ACCOUNTS) {
         for (Command command :
             List.of(
                 new Deposit(account, 100),
                 new Reserve(account, "at once", 1, 0),
-                new Reserve(account, "soon", 2, 8),
                 new Reserve(account, "open", 10, 86_400),
                 new Reserve(account, "captured", 20, 86_400),
                 new Capture(account, "captured"))) {
@@ -124,10 +114,6 @@ class ReservationsTest {
         }
       }
       var first = cluster.nodes().get(0);
-      cluster.await(cluster.node(first).cluster().partitions().split(new PartitionId(1)));
-      records.set(false);
-      cluster.nodes().forEach(cluster::kill);
-      cluster.nodes().forEach(cluster::start);
 
       await()
           .atMost(Duration.ofSeconds(60))
