@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -23,6 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EvolvingCodecTest {
 
   record Take(String desk) {}
+
+  record Renamed(String counter) {}
 
   record TakeSome(String desk, Optional<Integer> count) {}
 
@@ -58,6 +61,44 @@ class EvolvingCodecTest {
     assertThatThrownBy(() -> read(old, later))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll(Take.class.getName(), "version 2", "up to 1");
+  }
+
+  @Test
+  void unknownField_isSkipped_whenTheCodecIgnoresIt() {
+    byte[] newer = CborCodec.evolving(TakeSome.class).encode(new TakeSome("a", Optional.of(2)));
+    CborCodec<Take> old = CborCodec.evolving(Take.class).strict();
+
+    assertThat(read(old.ignoringUnknownFields(), newer)).isEqualTo(new Take("a"));
+    assertThatThrownBy(() -> read(old, newer)).hasMessageContaining("count");
+  }
+
+  @Test
+  void migrations_readTheEarlierAndTheNextVersion() {
+    Codec<Take> old = CborCodec.evolving(Take.class, renaming(1, "counter", "desk"));
+    Codec<Renamed> next = CborCodec.evolving(Renamed.class, renaming(2, "desk", "counter"));
+
+    assertThat(read(next, old.encode(new Take("a")))).isEqualTo(new Renamed("a"));
+    assertThat(read(old, next.encode(new Renamed("a")))).isEqualTo(new Take("a"));
+  }
+
+  private static JacksonMigration renaming(int version, String from, String to) {
+    return new JacksonMigration() {
+      @Override
+      public int currentVersion() {
+        return version;
+      }
+
+      @Override
+      public int supportedForwardVersion() {
+        return 2;
+      }
+
+      @Override
+      public JsonNode transform(int fromVersion, JsonNode json) {
+        ObjectNode fields = (ObjectNode) json;
+        return fields.set(to, fields.remove(from));
+      }
+    };
   }
 
   @ParameterizedTest

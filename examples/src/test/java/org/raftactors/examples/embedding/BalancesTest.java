@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.ApplyContext;
 import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
 import org.raftactors.PlainCodecs;
@@ -17,9 +19,12 @@ import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.Balances.Deposit;
 import org.raftactors.inspect.ReplicaData;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
 /** The examples of src-docs/state-on-disk.md and src-docs/testing.md. */
@@ -55,6 +60,45 @@ class BalancesTest {
   }
 
   // #failover
+
+  /** A later build of the balances, which takes a fee of 1 for each deposit. */
+  private static final class BalancesWithFee implements DiskMachine<Deposit, String, Long> {
+    @Override
+    public Long apply(ApplyContext context, Deposit deposit, DiskState state) {
+      return new Balances()
+          .apply(context, new Deposit(deposit.account(), deposit.amount() - 1), state);
+    }
+
+    @Override
+    public Long query(String account, DiskState state) {
+      return new Balances().query(account, state);
+    }
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // The reference always holds a build.
+  void newFee_leavesEarlierDepositsAlone() {
+    // #builds
+    var build = new AtomicReference<DiskMachine<Deposit, String, Long>>(new Balances());
+    var builder =
+        TestCluster.builderPerSystem(
+            system -> RaftApplication.of(CODECS, StateStore.get(system).recording(build.get())));
+    try (TestCluster cluster = builder.start()) {
+      var client = cluster.remote().client(CODECS);
+      var deposit = new Deposit("alice", 100);
+      cluster.await(client.proposeOnce(deposit, RequestId.forCommand("1"))).resultOrThrow();
+
+      build.set(new BalancesWithFee());
+      for (NodeId node : cluster.nodes()) {
+        cluster.restart(node);
+        cluster.awaitReady();
+      }
+
+      var second = cluster.await(client.proposeOnce(deposit, RequestId.forCommand("2")));
+      assertThat(second.resultOrThrow()).isEqualTo(199);
+    }
+    // #builds
+  }
 
   @Test
   void balancesOfTwoApplications_areReadFromAStoppedNode(@TempDir Path scratch) throws IOException {
