@@ -68,6 +68,12 @@ public final class JournalNodes implements AutoCloseable {
   private final Map<Integer, ActorSystem<Void>> running = new TreeMap<>();
   private final List<ActorSystem<Void>> clients = new ArrayList<>();
 
+  // Any state machine can be the main application. This second journal stays empty.
+  private Function<ActorSystem<Void>, RaftApplication<?, ?, ?>> main =
+      system ->
+          RaftApplication.of(
+              JournalMachine.CODECS, StateStore.get(system).factory(new JournalMachine()));
+
   private JournalNodes(
       Config settings, Function<ActorSystem<Void>, List<NamedApplication<?, ?, ?>>> named) {
     this.settings = settings;
@@ -96,6 +102,15 @@ public final class JournalNodes implements AutoCloseable {
       Function<ActorSystem<Void>, List<NamedApplication<?, ?, ?>>> named) {
     Config beside = ConfigFactory.parseString(MODE + " = beside\n" + settings);
     return new JournalNodes(beside, named).found(count);
+  }
+
+  /** Starts nodes in the mode beside with the given main application. */
+  public static JournalNodes withMain(
+      int count, String settings, Function<ActorSystem<Void>, RaftApplication<?, ?, ?>> main) {
+    Config beside = ConfigFactory.parseString(MODE + " = beside\n" + settings);
+    var nodes = new JournalNodes(beside, system -> List.of(RaftPersistence.application(system)));
+    nodes.main = main;
+    return nodes.found(count);
   }
 
   /** Waits for a stage. If it fails, its exception is the cause of the {@link AssertionError}. */
@@ -156,10 +171,7 @@ public final class JournalNodes implements AutoCloseable {
     ActorSystem<Void> system = create(own, fixed, "raft-persistence.conf");
     running.put(node, system);
     if (isBeside() && system.settings().config().getString(MODE).equals("beside")) {
-      // Any state machine can be the main application. This second journal stays empty.
-      var machines = StateStore.get(system).factory(new JournalMachine());
-      var main = RaftApplication.of(JournalMachine.CODECS, machines);
-      var unused = RaftNode.get(system).start(main, named.apply(system));
+      var unused = RaftNode.get(system).start(main.apply(system), named.apply(system));
     }
   }
 
