@@ -191,11 +191,26 @@ class RecordingTogetherTest {
   }
 
   @Test
+  void timer_raisesTheAlarm_whenItsMessageIsTooLarge() {
+    long before = alarms().failedCommands();
+
+    result(client().setTimer("loud", "due", Instant.EPOCH, "loud send to " + "x".repeat(70_000)));
+
+    eventually(() -> assertThat(alarms().failedCommands()).isGreaterThan(before));
+    assertThat(result(client().cancelTimer("loud", "due"))).as("it was pending").isTrue();
+  }
+
+  @Test
   void record_holdsUpToFourMebibytes() {
-    assertThat(result(client().propose("large fill " + ((4 << 20) - 100)))).isEqualTo("1");
+    var first = (ProposalResult.Committed<String>) done(client().propose("large add"));
+    int fitting = (4 << 20) - 100;
 
     assertFails(client().propose("large fill " + (4 << 20)), "OutcomeTooLargeException");
-    assertThat(count("large")).isEqualTo("1");
+    assertThat(result(client().propose("large fill " + fitting))).isEqualTo("2");
+
+    var feed = cluster.node(node).streams(application).withOutcomes(TEXT).after(first.token());
+    var changes = done(feed.runWith(Sink.head(), system())).commands().get(0).changes();
+    assertThat(changes.get(1).value(TEXT).map(String::length)).contains(fitting);
   }
 
   @Test

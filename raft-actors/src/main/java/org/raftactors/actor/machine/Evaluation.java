@@ -256,6 +256,10 @@ final class Evaluation<C, R> {
       applier.refused(request.entry, reason, foreign, false);
       return new Verdict.Failed(place, reason.position(), "");
     } else if (thrown instanceof Declined declined) {
+      if (request.read.entry() instanceof HostedEntry.Fire) { // No caller learns the cause.
+        applier.failed(
+            new IllegalStateException("a timer stays pending. " + declined.getMessage()));
+      }
       return new Verdict.Failed(place, Declined.positionOf(declined.rejection()), "");
     }
     // A relay divides the messages that are too large only together, so none of them has failed.
