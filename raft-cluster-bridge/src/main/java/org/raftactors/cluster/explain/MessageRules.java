@@ -68,7 +68,7 @@ record MessageRules(NodeId node, Findings findings) {
       findings
           .warning(
               Code.MESSAGES_STALLED,
-              "%s holds back the messages of %d pairs of keys "
+              "%s holds back the messages of %d pairs of keys"
                   .formatted(node, facts.stalledPairs()))
           .at(node)
           .figure("pairs", facts.stalledPairs())
