@@ -37,8 +37,10 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.post.Letter;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.WriteMark;
+import org.raftactors.memory.HeapShare;
 import org.raftactors.post.Post;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.Determinism;
@@ -184,6 +186,7 @@ class HostReplayTest {
               (proxy, method, arguments) ->
                   switch (method.getName()) {
                     case "backlog" -> new Post.Backlog(1, 0, 0);
+                    case "timetable" -> new NothingScheduled();
                     case "forwarded" -> List.of();
                     case "scan" -> {
                       scans.incrementAndGet();
@@ -194,5 +197,20 @@ class HostReplayTest {
       ((Post.Context) replica).attach((Post) post);
       return new Ledger();
     }
+  }
+
+  private static final class NothingScheduled implements Post.Schedule {
+    @Override
+    public long nextMillis() {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    public List<Letter> findDue(long now, HeapShare memory) {
+      return List.of();
+    }
+
+    @Override
+    public void forget() {}
   }
 }
