@@ -8,9 +8,11 @@ import static org.raftactors.cluster.nodesim.ApplicationCluster.send;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -48,13 +50,18 @@ class ApplicationScenariosTest {
   private static final class Listing implements OffsetStore<List<String>> {
     final AtomicBoolean failing = new AtomicBoolean();
     final List<String> commands = new ArrayList<>();
+    Optional<Duration> hold = Optional.empty();
     private String offset = "";
 
     RaftProjection.Running start(ApplicationCluster cluster, Caller at, String key) {
       RaftProjection.Handler<List<String>, String> handler =
           (added, entries) -> entries.forEach(entry -> added.addAll(entry.commands()));
       return cluster.call(
-          at, () -> RaftProjection.of("listing", at.client(key), this, handler).start(at.system()));
+          at,
+          () -> {
+            var usual = RaftProjection.of("listing", at.client(key), this, handler);
+            return hold.map(usual::withHold).orElse(usual).start(at.system());
+          });
     }
 
     @Override
@@ -377,10 +384,12 @@ class ApplicationScenariosTest {
   }
 
   @Test
-  void merge_doesNotWaitForADeadProjection() {
+  void merge_doesNotWaitForADeadProjection_whenItsHoldHasEnded() {
     try (var cluster = new ApplicationCluster(3, Map.of()).start()) {
       RemoteProcess remote = cluster.remote(cluster.node(1));
-      PartitionChange merge = mergeBesideStuckProjection(cluster, remote, new Listing());
+      Listing listing = new Listing();
+      listing.hold = Optional.of(Duration.ofSeconds(30));
+      PartitionChange merge = mergeBesideStuckProjection(cluster, remote, listing);
 
       remote.process().kill();
 
