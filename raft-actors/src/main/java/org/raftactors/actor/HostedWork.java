@@ -1,6 +1,7 @@
 package org.raftactors.actor;
 
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
@@ -15,6 +16,7 @@ import org.raftactors.core.Role;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.snapshot.HostedProgress;
+import org.raftactors.post.Recordings;
 
 /**
  * The shell's part in sessions, request ids, tickets and timers: all that comes before the log.
@@ -32,6 +34,9 @@ final class HostedWork {
   private final QuietTime quiet;
   private final RecordingMode recording;
   private final ProposalIntake plain;
+  private final Recordings shown;
+  private final String persistenceId;
+  private Recordings.@Nullable Replica replica;
 
   HostedWork(
       ActorContext<RaftPartition.Command> context,
@@ -49,6 +54,8 @@ final class HostedWork {
     this.admission =
         new TableAdmission(incarnation, core, peers, TableBudget.get(context.getSystem()), host);
     this.plain = plain;
+    this.shown = Recordings.get(context.getSystem());
+    this.persistenceId = incarnation.blueprint().spec().persistenceId();
     this.recording = new RecordingMode(incarnation.blueprint().environment().lookup(), core, peers);
     this.intake =
         new HostedIntake(incarnation, core, answers, plain, commits, admission, recording);
@@ -66,6 +73,8 @@ final class HostedWork {
     host.hosted(machine.hosted().progress());
     intake.takeBatches(machine.takesBatches());
     recording.machineStarted(machine.records());
+    replica = new Recordings.Replica(machine.records(), () -> progress().idRowsMillis());
+    shown.replicas().put(persistenceId, replica);
   }
 
   /** True while this leader would record, and not all replicas are known to read records. */
@@ -120,6 +129,7 @@ final class HostedWork {
   }
 
   void stop() {
+    shown.replicas().remove(persistenceId, replica);
     timers.stop();
     quiet.stop();
     refuseWaiting(answers.rejected(Refusal.STOPPED, null, 0));

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -44,6 +45,7 @@ public final class WriteAlarms implements Extension {
   private final LongAdder refusedEntries = new LongAdder();
   private final LongAdder failedCommands = new LongAdder();
   private final LongAdder voidEntries = new LongAdder();
+  private final AtomicBoolean metBareCommand = new AtomicBoolean();
   private volatile String lastWriteDifference = "";
 
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(WriteAlarms.class));
@@ -57,6 +59,11 @@ public final class WriteAlarms implements Extension {
   /** Gives the alarms of an actor system. */
   public static WriteAlarms get(ActorSystem<?> system) {
     return system.registerExtension(ID);
+  }
+
+  /** Notes a bare command in the log of a recording replica, and returns true the first time. */
+  public boolean isFirstBareCommand() {
+    return !metBareCommand.get() && !metBareCommand.getAndSet(true);
   }
 
   /** Notes that replicas have computed different writes. */

@@ -10,6 +10,11 @@ import org.raftactors.core.post.IdRows;
  */
 public interface Recorder {
 
+  /** A factory that tells whether its state machines record, before it has made any. */
+  interface Factory {
+    boolean records();
+  }
+
   /** Changes on top of the applied rows, which nothing else sees. It ends by being forgotten. */
   interface Draft {
 

@@ -25,6 +25,7 @@ import org.raftactors.actor.machine.MachineTraits;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.Recorded;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
@@ -78,6 +79,7 @@ public final class Replay<C, Q, R> implements Closeable {
   private long batchBytes;
   private boolean hasApplied;
   private boolean hasReported;
+  private boolean hasRecords;
 
   /** The last entry of the batch that is open. */
   private @Nullable LogEntry open;
@@ -253,6 +255,10 @@ public final class Replay<C, Q, R> implements Closeable {
     return hasApplied && !hasReported;
   }
 
+  public boolean hasRecords() {
+    return hasRecords;
+  }
+
   public WriteDigest writeDigest() {
     return hosted.writes();
   }
@@ -312,6 +318,7 @@ public final class Replay<C, Q, R> implements Closeable {
               entry,
               batch);
       if (entry.kind() == EntryKind.HOSTED) {
+        hasRecords |= Recorded.isIn(entry.payload());
         applyHosted(machine, at, entry, null);
       } else {
         hosted.pass(entry);

@@ -2,6 +2,7 @@ package org.raftactors.cluster;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +16,7 @@ import org.raftactors.StartProgress;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.moves.NodePlacement;
+import org.raftactors.cluster.purge.NodeBuild;
 import org.raftactors.cluster.purge.NodePurge;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.NodeState;
@@ -60,24 +62,28 @@ record LocalReplicas(
 
   /** See {@link RaftNode#purge}. */
   synchronized NodePurge purge(Duration grace) {
-    RocksDbStore store = lifecycle.store();
+    NodePurge purge = new NodePurge(system, running());
     NodePurge last = lastPurge.get();
-    if (store == null || !state.started().isDone() || state.stopped().isDone()) {
-      throw new IllegalStateException("node " + settings.self() + " does not run");
-    } else if (last != null && !last.status().step().isEmpty()) {
+    if (last != null && !last.status().step().isEmpty()) {
       throw new IllegalStateException("an earlier purge is still " + last.status().step());
     }
-    var parts =
-        new NodePurge.Node(
-            settings.self(),
-            state,
-            lifecycle.changes().orElseThrow(),
-            store,
-            lifecycle.partitionSettings());
-    NodePurge purge = new NodePurge(system, parts);
     purge.begin(grace);
     lastPurge.set(purge);
     return purge;
+  }
+
+  NodeBuild build() {
+    return NodeBuild.of(system, running(), Objects.requireNonNull(lifecycle.applications()));
+  }
+
+  private NodePurge.Node running() {
+    RocksDbStore store = lifecycle.store();
+    if (store == null || !state.started().isDone() || state.stopped().isDone()) {
+      throw new IllegalStateException("node " + settings.self() + " does not run");
+    }
+    var changes = lifecycle.changes().orElseThrow();
+    return new NodePurge.Node(
+        settings.self(), state, changes, store, lifecycle.partitionSettings());
   }
 
   /** See {@link RaftNode#health}. */

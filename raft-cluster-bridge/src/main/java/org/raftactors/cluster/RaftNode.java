@@ -28,6 +28,7 @@ import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.formation.PekkoCluster;
 import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.moves.ReportPolls;
+import org.raftactors.cluster.purge.NodeBuild;
 import org.raftactors.cluster.purge.NodePurge;
 import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -494,6 +495,12 @@ public final class RaftNode implements Extension {
   @InternalApi
   public NodePurge purge(Duration grace) {
     return local.purge(grace);
+  }
+
+  /** {@return which applications of this running node record, for the route of operators} */
+  @InternalApi
+  public NodeBuild build() {
+    return local.build();
   }
 
   /**

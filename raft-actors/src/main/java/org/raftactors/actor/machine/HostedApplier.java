@@ -47,6 +47,7 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   private final ReplicaLookup lookup;
   private final ResultMemory memory;
   private final TableBudget.Share rows;
+  private final boolean records;
   private HostedState state;
   private boolean changed = true;
   private boolean lookupTold;
@@ -71,6 +72,7 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     this.alarms = WriteAlarms.get(system);
     this.check = new CommandCheck(start.blueprint(), repeated);
     this.state = start.hosted();
+    this.records = start.records();
     this.memory = start.tenancy().resultMemory();
     this.rows = TableBudget.get(system).join();
     publish();
@@ -172,6 +174,13 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
 
   @Override
   protected R call(StateMachine<C, ?, R> machine, ApplyContext context, LogEntry entry, C command) {
+    if (records && alarms.isFirstBareCommand()) {
+      repeated.warn(
+          "{} records, but has to run a command that was logged with StateStore.factory. Leave"
+              + " apply and the codecs unchanged until all nodes record, and 'raft-admin purge"
+              + " --finish-switch' has succeeded",
+          label);
+    }
     return calls.apply(machine, context, entry, command);
   }
 

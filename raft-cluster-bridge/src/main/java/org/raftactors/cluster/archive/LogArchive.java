@@ -21,7 +21,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
+import org.raftactors.StateMachineFactory;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.StoreProvider;
@@ -55,9 +57,17 @@ public final class LogArchive {
    * @param applications gives the main application for an empty name, and the named applications
    * @param scratch an empty directory for temporary files, which the caller deletes with its
    *     folders
+   * @param rows replays the records of all other applications; null if the tool has no rows
    */
   public record Means(
-      Function<Optional<String>, Optional<RaftApplication<?, ?, ?>>> applications, Path scratch) {}
+      Function<Optional<String>, Optional<RaftApplication<?, ?, ?>>> applications,
+      Path scratch,
+      @Nullable StateMachineFactory<Object, Object, Object> rows) {
+
+    public Means(Function<Optional<String>, Optional<RaftApplication<?, ?, ?>>> all, Path scratch) {
+      this(all, scratch, null);
+    }
+  }
 
   /**
    * The outcome of replaying partitions from their previous base to their newest base.

@@ -1,11 +1,14 @@
 package org.raftactors.cluster.archive;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.raftactors.Codecs;
@@ -23,6 +26,7 @@ import org.raftactors.post.OfflinePost;
 import org.raftactors.replay.Replay;
 import org.raftactors.replay.ReplayException;
 import org.raftactors.snapshot.ForeignSnapshot;
+import org.raftactors.snapshot.RestoreFailedException;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.WriteDigest;
 
@@ -43,6 +47,8 @@ final class Replays {
   private final Progress progress;
   private final Spool spool;
   private final Verification verification;
+  private final List<Line> assumedRows = new ArrayList<>();
+  private final Set<Optional<String>> confirmedKinds = new HashSet<>();
   private int begun;
 
   Replays(
@@ -104,20 +110,28 @@ final class Replays {
         .filter(any -> line.place().isOfApplication());
   }
 
+  private static Optional<String> name(Line line) {
+    return part(line).map(ApplicationPart::application);
+  }
+
   private RaftApplication<?, ?, ?> application(Line line) throws IOException {
-    Optional<String> name = part(line).map(ApplicationPart::application);
-    return means
-        .applications()
-        .apply(name)
-        .orElseThrow(
-            () ->
-                new ReplayException(
-                    "%s belongs to %s, whose state machine this program lacks. Give it to AdminTool.withApplications"
-                        .formatted(
-                            line.id(),
-                            name.map("the named application '%s'"::formatted)
-                                .orElse("the main application")),
-                    null));
+    var given = means.applications().apply(name(line));
+    if (given.isPresent()) {
+      return given.get();
+    } else if (means.rows() == null) {
+      throw needsProgram(line, "Even recorded entries need raft-cluster-state on the class path");
+    }
+    AbsentCodec none = new AbsentCodec();
+    return RaftApplication.of(new Codecs<>(none, none, none), means.rows());
+  }
+
+  private static ReplayException needsProgram(Line line, String reason) {
+    String owner =
+        name(line).map("the named application '%s'"::formatted).orElse("the main application");
+    return new ReplayException(
+        "%s belongs to %s, whose state machine this program lacks. %s. Give the build of that time to AdminTool.withApplications, or use JournalAdmin for the journal. If the application records and still runs, log-archive point --new-bases stores a point that needs no program"
+            .formatted(line.id(), owner, reason),
+        null);
   }
 
   /**
@@ -127,6 +141,7 @@ final class Replays {
    */
   <T> T replay(Line line, Start start, long upTo, boolean beyond, Use<T> use) throws IOException {
     begun++;
+    boolean lacksProgram = means.applications().apply(name(line)).isEmpty();
     try (Replay<?, ?, ?> replay = create(line, application(line))) {
       BaseName base = start.base();
       if (base == null) {
@@ -156,7 +171,19 @@ final class Replays {
             "the archive lacks the entries of %s after %s".formatted(line.id(), replay.position()),
             null);
       }
+      if (base != null || replay.hasRecords()) {
+        confirmedKinds.add(name(line));
+      } else if (lacksProgram) {
+        assumedRows.add(line);
+      }
       return use.of(replay);
+    } catch (ReplayException e) {
+      if (e.getCause() instanceof AbsentCodec.BareCommand) {
+        throw needsProgram(line, "Its log has a bare command, whose outcome was not recorded");
+      } else if (lacksProgram && e.getCause() instanceof RestoreFailedException) {
+        throw needsProgram(line, "Its base cannot be read as rows (" + e.getMessage() + ")");
+      }
+      throw e;
     } catch (RuntimeException e) {
       throw new ReplayException(
           "the state machine of %s has failed: %s".formatted(line.id(), e), e);
@@ -227,6 +254,11 @@ final class Replays {
 
   /** Follows the last snapshot, so that a refusal knows the first difference of all partitions. */
   void conclude() throws IOException {
+    for (Line line : assumedRows) { // A state on the heap could not start from empty rows.
+      if (!confirmedKinds.contains(name(line))) {
+        throw needsProgram(line, "It has neither a base nor a record that shows its kind of state");
+      }
+    }
     verification.conclude(listing.chain(), progress);
   }
 

@@ -38,6 +38,7 @@ import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
 import org.raftactors.snapshot.PurgeLog;
+import org.raftactors.post.Recordings;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.Snapshots;
@@ -75,6 +76,7 @@ public final class NodePurge {
    * @param nodes all nodes of the cluster map
    * @param left what may still hold deleted values. After ten failures, further replicas are left
    *     out
+   * @param idRowsMillis the longest time for which request ids stay in rows, or -1 without any
    */
   public record Status(
       String node,
@@ -82,7 +84,8 @@ public final class NodePurge {
       String step,
       long lastPlan,
       List<String> nodes,
-      List<String> left) {}
+      List<String> left,
+      long idRowsMillis) {}
 
   /** The parts of a node that has started. */
   public record Node(
@@ -109,6 +112,7 @@ public final class NodePurge {
   private final List<String> left = new ArrayList<>();
   private final Map<ReplicaSpec, SnapshotInfo> saved = new LinkedHashMap<>();
   private ClusterMap map;
+  private long idRowsMillis = -1;
   private volatile Status status;
 
   /** Makes a purge that has not begun. */
@@ -118,7 +122,7 @@ public final class NodePurge {
     this.node = node;
     this.state = node.state();
     this.map = state.map();
-    this.status = new Status(node.id().value(), "", "beginning", 0, List.of(), List.of());
+    this.status = new Status(node.id().value(), "", "beginning", 0, List.of(), List.of(), -1);
   }
 
   /** Gives the status, on any thread. */
@@ -190,6 +194,12 @@ public final class NodePurge {
     if (!obstacle.isEmpty()) {
       return obstacle;
     }
+    // Asked before the snapshot, which may hold ids that are dropped right after it.
+    var running = Recordings.get(system).replicas().get(replica.persistenceId());
+    if (running == null) {
+      return "its state machine does not run";
+    }
+    idRowsMillis = Math.max(idRowsMillis, running.idRowsMillis().getAsLong());
     SnapshotResult result =
         process.join(
             SnapshotWatch.ask(
@@ -302,6 +312,12 @@ public final class NodePurge {
             .toList();
     status =
         new Status(
-            node.id().value(), state.clusterId(), step, map.lastPlan(), nodes, List.copyOf(left));
+            node.id().value(),
+            state.clusterId(),
+            step,
+            map.lastPlan(),
+            nodes,
+            List.copyOf(left),
+            idRowsMillis);
   }
 }

@@ -52,7 +52,7 @@ class CommandsPageTest {
       The program `raft-admin` runs from the jars of your service, which must include `raft-cluster-admin`.
       [HTTP for operators](operating.md#http-for-operators) shows how to start it.
 
-      The commands `get`, `log-archive restore` and `log-archive check` run your state machine. To use them, start
+      The command `get` runs your state machine, as do `log-archive restore` and `check` unless it records. For that, start
       `AdminTool` from a program of your own, with `withGet` or `withApplications`. For the replicated journal, run
       [`journal-admin`](#journal-admin) instead.
 

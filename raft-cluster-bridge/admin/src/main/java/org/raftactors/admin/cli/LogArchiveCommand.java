@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ import org.raftactors.cluster.archive.LogArchive;
 import org.raftactors.cluster.archive.Pointer;
 import org.raftactors.cluster.archive.Verification;
 import org.raftactors.cluster.settings.ArchiveSettings;
+import org.raftactors.post.OfflineRows;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -238,13 +240,6 @@ final class LogArchiveCommand {
 
   private boolean replay(Source source, WorkDirectory directory, Replaying work)
       throws IOException {
-    if (applications.isEmpty()) {
-      output.complain(
-          "this command replays commands, so it needs your state machines and codecs, which this"
-              + " program lacks. Run it from a program that calls AdminTool.withApplications, or"
-              + " from JournalAdmin for the replicated journal");
-      return false;
-    }
     return read(
         source,
         archives -> {
@@ -254,11 +249,16 @@ final class LogArchiveCommand {
                     .formatted(archives.keySet()));
           }
           Path scratch = Files.createTempDirectory(directory.path(), "log-archive-");
+          var rows = ServiceLoader.load(OfflineRows.class).findFirst().map(it -> it.open(scratch));
           try {
             return work.with(
                 archives.values().iterator().next(),
-                new LogArchive.Means(name -> Optional.ofNullable(applications.get(name)), scratch));
+                new LogArchive.Means(
+                    name -> Optional.ofNullable(applications.get(name)),
+                    scratch,
+                    rows.map(OfflineRows.Store::factory).orElse(null)));
           } finally {
+            rows.ifPresent(store -> store.close().run());
             delete(scratch);
           }
         });

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,8 +20,14 @@ final class PurgeCommand {
   @Command(name = "purge")
   static boolean purge(
       @Option(names = "--grace", paramLabel = "TIME", defaultValue = "1m") Duration grace,
+      @Option(names = "--finish-switch") boolean finishesSwitch,
       @Mixin Target target)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
+    return finishesSwitch ? SwitchOver.finish(grace, target) : purgeAll(grace, target);
+  }
+
+  static boolean purgeAll(Duration grace, Target target) throws InterruptedException {
+    long idRowsMillis = -1;
     Set<String> left = new TreeSet<>();
     Set<String> unvisited = new TreeSet<>();
     Set<String> visited = new HashSet<>();
@@ -30,6 +37,7 @@ final class PurgeCommand {
         JsonNode end = purge(address, grace, target.output());
         String node = end.path("node").asText();
         visited.add(node);
+        idRowsMillis = Math.max(idRowsMillis, end.path("idRowsMillis").asLong(-1));
         end.path("left").forEach(each -> left.add(node + ": " + each.asText()));
         end.path("nodes").forEach(each -> unvisited.add(each.asText()));
         maps.add(end.path("cluster") + " " + end.path("lastPlan"));
@@ -41,6 +49,10 @@ final class PurgeCommand {
     unvisited.forEach(node -> left.add(node + " was not purged: it must run, and be in --nodes"));
     if (maps.size() > 1) {
       left.add("a partition was changed during the purge, or the nodes are of several clusters");
+    }
+    if (idRowsMillis >= 0) {
+      Instant end = Instant.ofEpochSecond(Instant.now().getEpochSecond() + idRowsMillis / 1000 + 1);
+      target.output().say("request ids keep their results in rows until about " + end);
     }
     left.forEach(target.output()::complain);
     target.output().say(left.isEmpty() ? "all nodes are purged" : "deleted values may be left");
@@ -71,7 +83,7 @@ final class PurgeCommand {
     }
   }
 
-  private static final class NotPurged extends IOException {
+  static final class NotPurged extends IOException {
     NotPurged(String message) {
       super(message);
     }

@@ -1,5 +1,7 @@
 package org.raftactors.admin.http;
 
+import static org.apache.pekko.http.javadsl.server.Directives.concat;
+import static org.apache.pekko.http.javadsl.server.Directives.get;
 import static org.apache.pekko.http.javadsl.server.Directives.path;
 import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
 import static org.apache.pekko.http.javadsl.server.Directives.post;
@@ -19,7 +21,10 @@ import org.apache.pekko.util.ByteString;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.purge.NodePurge;
 
-/** The route that purges a node. It streams the status once a second, until the purge has ended. */
+/**
+ * The routes for purging a node. A purge streams the status once a second, until the purge has
+ * ended.
+ */
 record PurgeRoutes(RaftNode node) {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -27,7 +32,20 @@ record PurgeRoutes(RaftNode node) {
   Route create() {
     return pathPrefix(
         "raft",
-        () -> path("purge", () -> post(() -> Parameters.answer(List.of("grace"), this::purge))));
+        () ->
+            concat(
+                path("purge", () -> post(() -> Parameters.answer(List.of("grace"), this::purge))),
+                path("recording", () -> get(() -> Parameters.answer(List.of(), any -> build())))));
+  }
+
+  private CompletionStage<HttpResponse> build() {
+    try {
+      String json = JSON.valueToTree(node.build()).toString();
+      return CompletableFuture.completedStage(
+          HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, json));
+    } catch (IllegalStateException e) {
+      return unavailable(e);
+    }
   }
 
   private CompletionStage<HttpResponse> purge(Parameters given) {
@@ -47,9 +65,13 @@ record PurgeRoutes(RaftNode node) {
           HttpResponse.create()
               .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, lines)));
     } catch (IllegalStateException e) {
-      return CompletableFuture.completedStage(
-          AdminRoutes.error(
-              StatusCodes.SERVICE_UNAVAILABLE, "rejected", String.valueOf(e.getMessage())));
+      return unavailable(e);
     }
+  }
+
+  private static CompletionStage<HttpResponse> unavailable(IllegalStateException e) {
+    return CompletableFuture.completedStage(
+        AdminRoutes.error(
+            StatusCodes.SERVICE_UNAVAILABLE, "rejected", String.valueOf(e.getMessage())));
   }
 }

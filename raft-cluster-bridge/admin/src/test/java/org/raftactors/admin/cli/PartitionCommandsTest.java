@@ -100,6 +100,32 @@ class PartitionCommandsTest {
     assertThat(requests).containsOnly("POST /raft/purge?grace=60");
   }
 
+  private static String build(String node, String run, boolean records) {
+    return "200 {'node':'%s','run':'%s','hasArchive':true,'recording':{'':%s,'old':false}}"
+        .formatted(node, run, records);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "none, 0, is complete for the main application:",
+    "factory, 1, the main application is not known to record on [n2]",
+    "release, 1, needs release 0.5.0",
+    "left, 1, may still replay",
+    "bases, 1, lacks new bases",
+    "restart, 1, has restarted"
+  })
+  void switchOver_succeedsOnlyIfTheSameRecordingProcessesArePurged(
+      String fault, int status, String text) throws Exception {
+    String point = fault.equals("bases") ? "200 {'obstacle':'no store'}" : "200 {'point':'now'}";
+    node(build("n1", "a", true), "200 " + purged("n1", 4, ""), point, build("n1", "a", true));
+    node(
+        fault.equals("release") ? "404 unknown" : build("n2", "b", !fault.equals("factory")),
+        "200 " + purged("n2", 4, fault.equals("left") ? "'a staged copy'" : ""),
+        build("n2", fault.equals("restart") ? "c" : "b", true));
+
+    assertThat(admin(status, "purge --finish-switch")).contains(text);
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {

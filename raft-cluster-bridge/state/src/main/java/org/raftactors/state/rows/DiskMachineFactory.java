@@ -9,6 +9,7 @@ import org.raftactors.ReplicaContext;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.post.Post;
+import org.raftactors.post.Recorder;
 import org.raftactors.state.DiskMachine;
 
 /**
@@ -19,7 +20,8 @@ import org.raftactors.state.DiskMachine;
  * @param <R> results
  */
 @InternalApi
-public final class DiskMachineFactory<C, Q, R> implements StateMachineFactory<C, Q, R> {
+public final class DiskMachineFactory<C, Q, R>
+    implements StateMachineFactory<C, Q, R>, Recorder.Factory {
 
   private final Leases leases;
   private final DiskMachine<C, Q, R> machine;
@@ -36,6 +38,11 @@ public final class DiskMachineFactory<C, Q, R> implements StateMachineFactory<C,
     this.records = records;
     this.leases = Objects.requireNonNull(leases, "leases");
     this.machine = Objects.requireNonNull(machine, "machine");
+  }
+
+  @Override
+  public boolean records() {
+    return records;
   }
 
   @Override
