@@ -15,8 +15,8 @@ import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.TableBudget;
-import org.raftactors.snapshot.HostedProgress;
 import org.raftactors.post.Recordings;
+import org.raftactors.snapshot.HostedProgress;
 
 /**
  * The shell's part in sessions, request ids, tickets and timers: all that comes before the log.

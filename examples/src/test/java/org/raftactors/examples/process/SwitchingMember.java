@@ -1,0 +1,114 @@
+package org.raftactors.examples.process;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.raftactors.ApplyContext;
+import org.raftactors.ReadLevel;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.examples.recipes.Ledger;
+import org.raftactors.examples.recipes.Ledger.Order;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.StateStore;
+
+/**
+ * A process with the manual's {@link Ledger}, which also runs on the libraries of release 0.4.0.
+ */
+public final class SwitchingMember {
+
+  private static volatile String trapped = "";
+  private static volatile boolean hangs;
+
+  /** Never returns from a payment of the trapped account, after it has debited and sent. */
+  private static final class Machine implements DiskMachine<Order, String, Long> {
+    @Override
+    public Long apply(ApplyContext context, Order order, DiskState state) {
+      Long balance = new Ledger().apply(context, order, state);
+      if (order.account().equals(trapped)) {
+        hangs = true;
+        return new CompletableFuture<Long>().join();
+      }
+      return balance;
+    }
+
+    @Override
+    public Long query(String account, DiskState state) {
+      return new Ledger().query(account, state);
+    }
+  }
+
+  private SwitchingMember() {}
+
+  /** Takes its HTTP port, and whether it records. */
+  public static void main(String[] arguments) throws IOException {
+    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "ledger");
+    StateStore store = StateStore.get(system);
+    var factory =
+        Boolean.parseBoolean(arguments[1])
+            ? store.recording(new Machine())
+            : store.factory(new Machine());
+    var application = RaftApplication.of(LedgerMember.CODECS, factory);
+    RaftNode node = RaftNode.get(system);
+    node.start(application).toCompletableFuture().join();
+    var client = node.client(application);
+    Function<String[], Object> routes =
+        path ->
+            switch (path[1]) {
+              case "partition" -> node.partitionFor(path[2]).value();
+              case "trap" -> {
+                trapped = path[2];
+                yield hangs;
+              }
+              case "balance" ->
+                  client
+                      .read(path[2], ReadLevel.LINEARIZABLE)
+                      .toCompletableFuture()
+                      .join()
+                      .resultOrThrow();
+              default -> {
+                Order order =
+                    path[1].equals("open")
+                        ? new Order(path[2], LedgerMember.OPENING, Optional.empty())
+                        : new Order(path[2], 1, Optional.of(path[3]));
+                yield client
+                    .proposeOnce(order, RequestId.of(path[1]))
+                    .toCompletableFuture()
+                    .join()
+                    .resultOrThrow();
+              }
+            };
+    int port = Integer.parseInt(arguments[0]);
+    var server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
+    server.setExecutor(Executors.newCachedThreadPool());
+    server.createContext("/", exchange -> serve(routes, exchange));
+    server.start();
+  }
+
+  private static void serve(Function<String[], Object> routes, HttpExchange exchange)
+      throws IOException {
+    Object answer;
+    try {
+      answer = routes.apply(exchange.getRequestURI().getPath().split("/", -1));
+    } catch (RuntimeException e) {
+      answer = e;
+    }
+    byte[] body = answer.toString().getBytes(StandardCharsets.UTF_8);
+    try (exchange) {
+      exchange.sendResponseHeaders(answer instanceof Exception ? 503 : 200, body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+}
