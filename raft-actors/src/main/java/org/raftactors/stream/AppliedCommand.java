@@ -11,7 +11,7 @@ import org.raftactors.Token;
 import org.raftactors.core.hosted.Verdict;
 import org.raftactors.post.Changes;
 import org.raftactors.post.Changes.Kind;
-import org.raftactors.util.Wtf8;
+import org.raftactors.post.Wtf8;
 
 /** Decodes the parts of a command's record on demand. */
 record AppliedCommand<C, R>(FollowedCommand encoded, Codec<C> commands, Codec<R> results)

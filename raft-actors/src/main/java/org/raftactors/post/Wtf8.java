@@ -1,4 +1,4 @@
-package org.raftactors.util;
+package org.raftactors.post;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
