@@ -29,6 +29,9 @@ public final class WriteAlarms implements Extension {
 
   private static final int MOST_NAMED = 16;
 
+  /** So many stack frames tell two bugs apart, even if a library throws for both of them. */
+  private static final int FRAMES_OF_A_PLACE = 8;
+
   /** A series of exceptions of one class, with the partitions that have had the latest of them. */
   public record Failures(
       String exception, long count, List<PartitionId> partitions, long lastNanos) {}
@@ -36,7 +39,9 @@ public final class WriteAlarms implements Extension {
   private static final class Id extends ExtensionId<WriteAlarms> {
     @Override
     public WriteAlarms createExtension(ActorSystem<?> system) {
-      return new WriteAlarms(ProcessEnvironment.of(system)::nanoTime);
+      return new WriteAlarms(
+          ProcessEnvironment.of(system)::nanoTime,
+          new ThrottledLog(LoggerFactory.getLogger(WriteAlarms.class)));
     }
   }
 
@@ -48,12 +53,13 @@ public final class WriteAlarms implements Extension {
   private final AtomicBoolean metBareCommand = new AtomicBoolean();
   private volatile String lastWriteDifference = "";
 
-  private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(WriteAlarms.class));
+  private final ThrottledLog log;
   private final Map<String, Failures> failures = new LinkedHashMap<>();
   private final LongSupplier nanos;
 
-  WriteAlarms(LongSupplier nanos) {
+  WriteAlarms(LongSupplier nanos, ThrottledLog log) {
     this.nanos = nanos;
+    this.log = log;
   }
 
   /** Gives the alarms of an actor system. */
@@ -90,10 +96,12 @@ public final class WriteAlarms implements Extension {
   public void commandFailed(PartitionId partition, Throwable thrown) {
     failedCommands.increment();
     note(partition, thrown.getClass().getName());
-    log.error(
-        "{} rejects a command as command-failed, and has undone its writes",
-        partition,
-        LogText.redact(thrown));
+    var place = Stream.of(thrown.getStackTrace()).limit(FRAMES_OF_A_PLACE).toList();
+    log.about(place)
+        .error(
+            "{} rejects a command as command-failed, and has undone its writes",
+            partition,
+            LogText.redact(thrown));
   }
 
   private synchronized void note(PartitionId partition, String exception) {

@@ -4,13 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.monitoring.WriteAlarms.Failures;
 
 class WriteAlarmsTest {
   private long minutes;
-  private final WriteAlarms alarms = new WriteAlarms(() -> Duration.ofMinutes(minutes).toNanos());
+  private final List<String> lines = new ArrayList<>();
+  private final WriteAlarms alarms =
+      new WriteAlarms(
+          () -> Duration.ofMinutes(minutes).toNanos(),
+          new ThrottledLog(() -> 0, (level, text, cause) -> lines.add(text)));
+
+  @Test
+  void exceptionsOfOneClass_areLoggedOnceForEachPlace() {
+    for (int partition = 1; partition <= 3; partition++) {
+      alarms.commandFailed(new PartitionId(partition), new IllegalArgumentException("one bug"));
+      alarms.commandFailed(new PartitionId(partition), new IllegalArgumentException("another"));
+    }
+
+    assertThat(lines).hasSize(2);
+  }
 
   @Test
   void failuresOfManyPartitions_areOneBoundedSeries() {

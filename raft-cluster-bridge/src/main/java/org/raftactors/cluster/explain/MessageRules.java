@@ -17,7 +17,8 @@ record MessageRules(NodeId node, Findings findings) {
     if (pairs > 0) {
       findings
           .warning(
-              Code.MESSAGES_CYCLE, "Messages seem to go round among " + pairs + " pairs of keys")
+              Code.MESSAGES_CYCLE,
+              "Messages seem to go round among " + Words.count(pairs, "pair") + " of keys")
           .figure("pairs", pairs)
           .remedy(
               "List the pairs with the command `stalled-pairs`. If the cycle is not intended, stop"
@@ -41,8 +42,8 @@ record MessageRules(NodeId node, Findings findings) {
           .of(
               Severity.CRITICAL,
               Code.MESSAGES_DIFFER,
-              "The numbers of %d pairs of keys do not fit, so messages or the commands that sent them are lost"
-                  .formatted(facts.misfitPairs()))
+              "The numbers of %s of keys do not fit, so messages or the commands that sent them are lost"
+                  .formatted(Words.count(facts.misfitPairs(), "pair")))
           .figure("pairs", facts.misfitPairs())
           .remedy(
               LIST
@@ -68,8 +69,8 @@ record MessageRules(NodeId node, Findings findings) {
       findings
           .warning(
               Code.MESSAGES_STALLED,
-              "%s holds back the messages of %d pairs of keys"
-                  .formatted(node, facts.stalledPairs()))
+              "%s holds back the messages of %s of keys"
+                  .formatted(node, Words.count(facts.stalledPairs(), "pair")))
           .at(node)
           .figure("pairs", facts.stalledPairs())
           .remedy(
@@ -85,8 +86,12 @@ record MessageRules(NodeId node, Findings findings) {
           .of(
               isLong ? Severity.WARNING : Severity.INFO,
               Code.MESSAGES_WAITING,
-              "%d messages between keys wait in the partitions that %s leads, the oldest for %s"
-                  .formatted(facts.waiting(), node, Words.time(facts.oldestMillis())))
+              "%s between keys %s in the partitions that %s leads, the oldest for %s"
+                  .formatted(
+                      Words.count(facts.waiting(), "message"),
+                      facts.waiting() == 1 ? "waits" : "wait",
+                      node,
+                      Words.time(facts.oldestMillis())))
           .at(node)
           .figure("messages", facts.waiting())
           .figure("oldestMillis", facts.oldestMillis())
