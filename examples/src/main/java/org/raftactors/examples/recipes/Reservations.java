@@ -36,7 +36,7 @@ public final class Reservations implements DiskMachine<Reservations.Command, Str
   record Hold(int cents, long untilMillis) {}
 
   private static final Codec<Long> CENTS = CborCodec.of(Long.class);
-  private static final Codec<Hold> HOLD = CborCodec.of(Hold.class);
+  private static final Codec<Hold> HOLD = CborCodec.evolving(Hold.class).strict();
 
   @Override
   public Long apply(ApplyContext context, Command command, DiskState state) {

@@ -35,7 +35,10 @@ class ReservationsTest {
 
   // #application
   static final Codecs<Command, String, Long> CODECS =
-      new Codecs<>(CborCodec.evolving(Command.class), PlainCodecs.TEXT, CborCodec.of(Long.class))
+      new Codecs<>(
+              CborCodec.evolving(Command.class).strict(),
+              PlainCodecs.TEXT,
+              CborCodec.of(Long.class))
           .withKeys(Command::account, account -> account);
 
   static RaftApplication<Command, String, Long> application(ActorSystem<?> system) {
