@@ -106,7 +106,7 @@ record AppliedCommand<C, R>(FollowedCommand encoded, Codec<C> commands, Codec<R>
     @Override
     public <T> Optional<T> value(Codec<T> codec) {
       return kind == Kind.PUT
-          ? Optional.of(codec.decode(second, 0, second.length))
+          ? Optional.ofNullable(codec.decode(second, 0, second.length))
           : Optional.empty();
     }
 
