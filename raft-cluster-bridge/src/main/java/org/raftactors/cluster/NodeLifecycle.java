@@ -218,8 +218,12 @@ final class NodeLifecycle {
     return "node %s has been started before. %s".formatted(settings.self(), remedy);
   }
 
+  /** A shutdown may stop the node sooner than these steps, and then end the process. */
   CompletionStage<Done> stop() {
-    return handOver().thenCompose(done -> finishStop(LAST_STEPS, Duration.ZERO));
+    return handOver()
+        .thenCompose(
+            done ->
+                finishStop(LAST_STEPS, Duration.ZERO).applyToEither(state.stopped(), any -> done));
   }
 
   /** Closes a client when the node stops, at once if it has. */

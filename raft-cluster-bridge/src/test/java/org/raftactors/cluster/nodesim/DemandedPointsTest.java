@@ -15,6 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.cluster.nodesim.schedule.Guests;
+import org.raftactors.cluster.nodesim.schedule.Shape;
 
 /** The restore points that operators and stopping nodes ask for. */
 class DemandedPointsTest {
@@ -109,6 +112,22 @@ class DemandedPointsTest {
       assertThat(archived.logged("WARN PointRequest"))
           .hasSize(3)
           .allMatch(it -> it.contains("the bucket is away"));
+    }
+  }
+
+  /** A guest's shutdown waits for the last point less long than {@code stop} does. */
+  @Test
+  void stop_completes_whenTheShutdownEndsTheNodeFirst() {
+    try (var archived = start(Guests.of(new Shape(3, 0, 0, Map.of()), false).settings())) {
+      List<Machine> machines = archived.cluster.site.machines();
+      stop(archived, machines.subList(1, 2));
+      stop(archived, machines.subList(2, 3));
+      NodeProcess last = machines.get(0).process();
+
+      var stopped = archived.cluster.call(last, () -> last.node().stop().toCompletableFuture());
+      stop(archived, machines.subList(0, 1));
+
+      assertThat(stopped).isCompleted();
     }
   }
 }
