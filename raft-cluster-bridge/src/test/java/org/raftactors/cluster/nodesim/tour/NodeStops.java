@@ -86,8 +86,22 @@ record NodeStops(Visit visit, Writes writes) {
     return all.stream().filter(wanted).map(ClusterPartition::id).sorted().toList();
   }
 
+  /** A guest in the smaller of two Pekko clusters is not ready, and asks for a restart. */
+  private void restartIfOutnumbered(NodeProcess at) {
+    for (Machine machine : visit.site().serving()) {
+      if (machine.process() == at
+          && machine.settings().containsKey("pekko.cluster.roles")
+          && at.state().isOutnumbered()) {
+        machine.kill();
+        machine.start();
+        visit.need(false, machine + " was in a smaller Pekko cluster");
+      }
+    }
+  }
+
   void members() {
     for (NodeProcess each : visit.nodes()) {
+      restartIfOutnumbered(each);
       visit.await(each.process() + " is ready", () -> visit.ask(each, each.node()::ready));
       visit.expect(visit.ask(each, each.node()::live), each.process() + " is ready, but not live");
     }
