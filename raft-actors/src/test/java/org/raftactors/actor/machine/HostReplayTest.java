@@ -22,6 +22,7 @@ import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.PlainCodecs;
+import org.raftactors.RaftPartition;
 import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
@@ -31,6 +32,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.actor.Ledger;
 import org.raftactors.core.ApplyBatch;
+import org.raftactors.core.Round;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
@@ -61,6 +63,8 @@ class HostReplayTest {
   /** Counts how often a relay has looked for messages. */
   private final AtomicInteger scans = new AtomicInteger();
 
+  private final RecordingReplica recorder = new RecordingReplica(kit.system());
+  private final TestProbe<RaftPartition.Command> shell = kit.createTestProbe();
   private ActorRef<HostMessage> host;
 
   @BeforeAll
@@ -119,6 +123,29 @@ class HostReplayTest {
     assertThat(scans).hasValue(1);
   }
 
+  @Test
+  void host_evaluatesNothing_whileItsStateIsUncheckedOrDisputed() {
+    startHost(Determinism.STRICT);
+    apply(1, READABLE);
+    assertThat(evaluate(2)).isEmpty();
+
+    apply(2, READABLE);
+    assertThat(evaluate(3)).hasSize(1);
+
+    host.tell(new HostMessage.Disputed(true));
+    assertThat(evaluate(3)).isEmpty();
+  }
+
+  private List<Payload> evaluate(long index) {
+    LogEntry entry = new LogEntry(index, 1, index, EntryKind.COMMAND, Payload.of(READABLE));
+    host.tell(new HostMessage.Evaluate(new Round(List.of(entry), List.of("nobody"), 1)));
+    while (true) {
+      if (shell.receiveMessage(CEILING) instanceof ShellMessage.Evaluated answer) {
+        return answer.records();
+      }
+    }
+  }
+
   @BeforeEach
   void withoutHost() {
     host = kit.system().ignoreRef();
@@ -146,7 +173,7 @@ class HostReplayTest {
                 RecoveredStateMachine.of(
                     blueprint, new Tenancies().request(kit.system(), blueprint), log),
                 new UnansweredRequests().progress(),
-                kit.system().ignoreRef(),
+                shell.ref(),
                 new StateMachineHost.Surroundings(() -> true, size -> {}, stored -> {}, replay)));
   }
 
@@ -187,6 +214,7 @@ class HostReplayTest {
                   switch (method.getName()) {
                     case "backlog" -> new Post.Backlog(1, 0, 0);
                     case "timetable" -> new NothingScheduled();
+                    case "recorder" -> recorder;
                     case "forwarded" -> List.of();
                     case "scan" -> {
                       scans.incrementAndGet();
