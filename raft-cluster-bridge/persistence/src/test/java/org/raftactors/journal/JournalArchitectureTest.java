@@ -28,8 +28,13 @@ class JournalArchitectureTest {
 
   private static final String MODULE = "org.raftactors.journal";
 
-  /** The files of the public API, as the root pom lists them for the Javadoc. */
-  private static final Set<String> API = publicFiles();
+  /**
+   * The files of the public API, as the root pom lists them for the Javadoc. They are read late,
+   * because Maven looks for tests in another working directory.
+   */
+  private static final class Api {
+    static final Set<String> FILES = publicFiles();
+  }
 
   @ArchTest
   static final ArchRule theModuleUsesOnlyPublicTypes =
@@ -82,7 +87,7 @@ class JournalArchitectureTest {
         && !type.isEquivalentTo(LogText.class)
         && !type.isEquivalentTo(Versions.class)
         && (type.isAnnotatedWith(InternalApi.class)
-            || !(API.contains(file + ".java") || API.contains(folder + "/*.java")));
+            || !(Api.FILES.contains(file + ".java") || Api.FILES.contains(folder + "/*.java")));
   }
 
   private static Set<String> publicFiles() {

@@ -33,8 +33,13 @@ class ArchitectureTest {
 
   private static final String MODULE = "org.raftactors.state";
 
-  /** The files of the public API, as the root pom lists them for the Javadoc. */
-  private static final Set<String> API = publicFiles();
+  /**
+   * The files of the public API, as the root pom lists them for the Javadoc. They are read late,
+   * because Maven looks for tests in another working directory.
+   */
+  private static final class Api {
+    static final Set<String> FILES = publicFiles();
+  }
 
   /** The internal types that exist for storage adapters, besides the packages post and memory. */
   private static final Set<String> HOOKS =
@@ -92,7 +97,7 @@ class ArchitectureTest {
         && !type.getPackageName().endsWith(".post")
         && !type.getPackageName().endsWith(".memory")
         && (type.isAnnotatedWith(InternalApi.class)
-            || !(API.contains(file + ".java") || API.contains(folder + "/*.java")));
+            || !(Api.FILES.contains(file + ".java") || Api.FILES.contains(folder + "/*.java")));
   }
 
   private static Set<String> publicFiles() {
