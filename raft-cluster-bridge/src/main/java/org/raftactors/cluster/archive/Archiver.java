@@ -57,6 +57,12 @@ final class Archiver implements LogCopy.Sink {
   /** A segment is in memory twice while it is read back, and {@link LogCopy} needs as much. */
   private static final int PART_OF_SHARE = 4;
 
+  /**
+   * A slow round stores its pages after this time. On a narrow link, the copying itself can move
+   * the leadership, and each new archiver would otherwise begin with the same entries.
+   */
+  private static final Duration OLDEST_PAGE = Duration.ofSeconds(5);
+
   /** The nodes refuse a pause that comes much sooner after the last pause. */
   private static final Duration SPACING = Duration.ofSeconds(1);
 
@@ -81,6 +87,7 @@ final class Archiver implements LogCopy.Sink {
   private ClusterMap map;
   private Duration answerTime = LogCopy.ANSWER;
   private long pageBytes;
+  private long firstPageAt;
   private long instantMillis;
   private @Nullable Table stored;
   private OptionalLong fullAt = OptionalLong.empty();
@@ -274,10 +281,13 @@ final class Archiver implements LogCopy.Sink {
   @Override
   public void add(Page page, List<LogEntry> entries, SnapshotBase end) throws InterruptedException {
     lines.copied(page.partition(), entries, end, nextStamp().number(), instantMillis);
+    long now = process.nanoTime();
+    firstPageAt = pages.isEmpty() ? now : firstPageAt;
     pages.add(page);
     pageBytes += page.bytes().length;
     held.set(PART_OF_SHARE * pageBytes);
-    if (pageBytes >= Math.min(MOST_SEGMENT_BYTES.get(), held.room() / PART_OF_SHARE)) {
+    if (pageBytes >= Math.min(MOST_SEGMENT_BYTES.get(), held.room() / PART_OF_SHARE)
+        || now - firstPageAt >= OLDEST_PAGE.toNanos()) {
       store(false);
     }
   }
