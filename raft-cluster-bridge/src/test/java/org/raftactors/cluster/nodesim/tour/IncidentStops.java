@@ -110,8 +110,11 @@ record IncidentStops(Visit visit, Writes writes, Roles roles) {
     String command = writes.to(scene.key).command() + Ledger.STRAYS;
     var outcome = visit.ask(scene.at(), () -> scene.at().client().propose(scene.key, command));
     writes.expectRejection("a command with a foreign key", outcome, RejectCause.KEY_NOT_OWNED);
-    Due finding = Due.of("key-not-owned"); // With recording, only the leader has run the command.
-    scene.inquiry.await(roles.sets(Recording.SETTING) ? finding : finding.at(scene.node()));
+    NodeId refuser =
+        roles.sets(Recording.SETTING) // Then only the leader has run the command.
+            ? roles.leaderOf(scene.id()).orElseThrow(() -> new Visit.Inconclusive("no node leads"))
+            : scene.node();
+    scene.inquiry.await(Due.of("key-not-owned").at(refuser));
   }
 
   void failingSnapshots() {

@@ -219,6 +219,9 @@ record LoadStops(Visit visit, Writes writes, Roles roles) {
       visit.need(
           needsNoRoom ? outcome instanceof ProposalResult.Committed : isOverBudget(outcome),
           "a new " + kind + " beyond the budget ends as " + outcome);
+      if (needsNoRoom) {
+        writes.applied(write, at, () -> client.propose(key, command, RequestId.of(command)));
+      }
     }
   }
 }

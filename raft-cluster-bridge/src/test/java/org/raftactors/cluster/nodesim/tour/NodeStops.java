@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.UniqueAddress;
 import org.raftactors.LeaderWork;
 import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
@@ -36,6 +37,7 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.monitoring.Monitor;
 
@@ -91,12 +93,23 @@ record NodeStops(Visit visit, Writes writes) {
     for (Machine machine : visit.site().serving()) {
       if (machine.process() == at
           && machine.settings().containsKey("pekko.cluster.roles")
-          && at.state().isOutnumbered()) {
+          && at.state().isOutnumbered()
+          && visit.nodes().stream().anyMatch(other -> nodesWith(other) > nodesWith(at))) {
         machine.kill();
         machine.start();
         visit.need(false, machine + " was in a smaller Pekko cluster");
       }
     }
+  }
+
+  /** Counts the serving nodes in a node's Pekko cluster, without trusting the node's own count. */
+  private long nodesWith(NodeProcess at) {
+    List<UniqueAddress> members = new ArrayList<>();
+    SimulatedMembership.of(at.endpoint()).members().forEach(it -> members.add(it.uniqueAddress()));
+    return visit.nodes().stream()
+        .map(each -> SimulatedMembership.of(each.endpoint()).selfMember().uniqueAddress())
+        .filter(members::contains)
+        .count();
   }
 
   void members() {

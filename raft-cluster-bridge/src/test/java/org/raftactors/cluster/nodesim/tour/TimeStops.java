@@ -274,7 +274,7 @@ final class TimeStops {
           // An id in a row stays until all ids of its section have expired.
           boolean lingers = kept.get(0) && Recording.isIn(visit.site().shape().settings());
           visit.expectEqual(what, kept, List.of(lingers, true, false));
-          visit.world().count(Visit.counterOf("id expired"));
+          visit.world().count(Visit.counterOf(lingers ? "id lingers" : "id expired"));
         }
       }
     }
