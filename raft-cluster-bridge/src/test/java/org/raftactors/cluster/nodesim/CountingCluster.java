@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -38,9 +39,14 @@ final class CountingCluster implements AutoCloseable, Ledger.Observer {
   }
 
   RemoteProcess remote() {
+    return remote(Map.of());
+  }
+
+  RemoteProcess remote(Map<String, Object> own) {
     List<String> nodes = site.machines().stream().map(Machine::rosterEntry).toList();
-    return new RemoteProcess(
-        site.network(), "client", "10.2.0.1", Map.of("raft-actors.remote.nodes", nodes));
+    Map<String, Object> settings = new TreeMap<>(own);
+    settings.put("raft-actors.remote.nodes", nodes);
+    return new RemoteProcess(site.network(), "client", "10.2.0.1", settings);
   }
 
   void pass(int seconds) {

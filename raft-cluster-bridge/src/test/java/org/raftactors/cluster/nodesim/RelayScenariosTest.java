@@ -27,7 +27,11 @@ class RelayScenariosTest {
 
   private final CountingCluster cluster =
       new CountingCluster(2, Map.of("raft-actors.node.partitions", 1));
-  private final RemoteProcess client = cluster.remote();
+
+  /** With its default bound, one client could not send more than the relay has room for. */
+  private final RemoteProcess client =
+      cluster.remote(Map.of("raft-actors.node.client.max-in-flight-bytes", "64 MiB"));
+
   private final boolean firstLeads =
       cluster
           .await(CountingCluster.in(client, () -> cluster.first().process().node().partitions()), 5)
