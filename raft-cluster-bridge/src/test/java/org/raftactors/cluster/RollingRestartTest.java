@@ -58,7 +58,9 @@ class RollingRestartTest {
           .atMost(LONG)
           .until(
               () -> {
-                greetAsFirstRelease(first);
+                // A node without this hello would write the earlier level into the map again.
+                greetAsFirstRelease(cluster.get("n2"), "n2");
+                greetAsFirstRelease(first, "n1");
                 return requireNonNull(first.node().map().node(THIRD)).level() == 0;
               });
       assertThat(
@@ -94,7 +96,7 @@ class RollingRestartTest {
   }
 
   /** Sends the hello that n3 would send after a downgrade. */
-  private static void greetAsFirstRelease(TestCluster.Running to) {
+  private static void greetAsFirstRelease(TestCluster.Running to, String name) {
     Map<String, String> stores = new TreeMap<>();
     to.node().map().nodes().forEach(node -> stores.put(node.id().value(), node.store()));
     NodeRecord record = new NodeRecord(done(to.started()).clusterId(), 2, stores, "");
@@ -113,7 +115,7 @@ class RollingRestartTest {
         .tell(
             new NodeCommand.Hello(
                 NodeCommand.VERSION,
-                "n1",
+                name,
                 1,
                 System.nanoTime(),
                 true,
