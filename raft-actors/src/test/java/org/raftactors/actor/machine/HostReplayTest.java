@@ -11,7 +11,6 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +57,7 @@ class HostReplayTest {
   private static final byte[] READABLE = COMMANDS.encode("c");
   private static final byte[] UNREADABLE = {-1};
 
-  private static ActorTestKit kit;
+  private static final ActorTestKit kit = ActorTestKit.create();
 
   /** Counts how often a relay has looked for messages. */
   private final AtomicInteger scans = new AtomicInteger();
@@ -66,11 +65,6 @@ class HostReplayTest {
   private final RecordingReplica recorder = new RecordingReplica(kit.system());
   private final TestProbe<RaftPartition.Command> shell = kit.createTestProbe();
   private ActorRef<HostMessage> host;
-
-  @BeforeAll
-  static void start() {
-    kit = ActorTestKit.create();
-  }
 
   @AfterAll
   static void stop() {
