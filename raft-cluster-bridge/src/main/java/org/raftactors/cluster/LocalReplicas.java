@@ -15,6 +15,7 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.StartProgress;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.formation.Membership;
 import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.purge.NodeBuild;
 import org.raftactors.cluster.purge.NodePurge;
@@ -73,7 +74,9 @@ record LocalReplicas(
   }
 
   NodeBuild build() {
-    return NodeBuild.of(system, running(), Objects.requireNonNull(lifecycle.applications()));
+    NodePurge.Node node = running();
+    String run = Long.toHexString(Membership.of(system).selfMember().uniqueAddress().longUid());
+    return NodeBuild.of(system, node, Objects.requireNonNull(lifecycle.applications()), run);
   }
 
   private NodePurge.Node running() {

@@ -4,7 +4,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.archive.ArchiveWatch;
 import org.raftactors.cluster.state.NodeApplications;
@@ -22,7 +21,8 @@ public record NodeBuild(
     String node, String run, boolean hasArchive, Map<String, Boolean> recording) {
 
   /** A wrapper hides what its factory makes, so then all replicas must run and record. */
-  public static NodeBuild of(ActorSystem<?> system, NodePurge.Node node, NodeApplications all) {
+  public static NodeBuild of(
+      ActorSystem<?> system, NodePurge.Node node, NodeApplications all, String run) {
     Map<String, Boolean> recording = new TreeMap<>();
     for (var each : node.state().map().partitions().all()) {
       var spec = each.specOn(node.id(), node.state().clusterId(), LogPosition.ZERO);
@@ -37,7 +37,7 @@ public record NodeBuild(
       boolean records = factory instanceof Recorder.Factory known && known.records();
       recording.merge(name, records, Boolean::logicalOr);
     }
-    String run = Long.toHexString(((ExtendedActorSystem) system.classicSystem()).uid());
+
     return new NodeBuild(
         node.id().value(), run, ArchiveWatch.get(system).facts().isPresent(), recording);
   }
