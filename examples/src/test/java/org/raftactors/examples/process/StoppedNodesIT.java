@@ -20,6 +20,8 @@ class StoppedNodesIT {
       new TestCluster(
           "raft-actors.partition.election-timeout-min=4s",
           "raft-actors.partition.election-timeout-max=5s",
+          // A write that waits for a slow start must not be sent just before its deadline.
+          "raft-actors.node.client.deadline=30s",
           "raft-actors.node.client.give-up-grace=30s");
 
   @Test
