@@ -6,8 +6,10 @@ import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
@@ -66,7 +68,17 @@ enum EarlierRelease {
   }
 
   /** Returns its {@code kv-node}. A history without the release counts as a missing program. */
-  Path script() throws IOException, InterruptedException {
+  synchronized Path script() throws IOException, InterruptedException {
+    // Tests in other JVMs may need the same release. Closing the channel releases the lock.
+    Path lock = root().resolveSibling("release-" + commit + ".lock");
+    try (FileChannel channel =
+        FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      var unused = channel.lock();
+      return buildOnce();
+    }
+  }
+
+  private Path buildOnce() throws IOException, InterruptedException {
     Path built = root().resolve("built-against");
     List<Path> libraries = libraries();
     if (!Files.exists(built) || !Files.readString(built).equals(libraries.toString())) {
