@@ -93,6 +93,26 @@
           <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
+      <!-- The harness of planted bugs, for the tests of other modules. The jar has its own folder, so that no script or image takes it. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>harness-of-planted-bugs</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven resolves the jar even with -Dmaven.test.skip, so it must exist then, too. -->
+              <skip>false</skip>
+              <outputDirectory>${project.build.directory}/test-helpers</outputDirectory>
+              <includes>
+                <include>org/raftactors/planted/**</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>

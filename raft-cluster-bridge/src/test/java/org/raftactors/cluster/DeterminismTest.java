@@ -35,6 +35,7 @@ class DeterminismTest {
           "process.RealProcess", // the production side of the seam
           "testkit", // the simulators themselves
           "cluster.testkit",
+          "planted", // test code from a jar, which ArchUnit takes for main code
           "persistence", // a model replaces the store
           "state.storage.Folders", // a sorted map replaces RocksDB and its files
           "state.storage.RocksStorage",

@@ -3,6 +3,7 @@ package org.raftactors.core.planted;
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import org.raftactors.core.script.SafetyNet;
+import org.raftactors.planted.BuggyCode;
 
 /**
  * Findings of each net in one core.
@@ -14,7 +15,7 @@ import org.raftactors.core.script.SafetyNet;
 record Found(List<String> scripts, List<String> rules, List<String> schedule) {
 
   /** Plays everything against a core. */
-  static Found in(BuggyCore core, int schedules) {
+  static Found in(BuggyCode core, int schedules) {
     return new Found(
         net(core, "redScripts", Integer.MAX_VALUE),
         net(core, "redRules", Integer.MAX_VALUE),
@@ -22,12 +23,12 @@ record Found(List<String> scripts, List<String> rules, List<String> schedule) {
   }
 
   /** Plays random schedules only: the simulator has to find the bug by itself. */
-  static List<String> bySchedules(BuggyCore core, int schedules) {
+  static List<String> bySchedules(BuggyCode core, int schedules) {
     return net(core, "redSchedule", schedules);
   }
 
   /** Plays until something is found. */
-  static Found firstIn(BuggyCore core, int schedules) {
+  static Found firstIn(BuggyCode core, int schedules) {
     List<String> scripts = net(core, "redScripts", 1);
     List<String> rules = scripts.isEmpty() ? net(core, "redRules", 1) : List.of();
     boolean nothingYet = scripts.isEmpty() && rules.isEmpty();
@@ -39,7 +40,7 @@ record Found(List<String> scripts, List<String> rules, List<String> schedule) {
   }
 
   @SuppressWarnings("unchecked")
-  private static List<String> net(BuggyCore core, String name, int bound) {
+  private static List<String> net(BuggyCode core, String name, int bound) {
     try {
       Class<?> net = Class.forName(SafetyNet.class.getName(), true, core);
       return (List<String>) net.getMethod(name, int.class).invoke(null, bound);

@@ -12,9 +12,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.raftactors.core.script.SafetyNet;
+import org.raftactors.planted.PlantedBug;
 
 /**
  * Every planted bug is found by the scripts, the rule tests or the random schedules. A few are
@@ -59,12 +61,12 @@ class PlantedBugsTest {
   }
 
   static Stream<PlantedBug> bugsOfEachBuild() {
-    return PlantedBug.all().stream().filter(bug -> IN_EACH_BUILD.contains(bug.name()));
+    return PlantedBug.in("core").stream().filter(bug -> IN_EACH_BUILD.contains(bug.name()));
   }
 
   @Test
   void soundCore_passes() {
-    Found found = Found.in(BuggyCore.sound(), 5);
+    Found found = Found.in(BuggyCore.with(), 5);
     assertThat(found.isNothing()).as("%s", found).isTrue();
   }
 
@@ -75,7 +77,7 @@ class PlantedBugsTest {
   }
 
   static Stream<PlantedBug> bugsForTheSimulator() {
-    return PlantedBug.all().stream().filter(bug -> FOR_THE_SIMULATOR.contains(bug.name()));
+    return PlantedBug.in("core").stream().filter(bug -> FOR_THE_SIMULATOR.contains(bug.name()));
   }
 
   @ParameterizedTest
@@ -85,7 +87,7 @@ class PlantedBugsTest {
   }
 
   static Stream<PlantedBug> bugsOfSingleServerChanges() {
-    return PlantedBug.all().stream().filter(bug -> bug.name().endsWith("-by-two-leaders"));
+    return PlantedBug.in("core").stream().filter(bug -> bug.name().endsWith("-by-two-leaders"));
   }
 
   @ParameterizedTest
@@ -104,7 +106,7 @@ class PlantedBugsTest {
 
   @Test
   void page_namesEveryPlantedBug() throws IOException {
-    List<String> names = PlantedBug.all().stream().map(PlantedBug::name).toList();
+    List<String> names = PlantedBug.in("core").stream().map(PlantedBug::name).toList();
     assertThat(names)
         .doesNotHaveDuplicates()
         .containsAll(IN_EACH_BUILD)
@@ -116,18 +118,14 @@ class PlantedBugsTest {
   }
 
   @Test
-  void everyPlantedBug_canBePlantedAndIsFound() throws IOException {
+  @EnabledIfSystemProperty(named = "planted.all", matches = "true")
+  void everyPlantedBug_isFound() throws IOException {
     Set<String> bySimulator = Set.copyOf(forTheSimulatorOfTheProfile());
     Map<PlantedBug, Found> found = new LinkedHashMap<>();
-    for (PlantedBug bug : PlantedBug.all()) {
-      assertThat(BuggyCore.sources(bug)).isNotEmpty();
-      if (ALL) {
-        found.put(bug, Found.in(BuggyCore.with(bug), SCHEDULES));
-      }
+    for (PlantedBug bug : PlantedBug.in("core")) {
+      found.put(bug, Found.in(BuggyCore.with(bug), SCHEDULES));
     }
-    if (ALL) {
-      SafetyNetPage.write(found, SCHEDULES);
-    }
+    SafetyNetPage.write(found, SCHEDULES);
     assertThat(found)
         .allSatisfy(
             (bug, by) -> {

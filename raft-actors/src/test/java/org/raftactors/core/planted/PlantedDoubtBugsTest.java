@@ -2,18 +2,16 @@ package org.raftactors.core.planted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import java.util.function.LongFunction;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.raftactors.planted.PlantedBug;
 import org.raftactors.testkit.simulation.Simulation;
 import org.raftactors.testkit.simulation.check.Violation;
 
 /** Random schedules find the bugs in the handling of a journal with an unreadable end. */
 @SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
 class PlantedDoubtBugsTest {
-
-  private static final Path FOLDER = Path.of("src", "test", "resources", "planted-doubt-bugs");
 
   /** The search goes on after a known seed, in case the simulator draws other schedules later. */
   private static final int FURTHER_SEEDS = 10_000;
@@ -35,7 +33,7 @@ class PlantedDoubtBugsTest {
   void plantedBug_isFoundBySchedulesAlone(String name, long knownSeed, String property)
       throws ReflectiveOperationException {
     PlantedBug bug =
-        PlantedBug.in(FOLDER).stream()
+        PlantedBug.in("unreadable-ends.txt").stream()
             .filter(each -> each.name().equals(name))
             .findFirst()
             .orElseThrow();

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.raftactors.core.hosted.simulation.HostedSimulation;
+import org.raftactors.planted.PlantedBug;
 
 /**
  * The random schedules of the hosted table find every planted bug. One for each of sessions, ids,
@@ -27,7 +27,9 @@ class PlantedHostedBugsTest {
 
   static Stream<PlantedBug> bugs() {
     boolean all = Boolean.getBoolean("planted.all");
-    return HostedBugs.ALL.stream().filter(bug -> all || IN_EACH_BUILD.contains(bug.name()));
+    List<PlantedBug> bugs = PlantedBug.in("hosted.txt");
+    assertThat(bugs).map(PlantedBug::name).containsAll(IN_EACH_BUILD);
+    return bugs.stream().filter(bug -> all || IN_EACH_BUILD.contains(bug.name()));
   }
 
   @ParameterizedTest
@@ -38,11 +40,5 @@ class PlantedHostedBugsTest {
     assertThatThrownBy(() -> run.invoke(null, SEEDS), "%s", bug)
         .cause()
         .hasMessageFindingMatch("^seed \\d+: (" + bug.breaks() + ")");
-  }
-
-  @Test
-  void everyBug_fitsTheSources() {
-    assertThat(HostedBugs.ALL).map(PlantedBug::name).containsAll(IN_EACH_BUILD);
-    assertThat(HostedBugs.ALL).allSatisfy(BuggyCore::sources);
   }
 }

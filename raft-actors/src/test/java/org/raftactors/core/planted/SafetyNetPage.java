@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.raftactors.planted.PlantedBug;
 
 /** The page with the table of planted bugs and of what finds them. */
 final class SafetyNetPage {

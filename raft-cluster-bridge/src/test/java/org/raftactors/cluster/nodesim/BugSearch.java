@@ -22,14 +22,14 @@ import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.planted.Results;
-import org.raftactors.cluster.nodesim.planted.Switches;
-import org.raftactors.cluster.nodesim.planted.Switches.Played;
 import org.raftactors.cluster.nodesim.planted.Traits;
 import org.raftactors.cluster.nodesim.resources.HeavySchedules;
 import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Storm;
 import org.raftactors.cluster.nodesim.state.Recording;
+import org.raftactors.planted.Switches;
+import org.raftactors.planted.Switches.Played;
 
 /**
  * Searches for the planted bugs with random schedules. It runs in a class loader in which all bugs
@@ -90,7 +90,7 @@ public final class BugSearch implements Callable<List<String>> {
    * A blind bug, or a bug that no search has found, is sought only if {@code planted.only} names
    * it.
    */
-  private List<NodeBug> read() throws IOException {
+  private List<NodeBug> read() {
     return NodeBug.all().stream()
         .filter(bug -> only == null ? !bug.isMissed() && !bug.isBlind() : bug.name().matches(only))
         .toList();

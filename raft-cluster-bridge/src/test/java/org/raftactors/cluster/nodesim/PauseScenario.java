@@ -26,7 +26,6 @@ import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.network.Network;
-import org.raftactors.cluster.nodesim.planted.Switches;
 import org.raftactors.cluster.nodesim.process.Violation;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Shape;
@@ -36,6 +35,7 @@ import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.message.AppendRequest;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.monitoring.Monitor;
+import org.raftactors.planted.Switches;
 
 /**
  * The orders of events around a pause that each condition of a restore point exists for. Only the

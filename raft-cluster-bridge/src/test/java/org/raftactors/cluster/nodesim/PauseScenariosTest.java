@@ -4,19 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.lang.reflect.Method;
-import java.net.URLClassLoader;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
-import org.raftactors.cluster.nodesim.planted.Patch;
+import org.raftactors.planted.BuggyCode;
 
 /** Each {@link PauseScenario} passes the judges, and fails them with its planted bugs. */
 @Tag("long")
@@ -51,28 +48,25 @@ class PauseScenariosTest {
   }
 
   @Test
-  void plantedBugs_areFound(@TempDir Path directory) throws Exception {
+  void plantedBugs_areFound() throws Exception {
     List<NodeBug> bugs =
         NodeBug.all().stream().filter(bug -> SCENARIOS_OF_BUGS.containsKey(bug.name())).toList();
     assertThat(bugs).hasSize(SCENARIOS_OF_BUGS.size());
-    Patch patch = new Patch(bugs.stream().flatMap(bug -> bug.edits().stream()).toList());
-    ClassLoader before = Thread.currentThread().getContextClassLoader();
     Map<String, Object> missed = new TreeMap<>();
-    try (URLClassLoader buggy = patch.plant(directory)) {
-      Thread.currentThread().setContextClassLoader(buggy);
+    try (BuggyCode buggy = NodeBug.patch().load(name -> true)) {
       Method play =
           buggy
               .loadClass(PauseScenario.class.getName())
               .getMethod("play", String.class, String.class);
       for (NodeBug bug : bugs) {
         String violation =
-            (String) play.invoke(null, SCENARIOS_OF_BUGS.get(bug.name()), bug.name());
+            (String)
+                buggy.asContext(
+                    () -> play.invoke(null, SCENARIOS_OF_BUGS.get(bug.name()), bug.name()));
         if (!bug.breaks().matcher(violation).lookingAt()) {
           missed.put(bug.name(), violation);
         }
       }
-    } finally {
-      Thread.currentThread().setContextClassLoader(before);
     }
     assertThat(missed).isEmpty();
   }

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,13 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.planted.BlindSearch;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
-import org.raftactors.cluster.nodesim.planted.Patch;
 import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.state.OnDisk;
@@ -22,18 +22,14 @@ import org.raftactors.cluster.nodesim.state.OnDisk;
 /**
  * Random schedules of whole nodes find the bugs in {@code src/test/resources/planted-bugs}. Almost
  * any change of the code gives a seed another course, so no seeds are recorded. A build checks only
- * that the bugs still fit the sources, and the profile {@code planted-bugs} searches for them.
+ * that the bugs still compile, and the profile {@code planted-bugs} searches for them.
  */
 class PlantedNodeBugsTest {
 
-  private static Patch allBugs() throws IOException {
-    return new Patch(NodeBug.all().stream().flatMap(bug -> bug.edits().stream()).toList());
-  }
-
   @Test
-  void everyBug_fitsTheSources() throws IOException {
-    assertThat(NodeBug.all()).extracting(NodeBug::name).doesNotHaveDuplicates();
-    assertThat(allBugs().files()).isNotEmpty();
+  @Tag("long")
+  void allBugs_compileTogether() {
+    assertThatNoException().isThrownBy(() -> NodeBug.patch().load(name -> true).close());
   }
 
   @Test
@@ -44,16 +40,16 @@ class PlantedNodeBugsTest {
 
   @Test
   @EnabledIfSystemProperty(named = "planted.all", matches = "true")
-  void soughtBugs_areFoundByRandomSchedules(@TempDir Path directory) throws Exception {
-    assertThat(allBugs().search(BugSearch.class, directory))
+  void soughtBugs_areFoundByRandomSchedules() throws Exception {
+    assertThat(NodeBug.patch().search(BugSearch.class))
         .as("the bugs that were not found")
         .isEqualTo(List.of());
   }
 
   @Test
   @EnabledIfSystemProperty(named = "planted.blind", matches = "true")
-  void blindBugs_areFoundByConsecutiveSeeds(@TempDir Path directory) throws Exception {
-    assertThat(allBugs().search(Blind.class, directory))
+  void blindBugs_areFoundByConsecutiveSeeds() throws Exception {
+    assertThat(NodeBug.patch().search(Blind.class))
         .as("the bugs that were not found")
         .isEqualTo(List.of());
   }

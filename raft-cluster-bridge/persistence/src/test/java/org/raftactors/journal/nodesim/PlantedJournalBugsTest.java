@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,13 +13,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.nodesim.planted.BlindSearch;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
-import org.raftactors.cluster.nodesim.planted.Patch;
-import org.raftactors.cluster.nodesim.planted.Switches;
 import org.raftactors.cluster.nodesim.planted.Traits;
 import org.raftactors.cluster.nodesim.process.Violation;
+import org.raftactors.planted.Switches;
 
 /**
  * The judges of the simulated journal find the bugs in {@code src/test/resources/planted-bugs}. A
@@ -30,21 +27,18 @@ import org.raftactors.cluster.nodesim.process.Violation;
 class PlantedJournalBugsTest {
 
   @Test
-  void bugs_areFoundByRandomSchedules(@TempDir Path directory) throws Exception {
-    assertFoundBy(Search.class, directory);
+  void bugs_areFoundByRandomSchedules() throws Exception {
+    assertFoundBy(Search.class);
   }
 
   @Test
   @EnabledIfSystemProperty(named = "planted.blind", matches = "true")
-  void blindBugs_areFoundByConsecutiveSeeds(@TempDir Path directory) throws Exception {
-    assertFoundBy(Blind.class, directory);
+  void blindBugs_areFoundByConsecutiveSeeds() throws Exception {
+    assertFoundBy(Blind.class);
   }
 
-  private static void assertFoundBy(Class<? extends Callable<?>> search, Path directory)
-      throws Exception {
-    Patch patch = new Patch(NodeBug.all().stream().flatMap(bug -> bug.edits().stream()).toList());
-
-    assertThat(patch.search(search, directory))
+  private static void assertFoundBy(Class<? extends Callable<?>> search) throws Exception {
+    assertThat(NodeBug.patch().search(search))
         .as("the bugs that were not found")
         .isEqualTo(List.of());
   }

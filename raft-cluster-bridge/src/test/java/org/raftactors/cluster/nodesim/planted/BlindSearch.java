@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
-import org.raftactors.cluster.nodesim.planted.Switches.Played;
+import org.raftactors.planted.Switches;
+import org.raftactors.planted.Switches.Played;
 
 /**
  * Searches for the bugs that were planted without knowledge of the judges. It plays consecutive
