@@ -45,8 +45,8 @@ class ConfigurationPageTest {
       """
       # Configuration
 
-      Use this page to look up a setting, its default and its effect. It is generated from the configuration files of the library
-      and of the key-value service. A node needs only a few of these settings, which
+      Use this page to look up a setting, its default and its effect. It is generated from the configuration files of the library.
+      A node needs only a few of these settings, which
       [Operating](operating.md#configuration) shows.
 
       Put your settings into your `application.conf`, in the HOCON format that Pekko uses. The full name of a setting is the
@@ -120,12 +120,36 @@ class ConfigurationPageTest {
               "See [exit codes](limits.md#exit-codes-of-a-node).",
               "pekko\\.coordinated-shutdown|node\\.(terminate|exit)"));
 
+  /** The page only points to these settings, because no application may change them. */
   private static final Job INTERNAL =
       new Job(
           "Internal settings",
-          "These settings define how the library encodes its messages and records. Do not change"
-              + " them.",
+          """
+          The `reference.conf` files also register the library's serializers, and the stored names of its messages
+          (`raft-actors.cbor-names`). Do not change these settings. The library's Jackson messages take further features and
+          limits from your `pekko.serialization.jackson` and `JacksonObjectMapperProviderSetup`, which must therefore be the
+          same on all nodes.\
+          """,
           "pekko\\.(actor\\.serializ|serialization)|cbor-names|lazy-jackson");
+
+  /** Each name in braces becomes a link to that file. */
+  private static final String INCLUDES =
+      """
+      Your `application.conf` includes one of these files. They mostly change defaults of Pekko, and give the reason beside
+      each setting. To override such a setting, put your line after the include.
+
+      | Process | Without TLS | With TLS |
+      |---|---|---|
+      | a node whose application forms no Pekko cluster | {raft-node.conf} | {raft-node-tls.conf} |
+      | every member of an [existing Pekko application](existing-application.md) | {raft-guest.conf} | {raft-guest-tls.conf} |
+      | a [client without a replica](clients.md) | {raft-remote.conf} | {raft-remote-tls.conf} |
+      | a node of the [journal](journal.md) | {raft-persistence.conf} | {raft-persistence-tls.conf} |
+      | a client of the journal | {raft-persistence-client.conf} | {raft-persistence-client-tls.conf} |
+
+      A client in your Pekko cluster also includes the file for members. The journal's files select its plugins through
+      {raft-persistence-plugins.conf}, and give a node `bootstrap = off`, 16 partitions and a `cluster-kind`.
+      The example key-value service explains its own settings in its {application.conf}.\
+      """;
 
   /** Names of settings, files and Java elements. */
   private static final Pattern CODE =
@@ -141,53 +165,22 @@ class ConfigurationPageTest {
   private Set<String> names = Set.of();
 
   @Test
-  void page_describesEverySetting() throws IOException {
+  void page_describesEverySettingForApplications() throws IOException {
     List<Entry> library = new ArrayList<>();
     for (Path file : Sources.matching("resources/reference\\.conf")) {
       library.addAll(read(Files.readString(file)));
     }
     List<Job> jobs = new ArrayList<>(JOBS);
     jobs.forEach(job -> chapter(job.title(), job.manual()));
-    file(
-        "raft-node.conf",
-        "What raft-node.conf sets",
-        "A node's `application.conf` includes this file, which changes these defaults of Pekko.");
-    file(
-        "raft-node-tls.conf",
-        "What raft-node-tls.conf sets",
-        "A node with TLS includes this file instead. It includes `raft-node.conf`, and adds these"
-            + " settings.");
-    file(
-        "raft-guest.conf",
-        "What raft-guest.conf sets",
-        "Every member of an [existing Pekko application](existing-application.md) includes this"
-            + " file instead of `raft-node.conf`.");
-    file(
-        "raft-guest-tls.conf",
-        "What raft-guest-tls.conf sets",
-        "With TLS, every member includes this file instead. It includes `raft-guest.conf`, and adds"
-            + " these settings.");
-    file(
-        "raft-remote.conf",
-        "What raft-remote.conf sets",
-        "A [client without a replica](clients.md) includes this file.");
-    file(
-        "raft-remote-tls.conf",
-        "What raft-remote-tls.conf sets",
-        "A client with TLS includes this file instead. It includes `raft-remote.conf`, and adds"
-            + " these settings.");
-    filesOfTheJournal();
-    file(
-        "application.conf",
-        "The key-value service",
-        "These settings apply only to the example service. Its `application.conf` includes"
-            + " `raft-node.conf`.");
+    chapter("Files to include", includes());
     chapter(INTERNAL.title(), INTERNAL.manual());
     jobs.add(INTERNAL);
     for (Entry entry : library) {
       Job job = jobs.stream().max(Comparator.comparingInt(each -> each.match(entry))).orElseThrow();
       assertThat(job.match(entry)).as("%s belongs to a job", entry).isPositive();
-      requireNonNull(chapters.get(job.title())).add(entry);
+      if (!job.equals(INTERNAL)) {
+        requireNonNull(chapters.get(job.title())).add(entry);
+      }
     }
     ReferencePage.check("configuration.md", getClass(), page());
   }
@@ -203,23 +196,17 @@ class ConfigurationPageTest {
     assertThatThrownBy(() -> read(text)).hasMessageContaining("the comment of kv.");
   }
 
-  private void filesOfTheJournal() throws IOException {
-    file(
-        "raft-persistence.conf",
-        "What raft-persistence.conf sets",
-        "A node of the [replicated journal](journal.md) includes this file. It includes"
-            + " `raft-guest.conf` and `raft-persistence-plugins.conf`, and adds these settings."
-            + " `raft-persistence-tls.conf` also includes `raft-guest-tls.conf`.");
-    file(
-        "raft-persistence-client.conf",
-        "What raft-persistence-client.conf sets",
-        "A client of the journal includes this file. It includes `raft-remote.conf` and"
-            + " `raft-persistence-plugins.conf`. `raft-persistence-client-tls.conf` also includes"
-            + " `raft-remote-tls.conf`.");
-    file(
-        "raft-persistence-plugins.conf",
-        "What raft-persistence-plugins.conf sets",
-        "The files for the nodes and the clients of the journal include this file.");
+  /** Also checks that each linked file explains all its settings. */
+  private String includes() throws IOException {
+    StringBuilder text = new StringBuilder();
+    Matcher name = Pattern.compile("\\{(\\S+)}").matcher(INCLUDES);
+    while (name.find()) {
+      Path file = Sources.only("resources/" + name.group(1));
+      read(Files.readString(file));
+      String path = ReferencePage.project().relativize(file).toString().replace('\\', '/');
+      name.appendReplacement(text, "[`$1`](../" + path + ")");
+    }
+    return name.appendTail(text).toString();
   }
 
   private List<Entry> read(String text) {
@@ -243,11 +230,6 @@ class ConfigurationPageTest {
   private void chapter(String title, String introduction) {
     chapters.put(title, new ArrayList<>());
     introductions.put(title, introduction);
-  }
-
-  private void file(String name, String title, String introduction) throws IOException {
-    chapter(title, introduction);
-    chapters.put(title, read(Files.readString(Sources.only("resources/" + name))));
   }
 
   private String page() {
@@ -278,8 +260,9 @@ class ConfigurationPageTest {
     StringBuilder text = new StringBuilder();
     text.append(
         section.isEmpty() ? "\n### Settings with their full names\n" : "\n### `" + section + "`\n");
-    if (sections.containsKey(section)) {
-      text.append("\n" + prose(sections.get(section)) + "\n");
+    String comment = sections.remove(section); // A section can recur in several chapters.
+    if (comment != null) {
+      text.append("\n" + prose(comment) + "\n");
     }
     StringBuilder rows = new StringBuilder();
     StringBuilder lists = new StringBuilder();

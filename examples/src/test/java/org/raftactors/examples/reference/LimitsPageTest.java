@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
 import java.lang.reflect.Field;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -175,9 +173,7 @@ class LimitsPageTest {
 
       ## Exit codes of the commands
 
-      [Commands](commands.md) describes their options. `raft-admin explain` ends with 0 whatever it finds. `raft-admin ready` ends
-      with 1 if the cluster is not ready. `raft-admin standby status` ends with 1 if there is no good copy, or if the copy is older
-      than `--max-age` or dated more than a minute in the future.
+      [Commands](commands.md#raft-admin) gives the exit codes of `raft-admin`.
       """
           .replace("REASONS", "pekko.coordinated-shutdown.reason-overrides");
 
@@ -197,7 +193,7 @@ class LimitsPageTest {
               : constant(value.group(1), value.group(2), value.group(3) != null);
       value.appendReplacement(page, text);
     }
-    ReferencePage.check("limits.md", getClass(), value.appendTail(page) + exitCodesOfCommands());
+    ReferencePage.check("limits.md", getClass(), value.appendTail(page).toString());
   }
 
   private static String shares() {
@@ -267,20 +263,5 @@ class LimitsPageTest {
 
   private static String number(long value) {
     return String.format(Locale.ROOT, "%,d", value);
-  }
-
-  /** Copies the tables that {@code CommandsPageTest} generates from the help of the commands. */
-  private static String exitCodesOfCommands() throws IOException {
-    String commands = Files.readString(ReferencePage.project().resolve("src-docs/commands.md"));
-    Pattern table = Pattern.compile("\\| Exit status .*\n(\\|.*\n)+");
-    StringBuilder text = new StringBuilder();
-    for (String section : commands.split("\n## ", -1)) {
-      Matcher codes = table.matcher(section);
-      if (codes.find()) {
-        text.append("\n### " + section.substring(0, section.indexOf('\n')) + "\n\n");
-        text.append(codes.group());
-      }
-    }
-    return text.toString();
   }
 }

@@ -70,8 +70,7 @@ public final class ReferencePage {
   }
 
   private static String command(Class<?> test) {
-    return "mvn test -Dtest=%s -Dsurefire.failIfNoSpecifiedTests=false -D%s=true"
-        .formatted(test.getSimpleName(), UPDATE);
+    return "examples/bin/run-test %s -D%s=true".formatted(test.getSimpleName(), UPDATE);
   }
 
   private static void compare(Path file, Class<?> test, String expected) throws IOException {

@@ -42,7 +42,7 @@ class CommandsPageTest {
       Pattern.compile("(?<![\\w-])--[a-z][a-z-]*|\\b[A-Z]+(_[A-Z]+)+|\\bhttps?://\\S*[^\\s.,]");
 
   /** An option that so many commands explain in the same words is explained only once. */
-  private static final int SHARED_BY = 3;
+  private static final int SHARED_BY = 2;
 
   private static final String OPERATORS =
       """
@@ -212,6 +212,8 @@ class CommandsPageTest {
                     .replaceAll("(?m)^(Usage: | {7})", "")
                     .replaceAll("(.{80,}?) (?=\\[-)", "$1\n    "))
             .append("\n```\n");
+      } else if (block.matches("Commands[ a-z]*:\n(?s).*")) {
+        links(heading, block);
       } else if (block.contains(":\n  ")) {
         List<Row> own = rows(block).stream().filter(row -> !shared.contains(row)).toList();
         if (!own.isEmpty()) {
@@ -223,14 +225,23 @@ class CommandsPageTest {
     }
   }
 
+  /** Lists commands without their summaries, with which their own sections begin. */
+  private void links(String heading, String block) {
+    String parent = heading.replaceFirst("#+ ", "").replace(' ', '-');
+    List<String> links = new ArrayList<>();
+    for (Row row : rows(block)) {
+      assertThat(row.text()).as("the help of %s in %s", row.term(), heading).endsWith(".");
+      links.add("[`%s`](#%s-%1$s)".formatted(row.term(), parent));
+    }
+    String title = block.substring(0, block.indexOf('\n'));
+    page.append("\n**%s** %s\n".formatted(title, String.join(", ", links)));
+  }
+
   private void table(String heading, String title, List<Row> rows) {
     page.append("\n| %s | Meaning |\n|---|---|\n".formatted(title));
     for (Row row : rows) {
       assertThat(row.text()).as("the help of %s in %s", row.term(), heading).endsWith(".");
-      String link =
-          "[`%s`](#%s-%1$s)"
-              .formatted(row.term(), heading.replaceFirst("#+ ", "").replace(' ', '-'));
-      String term = title.startsWith("Commands") ? link : "`" + row.term() + "`";
+      String term = "`" + row.term() + "`";
       page.append(
           "| %s | %s |\n"
               .formatted(term.replace("|", "\\|"), prose(row.text()).replace("|", "\\|")));
