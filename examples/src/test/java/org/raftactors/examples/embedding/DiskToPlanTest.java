@@ -28,6 +28,10 @@ import org.raftactors.cluster.testkit.TestCluster;
  *   <li>{@code disk.settings} is {@code default}, or {@code large} for the manual's settings for
  *       large states. Properties that begin with {@code raft-actors} override single settings.
  * </ul>
+ *
+ * <p>The manual's run for large states has {@code -Ddisk.mebibytes=6144 -Ddisk.partitions=16
+ * -Ddisk.overwrites=2 -Ddisk.settings=large -Dtest.jvm.options=-Xmx512m}. It needs four times the
+ * data, and 5 GiB more.
  */
 @EnabledIfSystemProperty(named = "disk.mebibytes", matches = "[1-9]\\d*")
 class DiskToPlanTest {

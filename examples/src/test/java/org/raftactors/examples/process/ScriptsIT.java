@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.raftactors.examples.released.Released;
 
-/** Runs the scripts of {@code examples/bin} as a new user does. */
+/**
+ * Runs the scripts of {@code examples/bin} as a new user does. With {@code -Dscripts.tls=true}, it
+ * also runs {@code kv-cluster --tls}.
+ */
 class ScriptsIT {
 
   private static final Path BIN = Path.of("bin").toAbsolutePath();

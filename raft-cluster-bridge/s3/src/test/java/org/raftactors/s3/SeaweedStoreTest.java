@@ -29,7 +29,11 @@ import org.raftactors.s3.testing.SeaweedFs;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 
-/** The store with a real server. */
+/**
+ * The store with a real server. With {@code -Ds3.mebibytes=5200 -Dtest.jvm.options=-Xmx256m}, it
+ * also uploads an object of more than 5 GiB in that heap, and reads it back. The directory for
+ * temporary files needs that much room.
+ */
 @Tag("long")
 class SeaweedStoreTest {
 

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the manual's steps for Kubernetes, with local processes in place of the containers. */
+/**
+ * Follows the manual's steps for Kubernetes, with local processes in place of the containers,
+ * through a recovery and a restore. It needs Linux, {@code curl} and OpenSSL 3.
+ */
 @Tag("long")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "each pod needs a loopback address of its own")
 class KubernetesIT {

@@ -32,7 +32,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs {@code examples/bin/shop}, and does what the script tells its user to try. */
+/**
+ * Runs {@code examples/bin/shop}, and does what the script tells its user to try: a {@code kill
+ * -9}, the loss of all data, and a very short benchmark. With {@code -Dshop.second-disaster=true},
+ * it also loses and restores the restored shop.
+ */
 @Tag("long")
 class ShopIT {
 
