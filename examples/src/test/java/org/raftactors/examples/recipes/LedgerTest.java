@@ -36,7 +36,6 @@ import org.raftactors.testkit.StateMachineSimulation;
 
 class LedgerTest {
 
-  // #application
   static final Codecs<Order, String, Long> CODECS =
       new Codecs<>(CborCodec.evolving(Order.class), PlainCodecs.TEXT, CborCodec.of(Long.class))
           .withKeys(Order::account, account -> account);
@@ -44,8 +43,6 @@ class LedgerTest {
   static RaftApplication<Order, String, Long> application(ActorSystem<?> system) {
     return RaftApplication.of(CODECS, StateStore.get(system).recording(new Ledger()));
   }
-
-  // #application
 
   private static final List<String> ACCOUNTS = List.of("a", "b", "c", "d", "e");
 

@@ -7,7 +7,16 @@ import org.rocksdb.Status;
 
 /**
  * The rows that describe the segments. Each value has a version, its fields in big endian, and a
- * CRC32C of the key and the value. {@link Run} is a further kind of row.
+ * CRC32C of the key and the value. A <i>checkpoint</i> writes these rows when a segment is full:
+ *
+ * <ul>
+ *   <li>In the family {@code default}, each {@link Run} has the places of up to 256 events, and the
+ *       row of 0 and the generation lists the keys of the segment's rows.
+ *   <li>In {@code meta}, the row of {@code T} and the generation has the segment's length, the
+ *       checksum of its last block, and the size of its remaining events.
+ *   <li>In {@code meta}, the row {@code C} has the generation from which a start replays the
+ *       frames.
+ * </ul>
  */
 final class IndexRows {
 

@@ -26,6 +26,11 @@ import org.slf4j.LoggerFactory;
  * again. Their events become plain rows, and writing goes on in another segment. So nothing builds
  * on a torn frame, or on bytes that a failed sync has left in the page cache only.
  *
+ * <p>A segment consists of blocks of 4 KiB. Its name is its <i>generation</i>, which rises by one
+ * for each new or reused file. Its events also become plain rows when it is mostly unused, at a
+ * purge, and when the store changes its form. A file is reused only after RocksDB has flushed an
+ * index that has no reference to it.
+ *
  * <p>The opening also changes the store's form. One flush of RocksDB decides each change, because
  * it holds the format version. The files that a crash leaves on either side are deleted later.
  */
