@@ -21,6 +21,7 @@
     <module>raft-persistence-rocksdb</module>
     <module>raft-cluster-bridge</module>
     <module>raft-cluster-bridge/state</module>
+    <module>raft-cluster-bridge/simulation</module>
     <module>raft-cluster-bridge/testkit</module>
     <module>raft-cluster-bridge/admin</module>
     <module>raft-cluster-bridge/metrics</module>

@@ -181,7 +181,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Plants every bug of src/test/resources/planted-bugs, and writes the table of src/test/resources/PLANTED-BUGS.md. -->
+      <!-- Plants every bug of src/test/resources/planted-bugs, and writes target/planted-bugs.md. -->
       <id>planted-bugs</id>
       <properties>
         <surefire.excluded.tag/>

@@ -103,12 +103,12 @@
           <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
-      <!-- The simulation of whole nodes and its helpers, for the tests of the module persistence. The jar has its own folder, so that no script or image takes it. -->
+      <!-- Helpers for the tests of the modules simulation and persistence. The jar has its own folder, so that no script or image takes it. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>simulation-of-nodes</id>
+            <id>helpers-of-the-tests</id>
             <goals>
               <goal>test-jar</goal>
             </goals>
@@ -135,24 +135,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Searches for the bugs of src/test/resources/planted-bugs, except those marked as missed, with the simulation of whole nodes. -->
-      <id>planted-bugs</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <test>Planted*BugsTest</test>
-              <systemPropertyVariables>
-                <planted.all>true</planted.all>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

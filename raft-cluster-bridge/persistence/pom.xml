@@ -76,6 +76,13 @@
     </dependency>
     <dependency>
       <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-simulation</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.raftactors</groupId>
       <artifactId>raft-actors</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -38,6 +38,7 @@ class ReadmeTest {
           "raft-actors/src",
           "raft-persistence-rocksdb/src",
           "raft-cluster-bridge/src",
+          "raft-cluster-bridge/simulation/README.md",
           "raft-cluster-bridge/persistence/src");
 
   private static final Pattern BLOCK =

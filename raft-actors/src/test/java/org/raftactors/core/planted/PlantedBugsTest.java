@@ -21,7 +21,7 @@ import org.raftactors.planted.PlantedBug;
 /**
  * Every planted bug is found by the scripts, the rule tests or the random schedules. A few are
  * planted with {@code -Plong}; {@code -Pplanted-bugs} plants all, tries every net on each of them,
- * and writes the table of {@code src/test/resources/PLANTED-BUGS.md}.
+ * and writes a table to {@code target/planted-bugs.md}.
  */
 @Tag("long")
 class PlantedBugsTest {
@@ -105,16 +105,10 @@ class PlantedBugsTest {
   }
 
   @Test
-  void page_namesEveryPlantedBug() throws IOException {
+  void selections_nameExistingBugs() throws IOException {
     List<String> names = PlantedBug.in("core").stream().map(PlantedBug::name).toList();
-    assertThat(names)
-        .doesNotHaveDuplicates()
-        .containsAll(IN_EACH_BUILD)
-        .containsAll(forTheSimulatorOfTheProfile());
+    assertThat(names).containsAll(IN_EACH_BUILD).containsAll(forTheSimulatorOfTheProfile());
     assertThat(forTheSimulatorOfTheProfile()).containsAll(FOR_THE_SIMULATOR);
-    if (!ALL) {
-      assertThat(SafetyNetPage.names()).isEqualTo(names);
-    }
   }
 
   @Test

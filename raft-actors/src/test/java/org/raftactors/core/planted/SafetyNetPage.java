@@ -5,28 +5,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.raftactors.planted.PlantedBug;
 
 /** The page with the table of planted bugs and of what finds them. */
 final class SafetyNetPage {
 
-  private static final Path PAGE = Path.of("src", "test", "resources", "PLANTED-BUGS.md");
-  private static final String BEGIN = "<!-- written by -Pplanted-bugs: begin -->\n";
-  private static final String END = "<!-- written by -Pplanted-bugs: end -->\n";
-  private static final Pattern NAME = Pattern.compile("^\\| `([^`]+)` \\|", Pattern.MULTILINE);
+  private static final Path PAGE = Path.of("target", "planted-bugs.md");
   private static final int LONGEST_CELL = 90;
 
   private SafetyNetPage() {}
-
-  /** The names in the table, in its order. */
-  static List<String> names() throws IOException {
-    return NAME.matcher(table(Files.readString(PAGE))).results().map(m -> m.group(1)).toList();
-  }
-
-  private static String table(String page) {
-    return page.substring(page.indexOf(BEGIN) + BEGIN.length(), page.indexOf(END));
-  }
 
   static void write(Map<PlantedBug, Found> found, int schedules) throws IOException {
     StringBuilder table = new StringBuilder();
@@ -34,8 +21,7 @@ final class SafetyNetPage {
     table.append("\n| Bug | Breaks | Scripts | Rule tests | Random schedules |\n");
     table.append("| --- | --- | --- | --- | --- |\n");
     found.forEach((bug, by) -> table.append(row(bug, by)));
-    String page = Files.readString(PAGE);
-    Files.writeString(PAGE, page.replace(table(page), table));
+    Files.writeString(PAGE, table);
   }
 
   private static String summary(Map<PlantedBug, Found> found, int schedules) {

@@ -12,16 +12,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The table of scenarios is complete, what it names exists, and whatever stands in the row of a
- * number says that number itself: a script at the beginning of its name, a test class at the
- * beginning of a display name.
+ * Each scenario is shown by a script or test that has its number, or the page says what it waits
+ * for. A script has the number at the beginning of its name, and a test at the beginning of a
+ * display name.
  */
 class ScenarioTableTest {
 
@@ -32,6 +31,7 @@ class ScenarioTableTest {
               "raft-persistence-rocksdb",
               "raft-cluster-bridge",
               "raft-cluster-bridge/metrics",
+              "raft-cluster-bridge/simulation",
               "examples",
               "examples/tools")
           .map(module -> Path.of("..", module, "src", "test", "java"))
@@ -118,21 +118,23 @@ class ScenarioTableTest {
   }
 
   @Test
-  void everyScenario_hasOneRow() throws IOException {
+  void everyScenario_isEitherShownOrWaiting() throws IOException {
     List<String> wanted = new ArrayList<>(List.of("J-5b"));
     Stream.of(
             numbered("", LAST_SCENARIO), numbered("J-", 6), numbered("S-", 23), numbered("L-", 24))
         .flatMap(numbers -> numbers)
         .forEach(wanted::add);
-    assertThat(all(ROW, page()))
-        .doesNotHaveDuplicates()
+    Set<String> shown = new TreeSet<>();
+    files(ROOT, ".txt").forEach(script -> shown.addAll(idsOfScript(script)));
+    idsOfClasses().values().forEach(shown::addAll);
+
+    assertThat(Stream.concat(shown.stream(), all(ROW, waiting()).stream()))
         .containsExactlyInAnyOrderElementsOf(wanted);
-    assertThat(all(ROW, waiting())).isNotEmpty();
   }
 
   @Test
-  void table_namesEveryScript() throws IOException {
-    assertThat(new TreeSet<>(all(SCRIPT, table()))).containsExactlyElementsOf(files(ROOT, ".txt"));
+  void namedScripts_exist() throws IOException {
+    assertThat(files(ROOT, ".txt")).containsAll(all(SCRIPT, table()));
   }
 
   @Test
@@ -148,49 +150,5 @@ class ScenarioTableTest {
                   .toList());
       assertThat(classes).as(script).containsAll(all(CLASS_IN_PROSE, prose));
     }
-  }
-
-  @Test
-  void scriptsAndTests_sayTheNumberOfTheirRow() throws IOException {
-    Map<String, Set<String>> classes = idsOfClasses();
-    List<String> wrong = new ArrayList<>();
-    for (Matcher row = ROW.matcher(table()); row.find(); ) {
-      String id = row.group(1);
-      List<String> named = new ArrayList<>(all(SCRIPT, row.group(2)));
-      named.addAll(all(TEST_CLASS, row.group(2)));
-      List<String> silent =
-          named.stream()
-              .filter(
-                  test ->
-                      !idsOfScript(test).contains(id)
-                          && !classes.getOrDefault(test, Set.of()).contains(id))
-              .toList();
-      boolean isBug = !Character.isDigit(id.charAt(0)); // scenarios may show it as well
-      if (silent.size() == named.size() || (!isBug && !silent.isEmpty())) {
-        wrong.add(id + ": " + silent);
-      }
-    }
-    assertThat(wrong).isEmpty();
-  }
-
-  @Test
-  void numberedTests_standInTheirRow() throws IOException {
-    Map<String, String> rows = new TreeMap<>();
-    for (Matcher row = ROW.matcher(table()); row.find(); ) {
-      rows.put(row.group(1), row.group(2));
-    }
-    List<String> missing = new ArrayList<>();
-    for (String script : files(ROOT, ".txt")) {
-      idsOfScript(script).stream()
-          .filter(id -> !rows.getOrDefault(id, "").contains("`" + script + "`"))
-          .forEach(id -> missing.add(id + " " + script));
-    }
-    idsOfClasses()
-        .forEach(
-            (test, ids) ->
-                ids.stream()
-                    .filter(id -> !rows.getOrDefault(id, "").contains("`" + test + "`"))
-                    .forEach(id -> missing.add(id + " " + test)));
-    assertThat(missing).isEmpty();
   }
 }

@@ -2,6 +2,7 @@ package org.raftactors.cluster.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import java.util.HashSet;
 import java.util.List;
@@ -10,6 +11,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.raftactors.CborCodec;
+import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupLayout;
 import org.raftactors.cluster.NamedApplication;
@@ -17,7 +20,6 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.bootstrap.NodeRecord;
-import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.partitions.Wish;
 import org.raftactors.cluster.partitions.Wishes;
 import org.raftactors.cluster.placement.ApplicationCreation;
@@ -231,9 +233,10 @@ class NamedApplicationRulesTest {
 
   @Test
   void nameAndNumberOfPartitions_areChecked() {
+    var text = CborCodec.of(String.class);
     var application =
         RaftApplication.<String, String, String>of(
-            Ledger.CODECS, partition -> new Ledger(partition, null));
+            new Codecs<>(text, text, text), partition -> fail("no replica starts"));
     assertThatThrownBy(() -> NamedApplication.of("a/b", 1, application))
         .hasMessageContaining("name = \"a/b\"");
     assertThatThrownBy(() -> NamedApplication.of("a", 101, application))

@@ -1,2 +1,2 @@
-/** The journal in the simulation of whole nodes. The README here describes it. */
+/** The journal in the simulation of whole nodes. {@code src/test/SIMULATION.md} describes it. */
 package org.raftactors.journal.nodesim;

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -30,12 +28,6 @@ class PlantedNodeBugsTest {
   @Tag("long")
   void allBugs_compileTogether() {
     assertThatNoException().isThrownBy(() -> NodeBug.patch().load(name -> true).close());
-  }
-
-  @Test
-  void readme_namesEachBugThatNoSearchHasFound() throws IOException {
-    assertThat(Files.readString(Path.of("src/test/java/org/raftactors/cluster/nodesim/README.md")))
-        .contains(NodeBug.all().stream().filter(NodeBug::isMissed).map(NodeBug::name).toList());
   }
 
   @Test

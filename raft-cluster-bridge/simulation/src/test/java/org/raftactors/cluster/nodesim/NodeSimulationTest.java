@@ -25,8 +25,8 @@ import org.raftactors.cluster.nodesim.state.OnDisk;
 import org.raftactors.cluster.nodesim.state.Recording;
 
 /**
- * Runs real nodes through random schedules. The README here describes the simulation and the system
- * properties that choose its seeds.
+ * Runs real nodes through random schedules. The module's README describes the simulation and the
+ * system properties that choose its seeds.
  */
 class NodeSimulationTest {
 
@@ -118,7 +118,7 @@ class NodeSimulationTest {
     Run.Outcome last = SHRINKS ? Run.withWholeApi(shortest) : outcome;
     String steps =
         Shrinker.numbers(shortest).stream().map(String::valueOf).collect(Collectors.joining(","));
-    return "%n%s%n  trace: %s%n  replay: mvn test -pl raft-cluster-bridge -am %s -Dnodes.seed=%d -Dnodes.steps=%s"
+    return "%n%s%n  trace: %s%n  replay: mvn test -pl raft-cluster-bridge/simulation -am %s -Dnodes.seed=%d -Dnodes.steps=%s"
         .formatted(
             (last.violation() == null ? outcome : last).violation().getMessage(),
             writeTrace(shortest, last),

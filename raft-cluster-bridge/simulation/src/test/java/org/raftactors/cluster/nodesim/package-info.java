@@ -1,0 +1,2 @@
+/** The deterministic simulation of whole nodes. The module's README describes it. */
+package org.raftactors.cluster.nodesim;
