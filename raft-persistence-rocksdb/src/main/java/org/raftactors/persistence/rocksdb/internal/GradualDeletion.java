@@ -3,7 +3,6 @@ package org.raftactors.persistence.rocksdb.internal;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.raftactors.persistence.rocksdb.StorePressure;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
 import org.rocksdb.RocksDBException;
@@ -13,8 +12,7 @@ import org.rocksdb.SstFileManager;
  * Frees the space of files that RocksDB is done with in small pieces, because a file system that
  * frees half a gigabyte at once keeps every sync waiting meanwhile. While the disk is short of
  * space, or much waits, as fast as it can. RocksDB renames such a file first, so what a crash
- * leaves is known for what it is, and goes after the next opening. Belongs to a database; its
- * writer thread alone uses it.
+ * leaves is known for what it is, and goes after the next opening. It belongs to one database.
  *
  * <p>The renamed files end in {@code .trash}. If the store cannot open for lack of space, it
  * removes these files first.
@@ -39,7 +37,9 @@ final class GradualDeletion implements AutoCloseable {
   private final Path directory;
   private final long bytesPerSecond;
   private final long mostWaiting;
+  private final long leastSpare;
   private boolean gradual = true;
+  private boolean hurried;
   private boolean tooMuchWaits;
   private long lookedAt = System.nanoTime();
 
@@ -48,6 +48,7 @@ final class GradualDeletion implements AutoCloseable {
     this.directory = settings.directory();
     this.bytesPerSecond = settings.deleteBytesPerSecond();
     this.mostWaiting = MOST_LOGS * settings.memory().maxWalSize();
+    this.leastSpare = Math.max(mostWaiting, 16 * DatabaseOptions.fileSize(settings));
   }
 
   /** For the database that will be opened with these options. */
@@ -63,18 +64,19 @@ final class GradualDeletion implements AutoCloseable {
     return manager;
   }
 
-  /** Before each batch. */
-  void follow(StorePressure pressure) {
+  /** Chooses the rate. Waiting files must not take the room that the next compactions need. */
+  synchronized void follow(long spareBytes) {
     long now = System.nanoTime();
     if (now - lookedAt >= INTERVAL_NANOS) {
       lookedAt = now;
       tooMuchWaits = waitingBytes() > (tooMuchWaits ? mostWaiting / 2 : mostWaiting);
     }
-    become(pressure == StorePressure.NONE && !tooMuchWaits);
+    become(spareBytes > leastSpare && !tooMuchWaits && !hurried);
   }
 
   /** Nobody waits for a sync any more. */
-  void hurry() {
+  synchronized void hurry() {
+    hurried = true;
     become(false);
   }
 

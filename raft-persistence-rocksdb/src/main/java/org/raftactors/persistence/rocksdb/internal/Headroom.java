@@ -134,6 +134,7 @@ final class Headroom implements SegmentKeeper.Room {
   private void run() {
     while (!stopped) {
       try {
+        database.gradualDeletion().follow(pressed ? 0 : spareBytes());
         adjust(false);
         followRefusals();
       } catch (RocksDBException e) { // The next turn tries again, and writes report a bad disk.

@@ -152,7 +152,6 @@ final class StoreWriter implements Runnable {
     batch.clear();
     FreeSpace freeSpace = engine.freeSpace();
     freeSpace.check();
-    current.database().gradualDeletion().follow(freeSpace.pressure());
     current.database().headroom().follow(freeSpace.pressure());
     long bytes = 0;
     try {

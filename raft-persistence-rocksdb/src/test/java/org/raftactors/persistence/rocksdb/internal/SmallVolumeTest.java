@@ -43,6 +43,7 @@ class SmallVolumeTest {
         write-buffer-size = 8 MiB
         write-buffer-budget = 16 MiB
         reclaim-after = 8 MiB
+        delete-bytes-per-second = 1 MiB # Any compaction is faster than this.
       }
       """;
 
@@ -167,7 +168,8 @@ class SmallVolumeTest {
         delete(store, journal);
       }
 
-      await().atMost(TestSystems.CEILING).until(() -> free() > 240 * MIB);
+      // After a futile attempt, the store pauses for four times as long as the attempt took.
+      await().atMost(TestSystems.CEILING.multipliedBy(5)).until(() -> free() > 240 * MIB);
       assertWhole(store);
     }
   }
