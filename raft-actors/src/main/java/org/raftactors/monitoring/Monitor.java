@@ -425,7 +425,7 @@ public final class Monitor implements Extension {
         MDC.put("partition", Long.toString(event.partition().get().value()));
         MDC.put("term", Long.toString(event.term()));
       }
-      logger.atLevel(level).setCause(cause).log(event.text());
+      ThrottledLog.write(logger, level, event.text(), cause);
     } finally {
       MDC.setContextMap(before == null ? Map.of() : before);
     }

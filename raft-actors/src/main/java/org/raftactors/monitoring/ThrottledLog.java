@@ -33,7 +33,7 @@ public final class ThrottledLog {
    * @param logger writes the lines
    */
   public ThrottledLog(Logger logger) {
-    this(System::nanoTime, (level, text, cause) -> logger.atLevel(level).setCause(cause).log(text));
+    this(System::nanoTime, (level, text, cause) -> write(logger, level, text, cause));
   }
 
   ThrottledLog(LongSupplier nanos, Sink sink) {
@@ -45,6 +45,17 @@ public final class ThrottledLog {
     this.sink = sink;
     this.repeats = repeats;
     this.subject = subject;
+  }
+
+  /** Avoids SLF4J's fluent API, whose lines older versions of Logback show to no turbo filter. */
+  static void write(Logger logger, Level level, String text, @Nullable Throwable cause) {
+    switch (level) {
+      case ERROR -> logger.error(text, cause);
+      case WARN -> logger.warn(text, cause);
+      case INFO -> logger.info(text, cause);
+      case DEBUG -> logger.debug(text, cause);
+      case TRACE -> logger.trace(text, cause);
+    }
   }
 
   /**

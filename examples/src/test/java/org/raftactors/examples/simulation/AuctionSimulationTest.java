@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.testkit.Operation;
 import org.raftactors.testkit.SimulationFailure;
 import org.raftactors.testkit.StateMachineSimulation;
 
-@ExtendWith(QuietReplicas.class)
 @Tag("long")
 class AuctionSimulationTest {
 

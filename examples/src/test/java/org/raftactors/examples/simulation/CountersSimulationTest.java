@@ -3,14 +3,12 @@ package org.raftactors.examples.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.examples.embedding.Counters;
 import org.raftactors.testkit.Operation;
 import org.raftactors.testkit.SimulationReport;
 import org.raftactors.testkit.StateMachineSimulation;
 
 /** The example {@code Counters} keeps its promises, too. */
-@ExtendWith(QuietReplicas.class)
 class CountersSimulationTest {
 
   @Test

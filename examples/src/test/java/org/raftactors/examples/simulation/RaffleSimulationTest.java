@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.testkit.Operation;
 import org.raftactors.testkit.SimulationFailure;
 import org.raftactors.testkit.StateMachineSimulation;
 
-@ExtendWith(QuietReplicas.class)
 class RaffleSimulationTest {
 
   @Test

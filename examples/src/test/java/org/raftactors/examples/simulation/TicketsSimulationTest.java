@@ -3,13 +3,11 @@ package org.raftactors.examples.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.examples.embedding.Tickets;
 import org.raftactors.testkit.Operation;
 import org.raftactors.testkit.SimulationReport;
 import org.raftactors.testkit.StateMachineSimulation;
 
-@ExtendWith(QuietReplicas.class)
 class TicketsSimulationTest {
 
   @Test

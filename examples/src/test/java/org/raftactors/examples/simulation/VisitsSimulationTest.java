@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
 import org.raftactors.PlainCodecs;
@@ -20,7 +19,6 @@ import org.raftactors.testkit.SimulationFailure;
 import org.raftactors.testkit.SimulationReport;
 
 /** A user's test of a state machine on disk. */
-@ExtendWith(QuietReplicas.class)
 @Tag("long")
 class VisitsSimulationTest {
 

@@ -57,8 +57,8 @@ public final class EventLoop {
   private long executed;
   private RandomGenerator order = new SplittableRandom(0);
   private long maxTaskNanos;
-  private @Nullable Thread owner;
-  private @Nullable Thread guest;
+  private volatile @Nullable Thread owner;
+  private volatile @Nullable Thread guest;
   private @Nullable String intruder;
   private boolean idle;
   private boolean closed;
@@ -122,6 +122,11 @@ public final class EventLoop {
   /** The thread of a run waits for another one, whose turn it is; null if that is over. */
   synchronized void lendTo(@Nullable Thread other) {
     guest = other;
+  }
+
+  /** Tells whether the calling thread is executing a run. */
+  boolean runsOnThisThread() {
+    return Thread.currentThread() == owner || Thread.currentThread() == guest;
   }
 
   /** Which thread has disturbed the run, null if none. */

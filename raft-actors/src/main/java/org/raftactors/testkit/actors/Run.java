@@ -100,11 +100,14 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
    */
   public static <C, Q, R, M extends StateMachine<C, Q, R>> RunResult execute(
       SimulatedSystem system, Plan<C, Q, R, M> plan, long seed) {
-    Tried tried = attempt(system, plan, seed);
-    if (tried.result() == null) {
-      throw new Shrinker<>(system, plan, seed).shrink(tried);
+    try (HeldLog log = HeldLog.of(system.loop())) {
+      Tried tried = attempt(system, plan, seed);
+      if (tried.result() == null) {
+        log.release();
+        throw new Shrinker<>(system, plan, seed).shrink(tried);
+      }
+      return tried.result();
     }
-    return tried.result();
   }
 
   /** Runs once, and throws nothing. */
