@@ -78,27 +78,33 @@ class OutsideApplicationIT {
 
   @Test
   void firstService_passesItsTest_asTheManualPrintsIt() throws Exception {
-    String page = Files.readString(PROJECT.resolve("src-docs/first-service.md"));
-    for (String file :
-        List.of(
-            "pom.xml",
-            "src/main/resources/logback.xml",
-            "src/main/java/Wallet.java",
-            "src/test/java/WalletTest.java",
-            "src/main/resources/wallet.conf")) {
-      Matcher block =
-          Pattern.compile("`" + Pattern.quote(file) + "`.*?```\\w+\n(.*?)```", Pattern.DOTALL)
-              .matcher(page);
-      assertThat(block.find()).as("the page has the file %s", file).isTrue();
-      Files.createDirectories(application.resolve(file).getParent());
-      Files.writeString(application.resolve(file), block.group(1));
-    }
+    copyFromPage(
+        "first-service.md",
+        "pom.xml",
+        "src/main/resources/logback.xml",
+        "src/main/java/Wallet.java",
+        "src/test/java/WalletTest.java",
+        "src/main/resources/wallet.conf");
 
     assertThat(maven("test", "dependency:copy-dependencies"))
         .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
     String jar = "raft-cluster-state-" + property("raft.version") + ".jar";
     assertThat(application.resolve("target/dependency").resolve(jar))
         .hasSameBinaryContentAs(PROJECT.resolve("raft-cluster-bridge/state/target").resolve(jar));
+  }
+
+  @Test
+  void actorsPage_passesItsTests_asTheManualPrintsIt() throws Exception {
+    copyFromPage(
+        "actors.md",
+        "pom.xml",
+        "src/test/resources/logback-test.xml",
+        "src/main/java/Balances.java",
+        "src/test/java/BalancesTest.java");
+
+    assertThat(maven("test", "-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"))
+        .contains("Tests run: 3, Failures: 0, Errors: 0, Skipped: 0")
+        .doesNotContain("at org.raftactors.testkit.");
   }
 
   @Test
@@ -149,6 +155,19 @@ class OutsideApplicationIT {
 
     assertThat(versions(classPath, "pekko-[a-z0-9-]+_2.13")).containsExactly(LOWEST_FOR_JOURNAL);
     assertThat(versions(classPath, JACKSON)).hasSize(1);
+  }
+
+  /** Saves each file from the first block of code that follows its name on a page of the manual. */
+  private void copyFromPage(String name, String... files) throws IOException {
+    String page = Files.readString(PROJECT.resolve("src-docs").resolve(name));
+    for (String file : files) {
+      Matcher block =
+          Pattern.compile("`" + Pattern.quote(file) + "`.*?```\\w+\n(.*?)```", Pattern.DOTALL)
+              .matcher(page);
+      assertThat(block.find()).as("the page has the file %s", file).isTrue();
+      Files.createDirectories(application.resolve(file).getParent());
+      Files.writeString(application.resolve(file), block.group(1));
+    }
   }
 
   /** Compiles a copy of {@code src/outside}, and returns the class path of its libraries. */

@@ -27,7 +27,7 @@ import org.raftactors.examples.embedding.Balances.Deposit;
 import org.raftactors.examples.process.FreePorts;
 import org.raftactors.state.StateStore;
 
-/** The state machine of README.md on a node, as shown there. */
+/** The state machine of README.md on a node. */
 @Tag("long")
 class BalancesNodeTest {
 
@@ -40,7 +40,6 @@ class BalancesNodeTest {
     Config config =
         new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1)
             .load();
-    // #node
     // The key of a command or query selects its partition. Here it is the account.
     Codecs<Deposit, String, Long> codecs =
         new Codecs<>(CborCodec.evolving(Deposit.class), PlainCodecs.TEXT, CborCodec.of(Long.class))
@@ -59,7 +58,6 @@ class BalancesNodeTest {
     // This read sees every write that was acknowledged before it.
     CompletionStage<ReadResult<Long>> read =
         write.thenCompose(outcome -> client.read("alice", ReadLevel.LINEARIZABLE));
-    // #node
     try {
       assertThat(get(write).resultOrThrow()).isEqualTo(100);
       assertThat(get(read).resultOrThrow()).isEqualTo(100);

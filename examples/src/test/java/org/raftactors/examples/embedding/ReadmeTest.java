@@ -142,6 +142,11 @@ class ReadmeTest {
         .contains(artifact("junit-jupiter", "junit"))
         .contains(artifact("awaitility", "awaitility"))
         .contains(artifact("maven-surefire-plugin", "maven-surefire-plugin"));
+    assertThat(Files.readString(MANUAL.resolve("actors.md")))
+        .contains(artifact("pekko-actor-testkit-typed_2.13", "pekko"))
+        .contains(artifact("logback-classic", "logback"))
+        .contains(artifact("junit-jupiter", "junit"))
+        .contains(artifact("maven-surefire-plugin", "maven-surefire-plugin"));
     assertThat(Files.readString(MANUAL.resolve("scala-and-kotlin.md")))
         .contains("<version>" + versionOf("jackson") + "</version>");
   }
