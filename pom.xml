@@ -66,6 +66,8 @@
     <scala.binary.version>2.13</scala.binary.version>
     <pekko.version>1.7.0</pekko.version>
     <typesafe-config.version>1.4.9</typesafe-config.version>
+    <!-- Only for compiling and testing. An application adds this module in the version of its Pekko. -->
+    <pekko-discovery.version>1.2.1</pekko-discovery.version>
     <pekko-http.version>1.3.0</pekko-http.version>
     <!-- As that of pekko-serialization-jackson. -->
     <jackson.version>2.21.6</jackson.version>
@@ -205,6 +207,11 @@
         <groupId>com.typesafe</groupId>
         <artifactId>config</artifactId>
         <version>${typesafe-config.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-discovery_${scala.binary.version}</artifactId>
+        <version>${pekko-discovery.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>

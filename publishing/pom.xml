@@ -56,6 +56,18 @@
       <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-s3</artifactId>
     </dependency>
+
+    <!-- The optional dependencies that nothing brings, for DeclaredDependenciesIT. -->
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-discovery_${scala.binary.version}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

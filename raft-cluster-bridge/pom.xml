@@ -39,6 +39,11 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-discovery_${scala.binary.version}</artifactId>
+      <optional>true</optional>
+    </dependency>
 
     <!-- The dependencies above bring these. The root pom says why they are optional. -->
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor_${scala.binary.version}</artifactId><optional>true</optional></dependency>
@@ -101,7 +106,28 @@
         <configuration>
           <!-- Long tests first: those of whole nodes, in the top package. -->
           <runOrder>alphabetical</runOrder>
+          <classpathDependencyExcludes>org.apache.pekko:pekko-discovery_${scala.binary.version}</classpathDependencyExcludes>
+          <additionalClasspathElements>${project.build.directory}/pekko-discovery</additionalClasspathElements>
         </configuration>
+      </plugin>
+      <!-- Pekko refuses jars whose manifests name different versions, so the tests get this module without its manifest.
+           Remove this step and the two lines above when pekko-discovery.version equals pekko.version. -->
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>discovery-for-tests</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifact>org.apache.pekko:pekko-discovery_${scala.binary.version}:${pekko-discovery.version}</artifact>
+              <excludes>META-INF/**</excludes>
+              <outputDirectory>${project.build.directory}/pekko-discovery</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- Helpers for the tests of the modules simulation and persistence. The jar has its own folder, so that no script or image takes it. -->
       <plugin>

@@ -54,7 +54,7 @@ public final class ThrottledLog {
       case WARN -> logger.warn(text, cause);
       case INFO -> logger.info(text, cause);
       case DEBUG -> logger.debug(text, cause);
-      case TRACE -> logger.trace(text, cause);
+      default -> logger.trace(text, cause);
     }
   }
 

@@ -65,8 +65,10 @@ final class InternalUses {
     return uses;
   }
 
+  /** Leaves out Pekko Discovery, which is optional and not on the class path of this module. */
   private static boolean isOfPekko(JavaClass type) {
-    return type.getName().startsWith("org.apache.pekko.");
+    return type.getName().startsWith("org.apache.pekko.")
+        && !type.getPackageName().equals("org.apache.pekko.discovery");
   }
 
   private boolean isInternal(JavaClass type) {

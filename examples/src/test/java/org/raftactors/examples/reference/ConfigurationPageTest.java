@@ -60,7 +60,7 @@ class ConfigurationPageTest {
           new Job(
               "Forming a cluster",
               "See [starts](operating.md#starts) and [nodes](nodes.md).",
-              "node\\."),
+              "node\\.|discovery\\."),
           new Job(
               "Clients",
               "See [requests](requests.md) and [sessions](sessions.md).",

@@ -22,6 +22,7 @@ import org.raftactors.cluster.bootstrap.RecordActor;
 import org.raftactors.cluster.bootstrap.RecordEvent;
 import org.raftactors.cluster.bootstrap.RecoveryFence;
 import org.raftactors.cluster.bootstrap.Strangers;
+import org.raftactors.cluster.discovery.ContactPoints;
 import org.raftactors.cluster.rollback.KnownMark;
 import org.raftactors.cluster.rollback.StoreNews;
 import org.raftactors.cluster.settings.ClusterKind;
@@ -59,6 +60,7 @@ final class Entering {
   private final NodeIdentity identity;
   private final ActorRef<RecordActor.Save> record;
   private final RecoveryFence fence;
+  private final ContactPoints discovery;
   private ClusterEntry entry;
   private final Duration foundingDelay;
   private final long presence;
@@ -96,6 +98,9 @@ final class Entering {
             settings.expected());
     this.foundingDelay = NodeSettings.foundingDelay(context.getSystem().settings().config());
     this.presence = presence;
+    this.discovery =
+        new ContactPoints(
+            context.getSystem(), ProcessEnvironment.of(context.getSystem())::nanoTime);
     this.fence = new RecoveryFence(identity);
     ClusterKind kind = setup.restoration().kind().orElse(settings.clusterKind().ofNewCluster());
     this.entry =
@@ -297,8 +302,8 @@ final class Entering {
   }
 
   /**
-   * Asks the next of the configured nodes to take this one in, as long as that is needed. To be
-   * called at each interval.
+   * Asks the next configured or discovered node to take this one in, as long as that is needed. To
+   * be called at each interval.
    *
    * @param lost true if the node was taken in, and does not know where the others are
    * @return the reason to give up, if it takes too long
@@ -311,24 +316,39 @@ final class Entering {
     if (waited.compareTo(settings.join().timeout()) > 0) {
       setup.state().refuseJoin(JoinRefusal.TIMED_OUT);
       return Optional.of(
-          "no cluster has taken it in within raft-actors.node.join-timeout = %s; %s"
+          "no cluster has taken it in within raft-actors.node.join-timeout = %s; %s%s"
               .formatted(
                   settings.join().timeout(),
                   lastAnswer.isEmpty()
-                      ? "none of the nodes " + settings.roster() + " has answered"
-                      : lastAnswer));
+                      ? silence("none of the nodes " + settings.roster() + " has answered")
+                      : lastAnswer,
+                  discovery.remark()));
     }
-    List<RosterNode> contacts = settings.roster().othersThan(settings.self());
-    if (contacts.isEmpty()) {
+    discovery.refresh(() -> {});
+    List<ActorRef<NodeCommand>> contacts =
+        Stream.concat(
+                settings.roster().othersThan(settings.self()).stream()
+                    .map(setup.addresses()::actor),
+                discovery.latest().stream()
+                    .map(at -> setup.addresses().actor(at.host(), at.port())))
+            .toList();
+    if (contacts.isEmpty() && discovery.isOn()) {
+      asked++;
+      return Optional.empty();
+    } else if (contacts.isEmpty()) {
       return Optional.of(
           "raft-actors.node.initial-nodes names no other node of its cluster to ask");
     }
-    ActorRef<NodeCommand> contact = setup.addresses().actor(contacts.get(asked % contacts.size()));
+    ActorRef<NodeCommand> contact = contacts.get(asked % contacts.size());
     if (asked++ >= RECONNECT_AFTER) {
       setup.addresses().reconnect(contact); // the contact never speaks first to a stranger
     }
     ask(contact);
     return Optional.empty();
+  }
+
+  private String silence(String ofListedNodes) {
+    return settings.roster().nodes().isEmpty() ? "no node has answered" : ofListedNodes;
   }
 
   /** Asks a node to take this one in; or, if that was done, where the nodes of the cluster are. */
@@ -379,6 +399,12 @@ final class Entering {
     return isMember && isTaken;
   }
 
+  /** Discovery may also name nodes of another cluster, whose refusal must not end the search. */
+  boolean isFinalRefusal(NodeCommand.JoinAnswer answer) {
+    boolean mayBeForeign = answer.reason().equals(Optional.of(JoinRefusal.OTHER.name()));
+    return answer.refused() && !(discovery.isOn() && mayBeForeign);
+  }
+
   /** Notes why the node will never be taken in, and returns that in words. */
   String refused(NodeCommand.JoinAnswer answer) {
     setup
@@ -414,7 +440,9 @@ final class Entering {
     return reason
         + "; "
         + (lastAnswer.isEmpty()
-            ? "none of these has answered yet: " + settings.roster().othersThan(settings.self())
-            : lastAnswer);
+            ? silence(
+                "none of these has answered yet: " + settings.roster().othersThan(settings.self()))
+            : lastAnswer)
+        + discovery.remark();
   }
 }

@@ -353,7 +353,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   private Behavior<NodeCommand> onJoinAnswer(NodeCommand.JoinAnswer answer) {
     if (!loaded || stopping || !entering.isMeant(answer)) {
       return this;
-    } else if (answer.refused() || answer.left()) {
+    } else if (entering.isFinalRefusal(answer) || answer.left()) {
       if (answer.left()) {
         setup.state().markRemoved();
       }

@@ -7,6 +7,7 @@ import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.settings.DiscoverySettings;
 import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -35,6 +36,7 @@ public final class Preconditions {
   public static void check(ActorSystem<?> system, NodeSettings settings) {
     checkProvider(system);
     checkAddress(system, settings);
+    DiscoverySettings.check(system.settings().config());
     checkCompression(system.settings().config());
     checkStoreQueue(system.settings().config());
     HostCluster.checkRole(system.settings().config());

@@ -3,6 +3,7 @@ package org.raftactors.cluster.node;
 import com.typesafe.config.Config;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.cluster.settings.DiscoverySettings;
 import org.raftactors.security.Security;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ public final class RemotePreconditions {
               .formatted(config.getString("pekko.actor.provider")));
     }
     checkEncryption(system);
+    DiscoverySettings.check(config);
     for (String kind : List.of("actor-refs", "manifests")) {
       String key = ARTERY + "advanced.compression." + kind + ".max";
       if (!List.of("off", "0").contains(config.getString(key))) {

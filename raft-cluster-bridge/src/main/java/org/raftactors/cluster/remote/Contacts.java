@@ -92,6 +92,7 @@ final class Contacts {
   private final List<RosterNode> configured;
   private final int salt;
   private final Map<Place, Contact> contacts = new LinkedHashMap<>();
+  private List<Place> discovered = List.of();
   private String cluster;
   private boolean recovered;
   private long round;
@@ -137,13 +138,24 @@ final class Contacts {
         .flatMap(heard -> heard.guesses().stream())
         .filter(guess -> silent.contains(new NodeId(guess.node())))
         .forEach(guess -> places.add(new Place(guess.host(), guess.port())));
-    boolean noneAnswers = answering().isEmpty();
+    List<Place> answering = answering();
+    boolean noneAnswers = answering.isEmpty();
+    discovered.stream().filter(at -> noneAnswers || answering.contains(at)).forEach(places::add);
     configured.stream()
         .filter(node -> noneAnswers || silent.contains(node.id()))
         .forEach(node -> places.add(Place.of(node)));
+    places.removeIf(place -> place.host().isEmpty());
     contacts.keySet().retainAll(places);
     places.forEach(place -> contacts.computeIfAbsent(place, any -> new Contact(round)));
     return List.copyOf(contacts.keySet());
+  }
+
+  /** Notes the addresses from discovery, and returns those that are not probed yet. */
+  List<Place> discovered(List<Place> places) {
+    discovered = places;
+    List<Place> added = places.stream().filter(place -> !contacts.containsKey(place)).toList();
+    added.forEach(place -> contacts.put(place, new Contact(round)));
+    return added;
   }
 
   /** Notes an introduction, and tells whether it came from a node of the client's cluster. */
@@ -267,8 +279,8 @@ final class Contacts {
 
   /**
    * Tells why the client must stop: a recovery has replaced its cluster, or only another cluster
-   * answers at its configured addresses. One stranger is not enough while the client's own cluster
-   * answers, since the address of a former node may have been given away.
+   * answers at its configured or discovered addresses. One stranger is not enough while the
+   * client's own cluster answers, since the address of a former node may have been given away.
    */
   Optional<String> replacement() {
     Set<Place> named = configured.stream().map(Place::of).collect(Collectors.toSet());
@@ -282,7 +294,7 @@ final class Contacts {
               .formatted(cluster, heard.node(), each.getKey(), heard.cluster());
       if (heard.lineage().contains(cluster)) {
         return Optional.of(found + ", which has replaced it in a recovery");
-      } else if (named.contains(each.getKey())
+      } else if ((named.contains(each.getKey()) || discovered.contains(each.getKey()))
           && !isSilent(each.getValue())
           && round - ownHeardIn > PATIENCE) {
         return Optional.of(found + ", and no node of the client's cluster answers");

@@ -19,6 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.discovery.ContactPoints;
 import org.raftactors.cluster.formation.NameWatch;
 import org.raftactors.cluster.remote.Contacts.Place;
 import org.raftactors.cluster.settings.RemoteSettings;
@@ -57,6 +58,8 @@ final class Prober extends AbstractBehavior<Object> {
     RAISE,
     /** Asks a node for the level of request ids and timers. */
     RAISE_FOR_OWNERS,
+    /** Says that a lookup of contact points has ended. */
+    DISCOVERED,
     STOP
   }
 
@@ -94,6 +97,7 @@ final class Prober extends AbstractBehavior<Object> {
   private final ProcessEnvironment process;
   private final ActorRef<MapMessage> self;
   private final Contacts contacts;
+  private final ContactPoints discovery;
   private final MapTransfer transfer;
   private boolean hurried;
   private boolean fetching;
@@ -114,6 +118,7 @@ final class Prober extends AbstractBehavior<Object> {
     this.self = context.getSelf().narrow();
     this.contacts =
         new Contacts(settings.nodes().nodes(), settings.clusterId(), process.random().nextInt());
+    this.discovery = new ContactPoints(context.getSystem(), process::nanoTime);
     this.transfer = new MapTransfer(self, 2);
     this.sampledAt = process.nanoTime();
     context.spawn(NameWatch.create(routes::addresses), "names");
@@ -152,6 +157,10 @@ final class Prober extends AbstractBehavior<Object> {
   private void onSignal(Signal signal) {
     switch (signal) {
       case ROUND -> nextRound();
+      case DISCOVERED -> {
+        var places = discovery.latest().stream().map(at -> new Place(at.host(), at.port()));
+        contacts.discovered(places.toList()).forEach(this::probe);
+      }
       case HURRY -> hurry();
       case RESTED -> {
         if (hurried) {
@@ -182,6 +191,10 @@ final class Prober extends AbstractBehavior<Object> {
       probe(place);
     }
     routes.follow(routes.map(), contacts);
+    if (contacts.answering().isEmpty()) {
+      ActorRef<Object> prober = getContext().getSelf();
+      discovery.refresh(() -> prober.tell(Signal.DISCOVERED));
+    }
   }
 
   private void hurry() {
@@ -306,14 +319,15 @@ final class Prober extends AbstractBehavior<Object> {
 
   private void logProblems() {
     List<String> problems = contacts.problems();
-    if (!problems.isEmpty() && contacts.isCutOff()) {
-      log.about(problems)
+    if ((!problems.isEmpty() || discovery.isOn()) && contacts.isCutOff()) {
+      log.about(List.of(problems, discovery.remark()))
           .warn(
-              "this client without a replica cannot use any node: {}. It needs a running node at"
-                  + " an address in raft-actors.remote.nodes, spelled as in that node's"
-                  + " pekko.remote.artery.canonical, with the actor system name '{}' and the same"
-                  + " use of TLS. The node must be able to connect to this client at {}",
-              String.join("; ", problems),
+              "this client without a replica cannot use any node: {}. It needs a running node at an"
+                  + " address in raft-actors.remote.nodes or from discovery, spelled as in that"
+                  + " node's pekko.remote.artery.canonical, with the actor system name '{}' and the"
+                  + " same use of TLS. The node must be able to connect to this client at {}",
+              (problems.isEmpty() ? "none has answered" : String.join("; ", problems))
+                  + discovery.remark(),
               getContext().getSystem().name(),
               placeOf(getContext().getSystem().address()));
     } else {

@@ -66,9 +66,7 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
   public RemoteRoutes(ActorSystem<?> system, Roster configured) {
     this.system = system;
     this.configured = configured;
-    Map<String, String> stores = new HashMap<>();
-    configured.ids().forEach(id -> stores.put(id, ""));
-    ClusterMap map = ClusterMap.initial(new NodeRecord("", 1, stores, ""), configured);
+    ClusterMap map = ClusterMap.provisional(1, configured, new NodeId("unknown"));
     this.view = new View("", false, map.withVersion(PROVISIONAL), Map.of(), Map.of(), Map.of());
   }
 

@@ -6,7 +6,7 @@ import org.apache.pekko.actor.AddressFromURIString;
 import scala.Option;
 
 /** Tells hosts that Pekko's remoting can address from those whose messages it would drop. */
-final class HostRule {
+public final class HostRule {
 
   private HostRule() {}
 
@@ -24,7 +24,7 @@ final class HostRule {
         + " and dots, without underscores, and its last part begins with a letter";
   }
 
-  private static boolean isAddressable(String host) {
+  public static boolean isAddressable(String host) {
     Option<Address> parsed = AddressFromURIString.unapply("pekko://system@" + host + ":1");
     return parsed.isDefined() && parsed.get().getHost().equals(Optional.of(host));
   }

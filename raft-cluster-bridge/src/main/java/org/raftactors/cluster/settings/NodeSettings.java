@@ -2,6 +2,7 @@ package org.raftactors.cluster.settings;
 
 import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.settings.SettingsReader;
@@ -108,14 +109,19 @@ public record NodeSettings(
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(reader.path("node-id") + ": " + e.getMessage(), e);
     }
-    Roster roster = Roster.parse(reader.path("initial-nodes"), reader.texts("initial-nodes"));
+    boolean discovers = reader.flag("join") && !DiscoverySettings.serviceName(config).isEmpty();
+    List<String> nodes = reader.texts("initial-nodes");
+    Roster roster =
+        discovers && nodes.isEmpty()
+            ? Roster.EMPTY
+            : Roster.parse(reader.path("initial-nodes"), nodes);
     Duration tenMillis = Duration.ofMillis(10);
     JoinSettings join =
         new JoinSettings(
             reader.flag("join"),
             reader.text("replaces"),
             reader.duration("join-timeout", Duration.ofSeconds(1), Duration.ofDays(1)));
-    checkRoster(reader, self, roster, join);
+    checkRoster(reader, self, roster, join, discovers);
     foundingDelay(config);
     loops(config);
     RefusalSettings.read(config);
@@ -167,7 +173,7 @@ public record NodeSettings(
   }
 
   private static void checkRoster(
-      SettingsReader reader, NodeId self, Roster roster, JoinSettings join) {
+      SettingsReader reader, NodeId self, Roster roster, JoinSettings join, boolean discovers) {
     if (!join.wanted() && roster.node(self).isEmpty()) {
       throw new IllegalArgumentException(
           "%s = %s must be one of %s = %s; or set %s = on, if the node is to join their cluster"
@@ -177,7 +183,7 @@ public record NodeSettings(
                   reader.path("initial-nodes"),
                   roster,
                   reader.path("join")));
-    } else if (join.wanted() && roster.othersThan(self).isEmpty()) {
+    } else if (join.wanted() && !discovers && roster.othersThan(self).isEmpty()) {
       throw new IllegalArgumentException(
           "%s = %s must name nodes of the cluster that node %s is to join"
               .formatted(reader.path("initial-nodes"), roster, self));

@@ -43,10 +43,13 @@ public record RemoteSettings(
     SettingsReader reader = SettingsReader.of(config, PATH);
     List<String> nodes = reader.texts("nodes");
     reader.check(
-        !nodes.isEmpty(), "nodes", "a list of some nodes of the cluster, each as id@host:port");
+        !nodes.isEmpty() || !DiscoverySettings.serviceName(config).isEmpty(),
+        "nodes",
+        "a list of some nodes of the cluster, each as id@host:port, unless you set "
+            + DiscoverySettings.KEY);
     var settings =
         new RemoteSettings(
-            Roster.parse(reader.path("nodes"), nodes, false),
+            nodes.isEmpty() ? Roster.EMPTY : Roster.parse(reader.path("nodes"), nodes, false),
             reader.text("cluster-id"),
             reader.duration("probe-interval", Duration.ofMillis(50), Duration.ofSeconds(10)),
             reader.flag("shut-down-at-other-cluster"),

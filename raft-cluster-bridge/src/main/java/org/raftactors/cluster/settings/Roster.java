@@ -11,6 +11,9 @@ import org.raftactors.cluster.NodeId;
 /** The initial nodes in the order of their ids, whatever the order in the configuration. */
 public final class Roster {
 
+  /** The roster of a process that takes all its contact points from discovery. */
+  static final Roster EMPTY = new Roster(List.of());
+
   private final List<RosterNode> nodes;
 
   private Roster(List<RosterNode> nodes) {

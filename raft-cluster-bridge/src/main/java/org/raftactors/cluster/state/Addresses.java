@@ -131,7 +131,13 @@ public final class Addresses {
    * which name cluster, node and store themselves.
    */
   public ActorRef<NodeCommand> actor(RosterNode node) {
-    return ActorRefResolver.get(system).resolveActorRef(of(node) + "/system/" + NODE);
+    return actor(node.host(), node.port());
+  }
+
+  /** Returns that actor for an address whose node is not known. */
+  public ActorRef<NodeCommand> actor(String host, int port) {
+    Address address = new Address(system.address().protocol(), system.name(), host, port);
+    return ActorRefResolver.get(system).resolveActorRef(address + "/system/" + NODE);
   }
 
   /** An actor that every node has under one name below {@code /system}. */

@@ -25,7 +25,6 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.JoinRefusal;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
@@ -115,10 +114,8 @@ public final class NodeState {
    * @param process supplies the clocks
    */
   public NodeState(NodeSettings settings, ProcessEnvironment process) {
-    Map<String, String> stores = new HashMap<>();
-    settings.roster().ids().forEach(id -> stores.put(id, ""));
-    NodeRecord configured = new NodeRecord("", settings.partitions(), stores, "");
-    ClusterMap map = ClusterMap.initial(configured, settings.roster());
+    ClusterMap map =
+        ClusterMap.provisional(settings.partitions(), settings.roster(), settings.self());
     this.known = Known.of(map.withVersion(UNDECIDED));
     this.decided = known.map();
     this.borrowings = new MapListeners(known.map());

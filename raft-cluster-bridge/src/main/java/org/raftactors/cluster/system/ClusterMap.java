@@ -139,6 +139,20 @@ public record ClusterMap(
     return known.map(initial::with).orElse(initial);
   }
 
+  /**
+   * Makes the map on which requests wait until the cluster is known.
+   *
+   * @param standIn holds the replicas if no node is configured, because routes need a replica
+   */
+  public static ClusterMap provisional(int partitions, Roster configured, NodeId standIn) {
+    List<MappedNode> nodes =
+        configured.nodes().stream()
+            .map(it -> MappedNode.initial(it.id(), "", it.host(), it.port()))
+            .toList();
+    return InitialMap.of(
+        partitions, nodes.isEmpty() ? List.of(MappedNode.initial(standIn, "", "", 0)) : nodes);
+  }
+
   /** This map, but with level, nodes and system partition as of a later one, if that is one. */
   public ClusterMap with(Whereabouts known) {
     return known.version() <= version

@@ -49,6 +49,22 @@ class ContactsTest {
   }
 
   @Test
+  void discoveredStranger_stopsTheClientOnly_whenItsOwnClusterIsSilent() {
+    hear("b", "n2", "own");
+    contacts.discovered(List.of(new Place("found", 1)));
+    rounds(
+        20,
+        () -> {
+          hear("b", "n2", "own");
+          hear("found", "x", "other");
+        });
+    assertThat(contacts.replacement()).isEmpty();
+
+    rounds(20, () -> hear("found", "x", "other"));
+    assertThat(contacts.replacement().orElseThrow()).contains("found:1");
+  }
+
+  @Test
   void firstClusterThatAnswers_isKept() {
     assertThat(hear("a", "n1")).as("a node that has not started").isFalse();
     assertThat(hear("b", "n2", "own")).isTrue();

@@ -124,7 +124,7 @@ abstract class EntityCommand implements Callable<Boolean> {
     if (nodes.isEmpty()) {
       nodes = application.getStringList("raft-actors.node.initial-nodes");
     }
-    if (nodes.isEmpty()) {
+    if (nodes.isEmpty() && !JournalSettings.hasContactPoints(application)) {
       throw new IllegalArgumentException(
           "neither raft-actors.node.initial-nodes nor %s names a node. Run this program with the application's configuration, such as -Dconfig.file=FILE"
               .formatted(NODES));

@@ -73,8 +73,13 @@ public record JournalSettings(
   }
 
   private static boolean hasOnlyRemoteNodes(Config config) {
-    return config.getString("raft-actors.node.node-id").isEmpty()
-        && !config.getStringList("raft-actors.remote.nodes").isEmpty();
+    return config.getString("raft-actors.node.node-id").isEmpty() && hasContactPoints(config);
+  }
+
+  /** Tells whether the settings say where a client without a replica finds its nodes. */
+  public static boolean hasContactPoints(Config config) {
+    return !config.getStringList("raft-actors.remote.nodes").isEmpty()
+        || !config.getString("raft-actors.discovery.service-name").isBlank();
   }
 
   /** Gives the bytes that a command has left for the changes or the snapshot of an entity. */

@@ -71,7 +71,7 @@ public final class Leases implements Extension, LeasePort {
     // Blocking entities on the default dispatcher must not delay the report of a loss.
     this.timers = system.dispatchers().lookup(DispatcherSelector.fromConfig(Internals.DISPATCHER));
     this.isNode = !config.getString(NODE_ID).isEmpty();
-    if (!isNode && config.getStringList(REMOTE_NODES).isEmpty()) {
+    if (!isNode && !JournalSettings.hasContactPoints(config)) {
       throw new IllegalArgumentException(
           "%s and %s are empty, but the lease needs a node or a client without a replica"
               .formatted(NODE_ID, REMOTE_NODES));
