@@ -9,17 +9,20 @@ import org.raftactors.actor.machine.HostMessage;
 import org.raftactors.actor.machine.MachineTraits;
 import org.raftactors.actor.machine.ReplicaBlueprint;
 import org.raftactors.actor.machine.ShellMessage;
+import org.raftactors.actor.machine.StateMachineRecovery;
 import org.raftactors.actor.machine.UnansweredRequests;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
+import org.raftactors.monitoring.FailureCode;
+import org.raftactors.monitoring.FailurePhrases;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.SnapshotEffort;
-import org.raftactors.monitoring.StuckReplicas;
+import org.raftactors.monitoring.StatusDetail;
 import org.raftactors.monitoring.ThrottledLog;
 
 /**
- * Knows in words why the state machine does not serve clients. Owned by one incarnation; nothing of
- * it is durable.
+ * Knows why the state machine does not serve clients. Owned by one incarnation; nothing of it is
+ * durable.
  */
 final class MachineWatch {
 
@@ -83,17 +86,13 @@ final class MachineWatch {
 
   /** The state of a replica with a core. One without its state machine is not ready, but votes. */
   PartitionStatus status(
-      RaftCore core,
-      long now,
-      Supplier<String> stepOfStart,
-      SnapshotCoordinator snapshots,
-      long readersHoldFrom) {
+      RaftCore core, long now, String detail, SnapshotCoordinator snapshots, long readersHoldFrom) {
     boolean isStarting = core.machineCondition(now) == MachineCondition.STARTING;
     return Statuses.running(
         blueprint.spec(),
         core.status(),
         isStarting ? PartitionStatus.State.RESTORING : PartitionStatus.State.RUNNING,
-        detail(core, now, stepOfStart),
+        detail,
         snapshots.progress(),
         divisible,
         snapshots.savedGeneration(),
@@ -101,38 +100,47 @@ final class MachineWatch {
   }
 
   /** Reason for not serving, empty if it serves. */
-  private String detail(RaftCore core, long now, Supplier<String> stepOfStart) {
+  StatusDetail detail(RaftCore core, long now, Supplier<StatusDetail> stepOfStart) {
     MachineCondition condition = core.machineCondition(now);
     return switch (condition) {
-      case SERVING -> "";
+      case SERVING -> StatusDetail.NONE;
       case STARTING -> unlessHanging(stepOfStart.get(), now);
       case MISSING ->
-          missing == null
-              ? "its state is lost, and it asks the leader for a snapshot"
-              : words(missing);
-      case INSTALLING -> "its state machine takes over a snapshot of another replica";
+          StatusDetail.of(
+              missing == null
+                  ? "its state is lost, and it asks the leader for a snapshot"
+                  : words(missing));
+      case INSTALLING ->
+          StatusDetail.of("its state machine takes over a snapshot of another replica");
       case STALLED ->
-          StuckReplicas.HANGS
-              + blueprint.settings().core().applyStallTimeout() / 1_000_000
-              + " ms or more (raft-actors.partition.apply-stall-timeout)";
-      case BLOCKED -> blocked == null ? StuckReplicas.BLOCKED : words(blocked, blocked.why());
+          new StatusDetail(
+              FailureCode.HANGS,
+              FailurePhrases.HANGS
+                  + blueprint.settings().core().applyStallTimeout() / 1_000_000
+                  + " ms or more (raft-actors.partition.apply-stall-timeout)");
+      case BLOCKED ->
+          new StatusDetail(
+              FailureCode.BLOCKED,
+              blocked == null ? FailurePhrases.BLOCKED : words(blocked, blocked.why()));
     };
   }
 
   /** A start may take any time while it reads its snapshot, so only a long standstill counts. */
-  private String unlessHanging(String step, long now) {
-    long parts = step.startsWith("restoring") ? effort.sample().parts() : -1;
+  private StatusDetail unlessHanging(StatusDetail step, long now) {
+    long parts = step.equals(StateMachineRecovery.RESTORING) ? effort.sample().parts() : -1;
     progressAt = parts < 0 || parts != restoredParts ? now : progressAt;
     restoredParts = parts;
     long seconds =
         Math.max(60, blueprint.settings().core().applyStallTimeout() / 1_000_000_000 * 6);
     return (now - progressAt) / 1_000_000_000 < seconds
         ? step
-        : StuckReplicas.HANGS + seconds + " s or more, or its start is very slow";
+        : new StatusDetail(
+            FailureCode.HANGS,
+            FailurePhrases.HANGS + seconds + " s or more, or its start is very slow");
   }
 
   private static String words(ShellMessage.MachineBlocked message, String why) {
-    return StuckReplicas.BLOCKED
+    return FailurePhrases.BLOCKED
         + " at entry "
         + message.index()
         + ", which this version of the application cannot apply: start the node with the version"

@@ -47,10 +47,12 @@ import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
 import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.monitoring.StatusDetail;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.remoting.LargeMessages;
 import org.raftactors.reshape.Birth;
@@ -95,7 +97,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
   private @Nullable ActorRef<RaftPartition.Command> replica;
 
   private PartitionStatus.State stateWithout = PartitionStatus.State.RESTARTING;
-  private String detail = "";
+  private StatusDetail detail = StatusDetail.NONE;
   private BackOff backoff;
   private long respawnAt;
   private @Nullable Throwable crash;
@@ -205,7 +207,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
 
   /** Only while there is no replica that publishes for itself. */
   private void publish(PartitionStatus status) {
-    monitor.publish(status, Vitals.NONE, clock.nanos());
+    monitor.publish(status, detail.code(), Vitals.NONE, clock.nanos());
   }
 
   private void spawnReplica(StartLimiter.Start granted) {
@@ -395,7 +397,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
         blueprint.spec(),
         storesVerdict ? PartitionStatus.State.RESTARTING : stateWithout,
         stateWithout == PartitionStatus.State.RESTORING
-            ? "waits until others have read their logs"
+            ? StatusDetail.of("waits until others have read their logs")
             : detail);
   }
 
@@ -447,28 +449,30 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     endStart();
     Throwable whole = StateMachineFailure.whole(cause);
     blueprint.environment().ends().ended(whole);
-    String fatal = RestartPolicy.reason(whole, blueprint);
+    StatusDetail fatal = RestartPolicy.reason(whole, blueprint);
     if (fatal != null) {
       stateWithout = PartitionStatus.State.FAILED;
       detail = fatal;
     }
-    if (RestartPolicy.REMOVED.equals(fatal)) {
-      monitor.report(NodeEvent.Kind.CONFIGURATION, blueprint.label() + " is not started: " + fatal);
+    if (fatal != null && fatal.code() == FailureCode.REMOVED) {
+      monitor.report(
+          NodeEvent.Kind.CONFIGURATION, blueprint.label() + " is not started: " + fatal.text());
     } else if (fatal != null) {
       monitor
           .failures()
           .error(
               "{} has FAILED and stays stopped, its files are kept: {}",
               blueprint.label(),
-              RestartPolicy.reason(cause, blueprint),
+              Objects.requireNonNull(RestartPolicy.reason(cause, blueprint)).text(),
               cause);
     } else {
       stateWithout = PartitionStatus.State.RESTARTING;
       detail =
-          "crashed: "
-              + (cause instanceof StorageFailure
-                  ? LogText.quote(cause)
-                  : Objects.toString(cause, "stopped by itself"));
+          StatusDetail.of(
+              "crashed: "
+                  + (cause instanceof StorageFailure
+                      ? LogText.quote(cause)
+                      : Objects.toString(cause, "stopped by itself")));
     }
     Outvoted verdict = whole instanceof StateDiverged diverged ? diverged.unstored() : null;
     if (verdict != null) {

@@ -9,6 +9,7 @@ import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.Vitals;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Distribution;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaMonitor;
 
@@ -80,10 +81,10 @@ final class ReplicaWatch implements CoreObserver {
     return changes.members(core.members()) || now >= sampleDueAt;
   }
 
-  void publish(PartitionStatus status, long now) {
+  void publish(PartitionStatus status, FailureCode code, long now) {
     Vitals vitals = core.vitals();
     sampleDueAt = now + SAMPLE_INTERVAL;
     changes.machine(vitals.machine(), status.detail());
-    monitor.publish(status, vitals, now);
+    monitor.publish(status, code, vitals, now);
   }
 }

@@ -8,7 +8,9 @@ import org.raftactors.actor.machine.StateDiverged;
 import org.raftactors.actor.machine.StateMachineFailure;
 import org.raftactors.codec.DecodeException;
 import org.raftactors.core.invariant.InvariantViolation;
-import org.raftactors.monitoring.StuckReplicas;
+import org.raftactors.monitoring.FailureCode;
+import org.raftactors.monitoring.FailurePhrases;
+import org.raftactors.monitoring.StatusDetail;
 
 /** Tells crashes that a fresh start cures from those that it would only repeat, or hide. */
 final class RestartPolicy {
@@ -21,7 +23,7 @@ final class RestartPolicy {
           + " older than its last write, or with the version that wrote the journal.";
 
   /** Reason that is no failure. */
-  static final String REMOVED =
+  private static final String REMOVED =
       "REMOVED: the replica has left its partition for good, and its id is not used again";
 
   private RestartPolicy() {}
@@ -31,26 +33,32 @@ final class RestartPolicy {
    *
    * @param crash cause of its end, null if it just stopped
    * @param blueprint of the replica: names its journal, and knows the exceptions that mean damage
-   * @return the reason in words, or null if it may be started again
+   * @return the reason, or null if it may be started again
    */
-  static @Nullable String reason(@Nullable Throwable crash, ReplicaBlueprint<?, ?, ?> blueprint) {
+  static @Nullable StatusDetail reason(
+      @Nullable Throwable crash, ReplicaBlueprint<?, ?, ?> blueprint) {
     // Pekko wraps what happens during recovery; chains are short, and this stops at a cycle.
     Throwable cause = crash;
     for (int depth = 0; cause != null && depth < 20; depth++) {
       if (cause instanceof ReplicaRemoved) {
-        return REMOVED;
+        return new StatusDetail(FailureCode.REMOVED, REMOVED);
       } else if (cause instanceof StorageFailure) {
         return null; // its causes may look like damage of the journal
       } else if (cause instanceof InvariantViolation) {
-        return "an invariant is violated: " + cause.getMessage();
+        return new StatusDetail(
+            FailureCode.INVARIANT_VIOLATED, "an invariant is violated: " + cause.getMessage());
       } else if (cause instanceof StateDiverged) {
-        return "its state is not that of the others: " + cause.getMessage();
-      } else if (cause instanceof StateMachineFailure) {
-        return StuckReplicas.THREW + cause.getMessage();
+        return new StatusDetail(
+            FailureCode.OUTVOTED, "its state is not that of the others: " + cause.getMessage());
+      } else if (cause instanceof StateMachineFailure failure) {
+        return new StatusDetail(failure.code(), FailurePhrases.THREW + cause.getMessage());
       } else if (cause instanceof LogDamaged) {
-        return DAMAGED.formatted(blueprint.spec().persistenceId(), cause.getMessage());
+        return new StatusDetail(
+            FailureCode.LOG_DAMAGED,
+            DAMAGED.formatted(blueprint.spec().persistenceId(), cause.getMessage()));
       } else if (cause instanceof DecodeException || blueprint.logStore().isDamage(cause)) {
-        return DAMAGED.formatted(blueprint.spec().persistenceId(), cause);
+        return new StatusDetail(
+            FailureCode.LOG_DAMAGED, DAMAGED.formatted(blueprint.spec().persistenceId(), cause));
       }
       cause = cause.getCause();
     }

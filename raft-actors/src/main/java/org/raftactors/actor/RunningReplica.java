@@ -47,6 +47,7 @@ import org.raftactors.core.write.PendingWrite;
 import org.raftactors.loop.Loops;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.monitoring.StatusDetail;
 import org.raftactors.pekko.Mailboxes;
 import org.raftactors.remoting.PatientTransfer;
 import org.raftactors.reshape.SourceStaged;
@@ -398,14 +399,12 @@ final class RunningReplica<C, Q, R> {
   }
 
   private PartitionStatus publishStatus(long now) {
+    StatusDetail detail =
+        machineWatch.detail(
+            core, now, () -> writeChecks.withholding(now).orElseGet(recovery::detail));
     PartitionStatus status =
-        machineWatch.status(
-            core,
-            now,
-            () -> writeChecks.withholding(now).orElseGet(recovery::detail),
-            snapshots,
-            logReaders.heldFrom(now));
-    watch.publish(status, now);
+        machineWatch.status(core, now, detail.text(), snapshots, logReaders.heldFrom(now));
+    watch.publish(status, detail.code(), now);
     return status;
   }
 

@@ -8,6 +8,8 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.core.CoreStatus;
 import org.raftactors.core.PeerStatus;
 import org.raftactors.core.Role;
+import org.raftactors.monitoring.FailureCode;
+import org.raftactors.monitoring.StatusDetail;
 import org.raftactors.snapshot.SnapshotEvent;
 
 /** Makes the answers to {@link org.raftactors.Describe}. */
@@ -63,11 +65,16 @@ final class Statuses {
 
   /** Of a replica that has no core now: whatever it knows stands in the journal only. */
   static PartitionStatus notRunning(ReplicaSpec spec, PartitionStatus.State state, String detail) {
+    return notRunning(spec, state, StatusDetail.of(detail));
+  }
+
+  static PartitionStatus notRunning(
+      ReplicaSpec spec, PartitionStatus.State state, StatusDetail detail) {
     return new PartitionStatus(
         spec.partition(),
         spec.self(),
         state,
-        detail,
+        detail.text(),
         Role.FOLLOWER,
         0,
         Optional.empty(),
@@ -83,7 +90,7 @@ final class Statuses {
         List.of(),
         0,
         Optional.empty(),
-        detail.equals(RestartPolicy.REMOVED),
+        detail.code() == FailureCode.REMOVED,
         0,
         false);
   }

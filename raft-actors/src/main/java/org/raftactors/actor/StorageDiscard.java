@@ -16,6 +16,7 @@ import org.raftactors.actor.machine.StateMachineFailure;
 import org.raftactors.actor.machine.Tenancies;
 import org.raftactors.actor.machine.Tenancy;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 
@@ -78,6 +79,7 @@ public final class StorageDiscard {
   private static StateMachineFailure stalled(Tenancy turn) {
     String before = turn.waitsFor();
     return new StateMachineFailure(
+        FailureCode.DISCARD_FAILED,
         (before == null
                 ? "StateMachineFactory.discard has not returned"
                 : "its state machine " + before)
@@ -90,7 +92,8 @@ public final class StorageDiscard {
       return Done.getInstance();
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
-      throw StateMachineFailure.redacted("StateMachineFactory.discard threw", e);
+      throw StateMachineFailure.redacted(
+          FailureCode.DISCARD_FAILED, "StateMachineFactory.discard threw", e);
     }
   }
 }

@@ -22,6 +22,8 @@ import org.raftactors.core.message.WriteDigests;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
 import org.raftactors.format.Feature;
+import org.raftactors.monitoring.FailureCode;
+import org.raftactors.monitoring.StatusDetail;
 import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.settings.Determinism;
 import org.raftactors.snapshot.WriteDigest;
@@ -174,14 +176,17 @@ final class WriteChecks implements WriteComparison.Shell {
   }
 
   /** Returns the reason why the state machine must not serve, if it has started and must not. */
-  Optional<String> withholding(long now) {
+  Optional<StatusDetail> withholding(long now) {
     if (!withheld) {
       return Optional.empty();
     }
     return Optional.of(
         comparison(now).isDisputed()
-            ? WriteAlarms.DISPUTED
-            : "it compares its state with the other voters");
+            ? new StatusDetail(
+                FailureCode.DISPUTED,
+                "its state differs from that of another voter, and no majority has decided which is"
+                    + " right")
+            : StatusDetail.of("it compares its state with the other voters"));
   }
 
   void stepEnded(long now) {

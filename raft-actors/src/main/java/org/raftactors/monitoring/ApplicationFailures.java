@@ -1,5 +1,6 @@
 package org.raftactors.monitoring;
 
+import java.util.Optional;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
@@ -48,6 +49,23 @@ public final class ApplicationFailures {
       cause = cause.getCause();
     }
     return null;
+  }
+
+  /**
+   * Looks for an exception that names its own reason.
+   *
+   * @param thrown the failure of a call into the application
+   * @return the code of the first such exception among the failure and its causes
+   */
+  public static Optional<FailureCode> codeIn(Throwable thrown) {
+    Throwable cause = thrown;
+    for (int depth = 0; cause != null && depth < MAX_DEPTH; depth++) {
+      if (cause instanceof FailureCode.Carrier carrier) {
+        return Optional.of(carrier.code());
+      }
+      cause = cause.getCause();
+    }
+    return Optional.empty();
   }
 
   /**

@@ -271,6 +271,19 @@ public final class Monitor implements Extension {
     return replica == null ? Setbacks.NONE : replica.setbacks();
   }
 
+  /**
+   * Tells why a replica of this actor system does not serve.
+   *
+   * @param status a status that the replica has just given
+   * @return the code that it has published with that status, or a guess if the status is outdated
+   */
+  @InternalApi
+  public FailureCode failureCode(PartitionStatus status) {
+    return Optional.ofNullable(replicas.get(status.partition()))
+        .flatMap(replica -> replica.codeOf(status))
+        .orElseGet(() -> FailurePhrases.codeOf(status));
+  }
+
   /** {@return the last status of each replica that is not at rest; the others cost nothing} */
   public List<PartitionStatus> active() {
     return active.stream().map(ReplicaMonitor::status).toList();

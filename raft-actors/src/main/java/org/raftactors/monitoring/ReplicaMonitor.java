@@ -26,7 +26,12 @@ public final class ReplicaMonitor {
   private static final int EVENTS_KEPT = 16;
 
   private record Published(
-      PartitionStatus status, Vitals vitals, long at, long leaderlessSince, long idleSince) {}
+      PartitionStatus status,
+      FailureCode code,
+      Vitals vitals,
+      long at,
+      long leaderlessSince,
+      long idleSince) {}
 
   private final Monitor node;
   private final PartitionId partition;
@@ -55,7 +60,7 @@ public final class ReplicaMonitor {
         new ThrottledLog(
             nanos, (level, text, cause) -> report(level, NodeEvent.Kind.FAILURE, text, cause));
     long now = nanos.getAsLong();
-    this.published = new Published(first, Vitals.NONE, now, now, now);
+    this.published = new Published(first, FailureCode.NONE, Vitals.NONE, now, now, now);
     for (RejectReason reason : RejectReason.values()) {
       rejections.put(reason, new AtomicLong());
     }
@@ -70,14 +75,16 @@ public final class ReplicaMonitor {
    * Shows the state of the replica to other threads.
    *
    * @param status role, indexes and members
+   * @param code the reason that the status describes in its detail
    * @param vitals queues and waiting times
    * @param now monotonic nanoseconds
    */
-  public void publish(PartitionStatus status, Vitals vitals, long now) {
+  public void publish(PartitionStatus status, FailureCode code, Vitals vitals, long now) {
     Published last = published;
     published =
         new Published(
             status,
+            code,
             vitals,
             now,
             lacksLeader(last.status()) ? last.leaderlessSince() : now,
@@ -93,6 +100,14 @@ public final class ReplicaMonitor {
 
   private static boolean lacksLeader(PartitionStatus status) {
     return status.leader().isEmpty() && !status.deferred();
+  }
+
+  /** Returns nothing if the replica has published another reason since it gave that status. */
+  Optional<FailureCode> codeOf(PartitionStatus given) {
+    Published last = published;
+    return last.status().detail().equals(given.detail())
+        ? Optional.of(last.code())
+        : Optional.empty();
   }
 
   PartitionStatus status() {

@@ -1,7 +1,6 @@
 package org.raftactors.monitoring;
 
 import java.time.Duration;
-import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.PartitionStatus;
 import org.raftactors.core.MachineCondition;
@@ -9,18 +8,6 @@ import org.raftactors.core.MachineCondition;
 /** Tells the replicas that will catch up by themselves from those that nobody should wait for. */
 @InternalApi
 public final class StuckReplicas {
-
-  /** Begins the detail of a replica whose earlier state machine has not returned from a call. */
-  public static final String WAITS_FOR_A_CALL = "waiting for its state machine, which ";
-
-  /** Begins the detail of a replica whose state machine has thrown. Other nodes compare it. */
-  public static final String THREW = "the state machine failed: ";
-
-  /** Begins the detail of a replica whose state machine hangs. Other nodes compare it. */
-  public static final String HANGS = "its state machine has not returned from a call for ";
-
-  /** Begins the detail of a replica that cannot read a command. Other nodes compare it. */
-  public static final String BLOCKED = "its state machine is blocked";
 
   /** Time for a replica that has started to hear of a leader. */
   private static final Duration LEADER_WITHIN = Duration.ofSeconds(10);
@@ -35,7 +22,7 @@ public final class StuckReplicas {
       case RESTORING, RUNNING ->
           machine == MachineCondition.BLOCKED
               || machine == MachineCondition.STALLED
-              || sample.status().detail().contains(WAITS_FOR_A_CALL)
+              || FailurePhrases.codeOf(sample.status()) == FailureCode.EARLIER_CALL_HANGS
               || sample.leaderlessNanos() > LEADER_WITHIN.toNanos();
     };
   }
@@ -44,6 +31,6 @@ public final class StuckReplicas {
    * Tells whether the state machine of a replica of any release has thrown, hangs or is blocked.
    */
   public static boolean byItsApplication(PartitionStatus status) {
-    return Stream.of(THREW, HANGS, BLOCKED, WAITS_FOR_A_CALL).anyMatch(status.detail()::startsWith);
+    return FailurePhrases.codeOf(status).isOfTheApplication();
   }
 }

@@ -20,10 +20,6 @@ import org.slf4j.LoggerFactory;
 @InternalApi
 public final class WriteAlarms implements Extension {
 
-  /** The detail of a replica that does not serve, because a majority may yet outvote it. */
-  public static final String DISPUTED =
-      "its state differs from that of another voter, and no majority has decided which is right";
-
   /** It exceeds the pause between two attempts at a failing timer or message. */
   private static final Duration QUIET = Duration.ofMinutes(5);
 

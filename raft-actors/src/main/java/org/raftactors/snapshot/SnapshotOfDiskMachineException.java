@@ -3,13 +3,14 @@ package org.raftactors.snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.raftactors.monitoring.FailureCode;
 
 /**
  * Keeps the rows of a {@code DiskMachine} from another kind of state machine, which might take them
  * for its own format. It is a class of its own, because the log shows only the class of a restore's
  * exception.
  */
-final class SnapshotOfDiskMachineException extends IOException {
+final class SnapshotOfDiskMachineException extends IOException implements FailureCode.Carrier {
 
   private static final long serialVersionUID = 1L;
 
@@ -24,6 +25,11 @@ final class SnapshotOfDiskMachineException extends IOException {
         "the snapshot was written by a DiskMachine, but the state machine is of another kind."
             + " A partition cannot change its kind: start the node with the state machine that"
             + " wrote its data. A wrapper around a DiskMachine must pass on isRebuildable");
+  }
+
+  @Override
+  public FailureCode code() {
+    return FailureCode.OTHER_KIND;
   }
 
   /**

@@ -41,6 +41,7 @@ import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.Span;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.StateSize;
 import org.raftactors.reshape.MergeSource;
@@ -268,7 +269,9 @@ class RebuildableStateTest {
       assertThat(first.spec()).isEqualTo(node.spec(1));
       assertThat(first.keySpace()).isEqualTo(ReshapingCluster.SPACE);
 
-      first.restart(new StateMachineFailure("a cause that would stop the replica"));
+      first.restart(
+          new StateMachineFailure(
+              FailureCode.MACHINE_FAILED, "a cause that would stop the replica"));
       await(() -> !node.machines.context(1).equals(first));
       node.state(1, 1);
       ReplicaContext second = node.machines.context(1);

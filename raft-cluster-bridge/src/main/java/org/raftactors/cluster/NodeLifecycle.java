@@ -63,6 +63,7 @@ import org.raftactors.cluster.state.CertifiedNodes;
 import org.raftactors.cluster.state.MapChanges;
 import org.raftactors.cluster.state.NodeApplications;
 import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.state.NodeRefusal;
 import org.raftactors.cluster.state.NodeRoutes;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.status.FactsActor;
@@ -393,19 +394,20 @@ final class NodeLifecycle {
     closeClients();
     boolean wanted = isStopping();
     String reason =
-        state.refused().isDone()
-            ? state.refused().join()
-            : wanted ? "it was stopped" : "its actor failed, see the log";
+        state
+            .refusal()
+            .map(NodeRefusal::text)
+            .orElse(wanted ? "it was stopped" : "its actor failed, see the log");
     boolean ran =
         !state
             .started()
             .completeExceptionally(
                 new NodeStartException(
-                    state.joinRefusal(),
+                    state.refusal().map(NodeRefusal::join).orElse(null),
                     state.isRemoved(),
                     "node " + settings.self() + " did not start: " + reason));
     if (ran && !wanted) {
-      if (state.isPassing()) {
+      if (refusalMayPass()) {
         RefusedStart.shutDown(system, reason, true);
       } else {
         RefusedStart.shutDownLater(system, reason);
@@ -428,7 +430,7 @@ final class NodeLifecycle {
     synchronized (this) {
       wanted = isStopping();
       if (!wanted) {
-        state.refused().complete(reason); // unless the actor has said so
+        state.refused().complete(NodeRefusal.lasting(reason)); // unless the actor has said so
       }
       if (actor == null) {
         state.stopped().complete(Done.getInstance());
@@ -436,11 +438,15 @@ final class NodeLifecycle {
     }
     closeClients();
     if (!wanted) {
-      RefusedStart.shutDown(system, reason, state.isPassing() || PassingFailure.isIn(cause));
+      RefusedStart.shutDown(system, reason, refusalMayPass() || PassingFailure.isIn(cause));
     }
     return cause instanceof NodeStartException known
         ? known
         : new NodeStartException(reason, cause);
+  }
+
+  private boolean refusalMayPass() {
+    return state.refusal().filter(NodeRefusal::mayPass).isPresent();
   }
 
   private void shutDown(CoordinatedShutdown.Reason reason) {

@@ -29,7 +29,8 @@ class FailedApplicationTest {
   private record Faulty(long fault) implements StateMachine<String, String, String> {
     @Override
     public String apply(ApplyContext context, String command) {
-      throw new scala.NotImplementedError("it cannot restore anything");
+      // The library uses these words for other failures.
+      throw new scala.NotImplementedError("it cannot restore, and cannot change its kind");
     }
 
     @Override

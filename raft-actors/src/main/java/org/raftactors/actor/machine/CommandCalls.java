@@ -9,6 +9,7 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.ApplyTimes;
 import org.raftactors.monitoring.Distribution;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.post.Declined;
 import org.slf4j.Logger;
@@ -78,6 +79,7 @@ final class CommandCalls<C, R> {
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       throw StateMachineFailure.redacted(
+          FailureCode.APPLY_FAILED,
           blueprint.label()
               + " cannot apply entry "
               + entry.position()

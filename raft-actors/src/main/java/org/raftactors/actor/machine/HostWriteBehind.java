@@ -5,6 +5,7 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.FailureCode;
 
 /**
  * Bounds the memory and the time for which the changes of a state machine wait. The timer also runs
@@ -74,7 +75,8 @@ final class HostWriteBehind implements WriteBehind {
       write.run();
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
-      throw StateMachineFailure.redacted(label + " cannot write its rows", e);
+      throw StateMachineFailure.redacted(
+          FailureCode.MACHINE_FAILED, label + " cannot write its rows", e);
     } finally {
       progress.otherCall(false);
     }

@@ -16,6 +16,7 @@ import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.format.Feature;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.monitoring.ThrottledLog;
@@ -217,7 +218,7 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
 
   @Override
   protected RuntimeException cannotRedo(String problem) {
-    return new StateMachineFailure(label + ": " + problem);
+    return new StateMachineFailure(FailureCode.MACHINE_FAILED, label + ": " + problem);
   }
 
   @Override

@@ -6,6 +6,7 @@ import org.raftactors.KeyRange;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.StateMachine;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.snapshot.HostedState;
 
 /**
@@ -61,7 +62,8 @@ final class MachineFacts {
       application.run();
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
-      throw StateMachineFailure.redacted(blueprint.label() + " cannot " + what, e);
+      throw StateMachineFailure.redacted(
+          FailureCode.MACHINE_FAILED, blueprint.label() + " cannot " + what, e);
     }
   }
 }

@@ -5,6 +5,7 @@ import java.lang.ref.ReferenceQueue;
 import java.util.HashMap;
 import java.util.Map;
 import org.raftactors.StateMachine;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.util.WeakIdentity;
 import org.slf4j.LoggerFactory;
@@ -46,6 +47,7 @@ final class MachineInstances {
       String other =
           former.equals(owner) ? "it, or a replica of another group or cluster," : former;
       throw new StateMachineFailure(
+          FailureCode.SHARED_INSTANCE,
           ("%s was given the instance of %s that %s already uses: the factory must make a new state"
                   + " machine for each call")
               .formatted(owner, type, other));

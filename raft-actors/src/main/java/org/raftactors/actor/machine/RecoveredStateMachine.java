@@ -15,6 +15,7 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.post.Post;
 import org.raftactors.process.Stages;
 import org.raftactors.reshape.Birth;
@@ -412,7 +413,8 @@ public record RecoveredStateMachine<C, Q, R>(
       return Restoring.restore(
           snapshots, wanted, () -> make(blueprint, tenancy), restored, tenancy::isLeftOrFailed);
     } catch (RestoreFailedException e) {
-      throw StateMachineFailure.redacted(blueprint.label() + " cannot restore a snapshot", e);
+      throw StateMachineFailure.redacted(
+          FailureCode.RESTORE_FAILED, blueprint.label() + " cannot restore a snapshot", e);
     } catch (IOException e) {
       throw new UncheckedIOException(blueprint.label() + " cannot read its snapshots", e);
     }
@@ -425,7 +427,8 @@ public record RecoveredStateMachine<C, Q, R>(
             Stages.cause(failure), () -> new IllegalStateException("no outcome"));
     return cause instanceof RuntimeException known
         ? known
-        : StateMachineFailure.redacted(label + " cannot restore its state machine", cause);
+        : StateMachineFailure.redacted(
+            FailureCode.RESTORE_FAILED, label + " cannot restore its state machine", cause);
   }
 
   private static <C, Q, R> StateMachine<C, Q, R> make(
@@ -445,7 +448,8 @@ public record RecoveredStateMachine<C, Q, R>(
       return application.get();
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
-      throw StateMachineFailure.redacted(blueprint.label() + " cannot make its state machine", e);
+      throw StateMachineFailure.redacted(
+          FailureCode.CREATE_FAILED, blueprint.label() + " cannot make its state machine", e);
     }
   }
 
@@ -462,7 +466,9 @@ public record RecoveredStateMachine<C, Q, R>(
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       throw StateMachineFailure.redacted(
-          blueprint.label() + " cannot delete what a state machine has left", e);
+          FailureCode.DISCARD_FAILED,
+          blueprint.label() + " cannot delete what a state machine has left",
+          e);
     }
   }
 

@@ -1,6 +1,7 @@
 package org.raftactors.actor.machine;
 
 import org.raftactors.core.write.WriteMark;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.settings.Determinism;
 import org.raftactors.snapshot.StoredDigest;
 import org.raftactors.snapshot.WriteDigest;
@@ -51,6 +52,7 @@ public record ReplayCheck(WriteMark mark, Determinism mode) {
 
   StateMachineFailure failure(String label) {
     return new StateMachineFailure(
+        FailureCode.REPLAY_DIFFERS,
         label
             + " "
             + describe()

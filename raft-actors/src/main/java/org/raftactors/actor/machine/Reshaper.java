@@ -15,6 +15,7 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.reshape.Birth;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.reshape.SourceStaged;
@@ -96,6 +97,7 @@ final class Reshaper<C, Q, R> {
         call("split", entry, () -> machine.split(KeyRange.of(split.moved())));
     if (moved == null || moved == machine) {
       throw new StateMachineFailure(
+          FailureCode.RESHAPE_FAILED,
           blueprint.label()
               + " cannot split at entry "
               + entry.position()
@@ -198,6 +200,7 @@ final class Reshaper<C, Q, R> {
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       throw StateMachineFailure.redacted(
+          FailureCode.RESHAPE_FAILED,
           "%s cannot %s at entry %s: deploy a state machine that can, and start again. It threw"
               .formatted(blueprint.label(), method, entry.position()),
           e);

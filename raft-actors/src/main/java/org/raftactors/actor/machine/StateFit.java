@@ -7,6 +7,7 @@ import java.util.OptionalLong;
 import org.raftactors.StateMachine;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.snapshot.EntryMark;
 import org.raftactors.snapshot.Snapshots;
 import org.raftactors.snapshot.StoredDigest;
@@ -67,6 +68,7 @@ final class StateFit {
   /** Makes the failure of a replica whose state does not fit and cannot be rebuilt. */
   static StateMachineFailure failure(String label, String misfit) {
     return new StateMachineFailure(
+        FailureCode.STATE_MISFIT,
         label
             + ": "
             + misfit

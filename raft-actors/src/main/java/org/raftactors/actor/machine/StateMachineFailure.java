@@ -6,46 +6,58 @@ import org.apache.pekko.actor.typed.Terminated;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.LogText;
 
 /**
  * The application's state machine failed. Trying again would fail again or, worse, not: the replica
  * stops for good.
  */
-public final class StateMachineFailure extends RuntimeException {
+public final class StateMachineFailure extends RuntimeException implements FailureCode.Carrier {
 
   private static final long serialVersionUID = 1L;
+
+  private final FailureCode code;
 
   /** The same with the application's messages; null if nothing was left out. */
   private final @Nullable StateMachineFailure whole;
 
   private StateMachineFailure(
-      String message, @Nullable Throwable cause, @Nullable StateMachineFailure whole) {
+      FailureCode code,
+      String message,
+      @Nullable Throwable cause,
+      @Nullable StateMachineFailure whole) {
     super(message, cause);
+    this.code = code;
     this.whole = whole;
   }
 
-  StateMachineFailure(String message, Throwable cause) {
-    this(message, cause, null);
+  public StateMachineFailure(FailureCode code, String message) {
+    this(code, message, null, null);
   }
 
-  public StateMachineFailure(String message) {
-    this(message, null, null);
+  @Override
+  public FailureCode code() {
+    return code;
   }
 
   /**
    * Wraps an exception that may quote a payload. Pekko logs what an actor throws. A {@link
    * StorageFailure} is returned as it is, since the replica starts again after it.
+   *
+   * @param code applies unless the cause carries a code of its own
    */
-  public static RuntimeException redacted(String what, Throwable cause) {
+  public static RuntimeException redacted(FailureCode code, String what, Throwable cause) {
     StorageFailure ofStorage = ApplicationFailures.storageFailureIn(cause);
     if (ofStorage != null) {
       return ofStorage;
     }
+    FailureCode precise = ApplicationFailures.codeIn(cause).orElse(code);
     return new StateMachineFailure(
+        precise,
         what + ": " + LogText.rootClass(cause),
         LogText.redact(cause),
-        new StateMachineFailure(what + ": " + LogText.quote(cause), cause));
+        new StateMachineFailure(precise, what + ": " + LogText.quote(cause), cause, null));
   }
 
   /** A failure with all of its messages: for the replica's status, never for the log. */
@@ -64,8 +76,8 @@ public final class StateMachineFailure extends RuntimeException {
       Throwable cause = failed.getCause();
       return cause instanceof StateMachineFailure || cause instanceof UncheckedIOException
           ? cause
-          : redacted("its host crashed", cause);
+          : redacted(FailureCode.MACHINE_FAILED, "its host crashed", cause);
     }
-    return new StateMachineFailure("its host stopped");
+    return new StateMachineFailure(FailureCode.MACHINE_FAILED, "its host stopped");
   }
 }

@@ -32,6 +32,7 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.StateSize;
 import org.raftactors.post.Post;
@@ -291,7 +292,8 @@ public final class StateMachineHost<C, Q, R> {
     }
     StateMachine<C, Q, R> machine = stateMachine;
     if (machine == null) {
-      throw new StateMachineFailure(label + " is to apply entries while it takes a state over");
+      throw new StateMachineFailure(
+          FailureCode.MACHINE_FAILED, label + " is to apply entries while it takes a state over");
     }
     List<LogEntry> entries = batch.entries();
     EntryContext context = contextAt(entries.get(0)).with(behind);
@@ -370,6 +372,7 @@ public final class StateMachineHost<C, Q, R> {
   private void count(LogEntry entry) {
     if (!source.add(entry)) {
       throw new StateMachineFailure(
+          FailureCode.MACHINE_FAILED,
           label + ": the bytes of entry " + entry.position() + " are damaged: not applied");
     }
   }
@@ -531,7 +534,8 @@ public final class StateMachineHost<C, Q, R> {
       machine.endBatch(position.index(), digest);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
-      throw StateMachineFailure.redacted(label + " cannot end the batch at " + position, e);
+      throw StateMachineFailure.redacted(
+          FailureCode.END_BATCH_FAILED, label + " cannot end the batch at " + position, e);
     }
   }
 
@@ -577,6 +581,7 @@ public final class StateMachineHost<C, Q, R> {
   private void onInstall(HostMessage.Install install) {
     if (install.position().index() <= position.index()) {
       throw new StateMachineFailure(
+          FailureCode.MACHINE_FAILED,
           label + " is at " + position + " and is to go back to " + install.position());
     }
     post.stop();

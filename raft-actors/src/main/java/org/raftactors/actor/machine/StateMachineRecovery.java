@@ -21,9 +21,11 @@ import org.raftactors.StorageFailure;
 import org.raftactors.core.Effect;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
+import org.raftactors.monitoring.FailureCode;
+import org.raftactors.monitoring.FailurePhrases;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ReplicaMonitor;
-import org.raftactors.monitoring.StuckReplicas;
+import org.raftactors.monitoring.StatusDetail;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.Stages;
 import org.raftactors.settings.Determinism;
@@ -68,6 +70,9 @@ public final class StateMachineRecovery<C, Q, R> {
 
   private static final Duration REMIND_AFTER = Duration.ofSeconds(10);
   private static final Logger logger = LoggerFactory.getLogger(StateMachineRecovery.class);
+
+  /** The step in which the application is called, and may hang. */
+  public static final StatusDetail RESTORING = StatusDetail.of("restoring its state machine");
 
   private final ThrottledLog repeated = new ThrottledLog(logger);
   private final ReplicaBlueprint<C, Q, R> blueprint;
@@ -195,21 +200,25 @@ public final class StateMachineRecovery<C, Q, R> {
   }
 
   /** Describes the present step. */
-  public String detail() {
+  public StatusDetail detail() {
     String before = tenancy.waitsFor();
     if (before != null) {
-      return StuckReplicas.WAITS_FOR_A_CALL + before + " for the incarnation before";
+      return new StatusDetail(
+          FailureCode.EARLIER_CALL_HANGS,
+          FailurePhrases.WAITS_FOR_A_CALL + before + " for the incarnation before");
     } else if (!mayStart.isDone()) {
-      return "it only votes, because its state machine's storage belongs to another replica";
+      return StatusDetail.of(
+          "it only votes, because its state machine's storage belongs to another replica");
     }
     StorageFailure failure = failed;
     if (failure != null) {
-      return "the storage of its state machine has failed, and is retried: "
-          + LogText.quote(failure);
+      return new StatusDetail(
+          FailureCode.STORAGE_RETRIED,
+          "the storage of its state machine has failed, and is retried: " + LogText.quote(failure));
     }
     return restoring
-        ? "restoring its state machine"
-        : "its state machine waits until others have started";
+        ? RESTORING
+        : StatusDetail.of("its state machine waits until others have started");
   }
 
   private void firstAttempt(

@@ -9,6 +9,7 @@ import org.raftactors.core.hosted.ResultChanges;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.FailureCode;
 
 /**
  * Writes the results that a replica keeps for retries to its {@link ResultStore}, and reads them
@@ -84,7 +85,8 @@ final class StoredResults {
           } catch (Throwable e) {
             ApplicationFailures.rethrowIfFatal(e);
             ApplicationFailures.rethrowIfOfStorage(e);
-            throw StateMachineFailure.redacted(label + " cannot read its ResultStore", e);
+            throw StateMachineFailure.redacted(
+                FailureCode.RESULT_STORE_FAILED, label + " cannot read its ResultStore", e);
           }
         });
   }

@@ -50,9 +50,6 @@ public final class NodeBackup implements BackupSelection {
   /** Attempts that splits and merges may make useless, beyond one for each partition. */
   private static final int MOST_IN_VAIN = 100;
 
-  private static final String HOPELESS = "most of its state machines do not work; see 'explain': ";
-  private static final String OVERTAKEN = "the cluster's format level has risen";
-
   /**
    * The cluster around the node.
    *
@@ -247,7 +244,7 @@ public final class NodeBackup implements BackupSelection {
 
   private CompletionStage<Optional<Taken>> overtaken(ClusterMap map) {
     String text =
-        OVERTAKEN
+        BackupFailure.OVERTAKEN.marker()
             + " from %d to %d, which the header of this backup does not show. Take the backup"
             + " again";
     return CompletableFuture.failedStage(new IOException(text.formatted(level, map.level())));
@@ -255,10 +252,10 @@ public final class NodeBackup implements BackupSelection {
 
   /**
    * Tells whether a backup was given up because the level has risen, as it does once in the first
-   * seconds of many clusters. The stream of a backup carries only the text of its failure.
+   * seconds of many clusters.
    */
   static boolean wasOvertaken(Exception failure) {
-    return String.valueOf(failure.getMessage()).contains(OVERTAKEN);
+    return BackupFailure.OVERTAKEN.isIn(failure.getMessage());
   }
 
   private CompletionStage<Optional<Taken>> check(
@@ -311,14 +308,14 @@ public final class NodeBackup implements BackupSelection {
   }
 
   private static CompletionStage<Optional<Taken>> failed(MappedPartition partition, String reason) {
-    int stuck = reason.split(OwnSnapshots.STUCK + "|" + OwnSnapshots.STALLED, -1).length - 1;
-    String verdict = 2 * stuck > partition.replicas().size() ? HOPELESS : "";
+    int stuck = BackupFailure.STUCK.countIn(reason) + BackupFailure.STALLED.countIn(reason);
+    String verdict = 2 * stuck > partition.replicas().size() ? BackupFailure.HOPELESS.marker() : "";
     return CompletableFuture.failedStage(new IOException(partition.id() + ": " + verdict + reason));
   }
 
   /** Tells whether a backup has failed for a reason that every other node would meet as well. */
   public static boolean failsEverywhere(Exception failure) {
-    return String.valueOf(failure.getMessage()).contains(HOPELESS);
+    return BackupFailure.HOPELESS.isIn(failure.getMessage());
   }
 
   private CompletionStage<SnapshotStore.Content> search(MappedPartition partition) {

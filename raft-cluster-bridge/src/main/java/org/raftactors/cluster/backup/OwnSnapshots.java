@@ -37,14 +37,6 @@ public final class OwnSnapshots implements SnapshotLender.Snapshots {
    */
   public record Replica(ReplicaSpec spec, ActorRef<RaftPartition.Command> actor) {}
 
-  /** Other nodes recognize this reason by its text. */
-  static final String STALLED =
-      "its state machine has not returned from a call for"
-          + " raft-actors.partition.apply-stall-timeout";
-
-  /** Other nodes recognize this reason, too. It is of no use to ask that replica again. */
-  static final String STUCK = "its state machine is stuck: ";
-
   private final ActorSystem<?> system;
   private final Supplier<PartitionSettings> settings;
   private final Function<PartitionId, Optional<Replica>> replicas;

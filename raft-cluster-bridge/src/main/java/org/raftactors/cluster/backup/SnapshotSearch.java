@@ -106,7 +106,7 @@ final class SnapshotSearch {
       List<NodeId> present =
           all.stream()
               .filter(node -> withoutRoom.getOrDefault(node, 0) < MOST_WITHOUT_ROOM)
-              .filter(node -> !problems.getOrDefault(node, "").contains(OwnSnapshots.STUCK))
+              .filter(node -> !BackupFailure.STUCK.isIn(problems.get(node)))
               .toList();
       if (present.isEmpty() && !all.isEmpty()) {
         return CompletableFuture.failedStage(new IOException(problem()));
@@ -135,7 +135,7 @@ final class SnapshotSearch {
     String reason = Restoration.reason(cause);
     problems.put(node, reason);
     boolean isLate = !asksAll && isOver(since, patience) && !isOver(since, within);
-    if (isLate || reason.contains(OwnSnapshots.STUCK)) {
+    if (isLate || BackupFailure.STUCK.isIn(reason)) {
       since = process.nanoTime(); // This node may have used up the time of the other nodes.
       asksAll = true;
     }
@@ -174,8 +174,7 @@ final class SnapshotSearch {
   private boolean areAllStalled() {
     List<NodeId> all = holders.get();
     return !all.isEmpty()
-        && all.stream()
-            .allMatch(node -> problems.getOrDefault(node, "").contains(OwnSnapshots.STALLED));
+        && all.stream().allMatch(node -> BackupFailure.STALLED.isIn(problems.get(node)));
   }
 
   private String problem() {

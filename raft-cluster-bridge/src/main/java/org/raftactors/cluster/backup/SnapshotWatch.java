@@ -8,10 +8,11 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
+import org.raftactors.PartitionStatus;
 import org.raftactors.SnapshotResult;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
-import org.raftactors.monitoring.StuckReplicas;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 
@@ -63,14 +64,16 @@ public record SnapshotWatch(
     long work =
         applied + (SnapshotLimits.get(system).areWritesQueued() ? monitor.snapshotParts() : parts);
     long idle = work == workBefore ? idleSeconds + 1 : 0;
-    String detail = sample.status().detail();
+    FailureCode failure = monitor.failureCode(sample.status());
+    boolean hasFailed = sample.status().state() == PartitionStatus.State.FAILED;
     String reason;
-    if (detail.startsWith(StuckReplicas.THREW) || detail.startsWith(StuckReplicas.BLOCKED)) {
-      reason = OwnSnapshots.STUCK + "it has failed, or cannot read a command";
-    } else if (detail.startsWith(StuckReplicas.HANGS) && (workBefore < 0 || applied < committed)) {
-      reason = OwnSnapshots.STALLED; // A later stall may be the making of the view.
+    if ((hasFailed && failure.isOfTheApplication()) || failure == FailureCode.BLOCKED) {
+      reason = BackupFailure.STUCK.marker() + "it has failed, or cannot read a command";
+    } else if (failure == FailureCode.HANGS && (workBefore < 0 || applied < committed)) {
+      reason = BackupFailure.STALLED.marker(); // A later stall may be the making of the view.
     } else if (idle >= patience) {
-      reason = OwnSnapshots.STUCK + "its snapshot has made no progress for " + idle + " s";
+      reason =
+          BackupFailure.STUCK.marker() + "its snapshot has made no progress for " + idle + " s";
     } else {
       ProcessEnvironment.of(system)
           .delayed(Duration.ofSeconds(1))

@@ -20,7 +20,6 @@ import org.raftactors.core.MachineCondition;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Setbacks;
-import org.raftactors.monitoring.StuckReplicas;
 
 /** The replicas of one partition, as the map wants them and as they have answered. */
 final class Group {
@@ -323,7 +322,10 @@ final class Group {
     return !isMajority(this::canVote)
         && isMajority(
             each ->
-                canVote(each) || each.status().filter(StuckReplicas::byItsApplication).isPresent());
+                canVote(each)
+                    || each.facts()
+                        .filter(told -> told.failure().isOfTheApplication())
+                        .isPresent());
   }
 
   boolean canVote(Member member) {

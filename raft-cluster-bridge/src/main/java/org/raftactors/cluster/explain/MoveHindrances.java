@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.explain.Group.Member;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
@@ -38,7 +38,7 @@ record MoveHindrances(Survey survey, Group group, Group system, Findings finding
                     .flatMap(each -> group.delay(each).or(() -> inability(each)).stream())
                     .findFirst()
                     .or(this::ofTheRemainingVoters)
-                    .or(this::toldByTheDirector)
+                    .or(() -> toldByTheDirector().map(PlanWait::text))
                     .map(cause -> new Hindrance(cause, waysOut())));
   }
 
@@ -48,8 +48,8 @@ record MoveHindrances(Survey survey, Group group, Group system, Findings finding
         : Optional.empty();
   }
 
-  private Optional<String> toldByTheDirector() {
-    return survey.placement().waitOf(plan());
+  private Optional<PlanWait> toldByTheDirector() {
+    return survey.waitOf(plan());
   }
 
   private long plan() {
@@ -106,9 +106,8 @@ record MoveHindrances(Survey survey, Group group, Group system, Findings finding
    * move knows them best, but does not know whom the partition's leader hears.
    */
   private List<NodeId> weakNodes() {
-    List<String> told = List.of(toldByTheDirector().orElse("").split("[ ,]+", -1));
-    List<NodeId> named =
-        remaining().stream().map(Member::node).filter(node -> told.contains(node.value())).toList();
+    List<NodeId> told = toldByTheDirector().orElse(PlanWait.NONE).weak();
+    List<NodeId> named = remaining().stream().map(Member::node).filter(told::contains).toList();
     return named.isEmpty()
         ? remaining().stream().filter(each -> trouble(each).isPresent()).map(Member::node).toList()
         : named;
@@ -123,7 +122,7 @@ record MoveHindrances(Survey survey, Group group, Group system, Findings finding
   /** Only the node that directs the move knows of a lack of room for snapshots. */
   private boolean isShortOfRoom(NodeId node) {
     return survey.facts(node).disk().filter(NodeFacts.Disk::low).isPresent()
-        || toldByTheDirector().orElse("").contains(" " + node + " " + DiskVerdict.LOW.text());
+        || toldByTheDirector().orElse(PlanWait.NONE).shortOfRoom().contains(node);
   }
 
   /** No node can join during a move of the system partition, whose factor is fixed, too. */

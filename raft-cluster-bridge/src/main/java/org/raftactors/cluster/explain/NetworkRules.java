@@ -95,7 +95,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
             .at(node)
             .remedy(TWO_CLUSTERS);
       }
-    } else if (other.reason().startsWith(NodeFacts.Ignored.JOINER)) {
+    } else if (other.joiner().orElseGet(() -> EarlierPhrases.asksToJoin(other))) {
       findings
           .warning(
               Code.NODE_IGNORED,

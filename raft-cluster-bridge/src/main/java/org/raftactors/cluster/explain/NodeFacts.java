@@ -107,12 +107,14 @@ public record NodeFacts(
    * @param address its host and port
    * @param cluster the id of its cluster, if that is another cluster
    * @param reason the problem in words
+   * @param joiner true if the node has asked to join; empty from 0.4.0 and earlier
    */
-  public record Ignored(String node, String address, Optional<String> cluster, String reason) {
-
-    /** Begins the reason if the node has asked to join. */
-    public static final String JOINER = "it asks to join, but ";
-  }
+  public record Ignored(
+      String node,
+      String address,
+      Optional<String> cluster,
+      String reason,
+      Optional<Boolean> joiner) {}
 
   /** The troubles of recording. The obstacle names the nodes that keep the format level too low. */
   public record Recording(

@@ -3,25 +3,33 @@ package org.raftactors.cluster.explain;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.placement.Intent;
+import org.raftactors.cluster.placement.PlanWait;
+import org.raftactors.cluster.system.ClusterMap;
 
 /**
  * Reasons for waiting that only the node knows which leads the system partition.
  *
  * @param unbegun changes that are due and cannot begin
- * @param open the present step of open moves, splits and merges, by the id of their plan
+ * @param open the texts of the waits, which are all that nodes of 0.4.0 and earlier send and read
+ * @param waits the waits of open moves, splits and merges, by the id of their plan
  */
-public record PlacementFacts(List<Unbegun> unbegun, Map<Long, String> open) {
+public record PlacementFacts(
+    List<Unbegun> unbegun, Map<Long, String> open, Optional<Map<Long, PlanWait>> waits) {
 
-  /** Begins the step of a split, merge or removal that is overdue, or that a node refuses. */
-  public static final String STALLED = "it stands still: ";
+  public static PlacementFacts of(List<Unbegun> unbegun, Map<Long, PlanWait> waits) {
+    Map<Long, String> texts = new TreeMap<>();
+    waits.forEach((plan, wait) -> texts.put(plan, EarlierPhrases.textOf(wait)));
+    return new PlacementFacts(unbegun, texts, Optional.of(waits));
+  }
 
-  /** Part of the step of a merge or removal that keeps a log for lagging readers. */
-  public static final String READERS_LAG = " have not reached its seal";
-
-  Optional<String> waitOf(long plan) {
-    return Optional.ofNullable(open.get(plan)).filter(text -> !text.isEmpty());
+  Optional<PlanWait> waitOf(long plan, ClusterMap map) {
+    return waits
+        .map(all -> all.get(plan))
+        .or(() -> Optional.ofNullable(open.get(plan)).map(text -> EarlierPhrases.waitIn(text, map)))
+        .filter(wait -> !wait.text().isEmpty());
   }
 
   /**

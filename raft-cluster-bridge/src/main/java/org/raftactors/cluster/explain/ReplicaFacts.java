@@ -6,6 +6,8 @@ import java.util.Optional;
 import org.raftactors.PartitionStatus;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.FailureCode;
+import org.raftactors.monitoring.FailurePhrases;
 import org.raftactors.monitoring.Setbacks;
 
 /**
@@ -40,6 +42,7 @@ public record ReplicaFacts(
    * @param setbacks empty for a replica of release 0.2.0
    * @param uncommitted the voters of a change that is in its log, but is not committed; always
    *     empty from releases before 0.4.0
+   * @param failure name of its {@link FailureCode}; empty from 0.4.0 and earlier
    */
   public record Inner(
       String machine,
@@ -49,7 +52,8 @@ public record ReplicaFacts(
       long commitWaitMillis,
       long recentTerms,
       Optional<Setbacks> setbacks,
-      Optional<Voters> uncommitted) {}
+      Optional<Voters> uncommitted,
+      Optional<String> failure) {}
 
   /**
    * The voters of a configuration.
@@ -90,6 +94,13 @@ public record ReplicaFacts(
   public boolean hasBacklog() {
     return status.appliedIndex() < status.lastIndex()
         || status.peers().stream().anyMatch(peer -> peer.matchIndex() < status.lastIndex());
+  }
+
+  FailureCode failure() {
+    return inner
+        .flatMap(Inner::failure)
+        .map(FailureCode::named)
+        .orElseGet(() -> FailurePhrases.codeOf(status));
   }
 
   boolean machineIs(MachineCondition condition) {

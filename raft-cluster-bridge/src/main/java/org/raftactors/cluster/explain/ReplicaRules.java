@@ -4,8 +4,8 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.explain.Group.Member;
 import org.raftactors.core.MachineCondition;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.Setbacks;
-import org.raftactors.monitoring.WriteAlarms;
 
 /** Finds out what is wrong with one replica and its state machine. */
 record ReplicaRules(Survey survey, Group group, Member member, Findings findings) {
@@ -18,10 +18,9 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
     }
     PartitionStatus status = facts.status();
     if (status.state() == PartitionStatus.State.FAILED) {
-      // The kind of failure stands before its particulars.
       found(severity(), Code.REPLICA_FAILED, "has stopped, and keeps its files: " + status.detail())
-          .cause(status.detail().split("[:(]", 2)[0])
-          .remedy(FailureRemedies.of(status.detail(), leaderGoesOn()));
+          .cause(facts.failure())
+          .remedy(FailureRemedies.of(facts.failure(), leaderGoesOn()));
     } else if (status.state() == PartitionStatus.State.RESTARTING) {
       found(
               Severity.WARNING,
@@ -148,7 +147,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
     String unable = "does not serve: " + status.detail();
     // After a crash of the replica, its state machine may still hang in a call of before.
     if (facts.machineIs(MachineCondition.STALLED)
-        || status.detail().startsWith("waiting for its state machine")) {
+        || facts.failure() == FailureCode.EARLIER_CALL_HANGS) {
       found(severity(), Code.STATE_MACHINE_HUNG, unable)
           .figure("appliedIndex", status.appliedIndex())
           .remedy(
@@ -162,12 +161,12 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
                   + FailureRemedies.FIND_THE_COMMAND);
     } else if (facts.machineIs(MachineCondition.MISSING)) {
       found(severity(), Code.STATE_MISSING, unable).remedy(wayToTheState());
-    } else if (status.detail().startsWith("the storage of its state machine has failed")) {
+    } else if (facts.failure() == FailureCode.STORAGE_RETRIED) {
       found(severity(), Code.REPLICA_RESTARTING, unable)
           .remedy(
               "Remove the cause that the message names, such as a disk without room for the"
                   + " restored state. The replica retries by itself, and votes meanwhile.");
-    } else if (status.detail().equals(WriteAlarms.DISPUTED)) {
+    } else if (facts.failure() == FailureCode.DISPUTED) {
       found(Severity.WARNING, Code.REPLICA_STARTING, "does not serve: " + status.detail())
           .remedy(
               "Start the other voters, so that a majority can decide which replica stops. Without"

@@ -2,6 +2,7 @@ package org.raftactors.cluster.explain;
 
 import java.util.List;
 import java.util.Optional;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.system.Plan;
 
 /**
@@ -12,7 +13,8 @@ import org.raftactors.cluster.system.Plan;
 record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, Findings findings) {
 
   void apply() {
-    Optional<Hindrance> obstacle = obstacle();
+    Optional<Hindrance> obstacle =
+        obstacle().or(() -> stall().map(wait -> new Hindrance(wait.text(), "")));
     String text =
         "The cluster works on %s%s. %s%s"
             .formatted(
@@ -21,7 +23,7 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
                 phase(),
                 obstacle
                     .map(Hindrance::cause)
-                    .or(() -> survey.placement().waitOf(plan.id()))
+                    .or(() -> survey.waitOf(plan.id()).map(PlanWait::text))
                     .map(cause -> ". It waits: " + cause)
                     .orElse(""));
     (obstacle.isPresent()
@@ -38,13 +40,13 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
   private String wayOut(Optional<Hindrance> obstacle) {
     // The system partition records that a plan is given up.
     boolean isDirected = system.leader().isPresent() && system.lackOfRoom().isEmpty();
-    if (plan.phase() == Plan.Phase.PLANNED && isDirected && !awaitsReaders(obstacle)) {
+    if (plan.phase() == Plan.Phase.PLANNED && isDirected && !awaitsReaders()) {
       return plan.kind() == Plan.Kind.REMOVAL
           ? " The partition is removed without its seal after raft-actors.reshaping.give-up-after."
           : " It is given up after raft-actors.reshaping.give-up-after.";
     } else if (obstacle.isEmpty()) {
       return "";
-    } else if (awaitsReaders(obstacle)) {
+    } else if (awaitsReaders()) {
       return " The readers are streams or projections. After"
           + " raft-actors.reshaping.wait-for-readers, the log is deleted and they miss its"
           + " last commands. The wait ends earlier if a lost voter can be replaced.";
@@ -53,8 +55,12 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
         + obstacle.get().waysOut();
   }
 
-  private static boolean awaitsReaders(Optional<Hindrance> obstacle) {
-    return obstacle.filter(each -> each.cause().contains(PlacementFacts.READERS_LAG)).isPresent();
+  private Optional<PlanWait> stall() {
+    return survey.waitOf(plan.id()).filter(PlanWait::stalled);
+  }
+
+  private boolean awaitsReaders() {
+    return obstacle().isEmpty() && stall().filter(PlanWait::forReaders).isPresent();
   }
 
   private String phase() {
@@ -90,15 +96,7 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
                 groups.stream()
                     .filter(this::needsALeader)
                     .flatMap(group -> Hindrance.beyondACut(survey, group, system).stream())
-                    .findFirst())
-        .or(
-            () ->
-                survey
-                    .placement()
-                    .waitOf(plan.id())
-                    .filter(text -> text.startsWith(PlacementFacts.STALLED))
-                    .map(text -> text.substring(PlacementFacts.STALLED.length()))
-                    .map(cause -> new Hindrance(cause, "")));
+                    .findFirst());
   }
 
   private boolean needsALeader(Group group) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -52,7 +53,11 @@ public record Survey(
         .filter(facts -> facts.placement().isPresent())
         .max(Comparator.comparingLong(facts -> facts.life().mapVersion()))
         .flatMap(NodeFacts::placement)
-        .orElse(new PlacementFacts(List.of(), Map.of()));
+        .orElse(PlacementFacts.of(List.of(), Map.of()));
+  }
+
+  Optional<PlanWait> waitOf(long plan) {
+    return placement().waitOf(plan, map);
   }
 
   /** Tells whether a node that runs is not heard by another one. */

@@ -35,6 +35,7 @@ import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.placement.MoveStep;
 import org.raftactors.cluster.placement.MoveWatch;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.AutoReshapeSettings;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -95,7 +96,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
     default void trialSeen(PartitionStatus follower) {}
 
     /** Notes the reason why a move waits; empty if it goes on. */
-    void waits(Move move, String reason);
+    void waits(Move move, PlanWait reason);
   }
 
   /** Message to the controller, from itself. */
@@ -405,7 +406,9 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
       if (isNew || step.equals(MoveStep.Wait.FOR_REPORTS)) {
         planning.waits(
             partition.move().get(),
-            step instanceof MoveStep.Wait wait && status.outgoing().isEmpty() ? wait.reason() : "");
+            step instanceof MoveStep.Wait wait && status.outgoing().isEmpty()
+                ? wait.cause()
+                : PlanWait.NONE);
       }
       take(partition, status, step);
     }
@@ -514,7 +517,7 @@ public final class MoveController extends AbstractBehavior<MoveController.Event>
   }
 
   private Behavior<Event> onRefused(Refused event) {
-    planning.waits(event.partition().move().orElseThrow(), event.reason());
+    planning.waits(event.partition().move().orElseThrow(), PlanWait.of(event.reason()));
     if (attempt(event.partition().id()).isNew(event.reason())) {
       report(Level.WARN, event.partition().id() + " cannot move: " + event.reason());
     }

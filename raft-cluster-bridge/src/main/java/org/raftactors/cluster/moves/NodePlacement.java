@@ -20,6 +20,7 @@ import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.placement.MoveWatch;
 import org.raftactors.cluster.placement.Objections;
 import org.raftactors.cluster.placement.Outlook;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.placement.Shortages;
@@ -61,7 +62,7 @@ public final class NodePlacement {
   private final Set<NodeId> notedAsLeaving;
   private final NextChange withoutRepairs;
   private final MoveWatch moves;
-  private final Map<Long, String> planWaits = new ConcurrentHashMap<>();
+  private final Map<Long, PlanWait> planWaits = new ConcurrentHashMap<>();
   private volatile List<Intent.Wait> reshapeWaits = List.of();
   private volatile @Nullable Received received;
   private volatile Shortages shortages = Shortages.NONE;
@@ -104,7 +105,7 @@ public final class NodePlacement {
   }
 
   /** Notes the reason why an open plan or move waits; empty if it goes on. */
-  public void planWaits(long plan, String reason) {
+  public void planWaits(long plan, PlanWait reason) {
     if (planWaits.put(plan, reason) == null) {
       ClusterMap map = maps.get();
       Set<Long> open = new HashSet<>();
@@ -121,7 +122,7 @@ public final class NodePlacement {
   /** All reasons for waiting. Without a poll, no node is blamed for a missing report. */
   public PlacementFacts facts() {
     Planner.Sight sight = reports().isPresent() ? sight() : sight(node -> true, node -> true);
-    return new PlacementFacts(
+    return PlacementFacts.of(
         Stream.concat(
                 Planner.waits(maps.get(), sight, settings.placement().limits()).stream(),
                 reshapeWaits.stream())
@@ -131,21 +132,28 @@ public final class NodePlacement {
   }
 
   /** The youngest replica of a moving partition is the one that needs room. */
-  private Map<Long, String> openWaits() {
-    Map<Long, String> waits = new TreeMap<>(planWaits);
+  private Map<Long, PlanWait> openWaits() {
+    Map<Long, PlanWait> waits = new TreeMap<>(planWaits);
     for (MappedPartition partition : maps.get().partitions().moving()) {
       Move move = partition.move().orElseThrow();
       NodeId target = partition.replicas().get(partition.replicas().size() - 1).node();
       if (shortages.isShort(move, target)) {
-        waits.put(move.id(), target + " has too little disk space for the partition");
+        waits.put(
+            move.id(),
+            PlanWait.forNodes(
+                target + " has too little disk space for the partition",
+                List.of(target),
+                List.of(target)));
       }
     }
     for (MappedPartition partition : MoveController.moving(maps.get())) {
       long move = partition.move().orElseThrow().id();
-      if (waits.getOrDefault(move, "").isEmpty() && moves.standsStill(partition)) {
+      if (waits.getOrDefault(move, PlanWait.NONE).text().isEmpty()
+          && moves.standsStill(partition)) {
         waits.put(
             move,
-            "it has made no progress for %d s or more".formatted(MoveWatch.STALL.toSeconds()));
+            PlanWait.of(
+                "it has made no progress for %d s or more".formatted(MoveWatch.STALL.toSeconds())));
       }
     }
     return waits;

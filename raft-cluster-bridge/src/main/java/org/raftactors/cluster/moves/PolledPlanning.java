@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.placement.MoveStep;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -84,9 +85,9 @@ final class PolledPlanning implements MoveController.Planning {
   }
 
   @Override
-  public void waits(Move move, String reason) {
+  public void waits(Move move, PlanWait reason) {
     placement.planWaits(move.id(), reason);
-    if (reason.equals(MoveStep.Wait.FOR_REPORTS.reason()) && poll.isDone()) {
+    if (reason.equals(MoveStep.Wait.FOR_REPORTS.cause()) && poll.isDone()) {
       poll = polls.refresh().toCompletableFuture();
     }
   }

@@ -10,7 +10,6 @@ import org.raftactors.cluster.JoinRefusal;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.bootstrap.NodeRecord;
-import org.raftactors.cluster.explain.NodeFacts.Ignored;
 import org.raftactors.cluster.settings.ClusterKind;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.IgnoredNodes;
@@ -138,7 +137,7 @@ final class Admissions {
 
   /** Tells the node why it is not taken in, and notes the reason for explanations. */
   private void keepOut(JoinRequest request, @Nullable JoinRefusal refusal, String text) {
-    ignored().add(request.node(), address(request), Optional.empty(), Ignored.JOINER + text);
+    ignored().addJoiner(request.node(), address(request), text);
     answer(request, null, refusal, text);
   }
 

@@ -29,6 +29,7 @@ import org.raftactors.cluster.settings.ClusterKind;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.state.NodeRefusal;
 import org.raftactors.cluster.storage.PassingFailure;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
@@ -308,21 +309,21 @@ final class Entering {
    * @param lost true if the node was taken in, and does not know where the others are
    * @return the reason to give up, if it takes too long
    */
-  Optional<String> ask(boolean lost) {
+  Optional<NodeRefusal> ask(boolean lost) {
     if (!entry.isSeeking() && !lost) {
       return Optional.empty();
     }
     Duration waited = settings.helloInterval().multipliedBy(asked);
     if (waited.compareTo(settings.join().timeout()) > 0) {
-      setup.state().refuseJoin(JoinRefusal.TIMED_OUT);
-      return Optional.of(
+      String text =
           "no cluster has taken it in within raft-actors.node.join-timeout = %s; %s%s"
               .formatted(
                   settings.join().timeout(),
                   lastAnswer.isEmpty()
                       ? silence("none of the nodes " + settings.roster() + " has answered")
                       : lastAnswer,
-                  discovery.remark()));
+                  discovery.remark());
+      return Optional.of(new NodeRefusal(text, true, JoinRefusal.TIMED_OUT));
     }
     discovery.refresh(() -> {});
     List<ActorRef<NodeCommand>> contacts =
@@ -337,7 +338,10 @@ final class Entering {
       return Optional.empty();
     } else if (contacts.isEmpty()) {
       return Optional.of(
-          "raft-actors.node.initial-nodes names no other node of its cluster to ask");
+          new NodeRefusal(
+              "raft-actors.node.initial-nodes names no other node of its cluster to ask",
+              true,
+              null));
     }
     ActorRef<NodeCommand> contact = contacts.get(asked % contacts.size());
     if (asked++ >= RECONNECT_AFTER) {
@@ -405,16 +409,15 @@ final class Entering {
     return answer.refused() && !(discovery.isOn() && mayBeForeign);
   }
 
-  /** Notes why the node will never be taken in, and returns that in words. */
-  String refused(NodeCommand.JoinAnswer answer) {
-    setup
-        .state()
-        .refuseJoin(
-            Stream.of(JoinRefusal.values())
-                .filter(known -> known.name().equals(answer.reason().orElse("")))
-                .findFirst()
-                .orElse(JoinRefusal.OTHER));
-    return "node " + answer.from() + " does not let it join: " + answer.text();
+  /** Returns the reason why the node will never be taken in. */
+  NodeRefusal refused(NodeCommand.JoinAnswer answer) {
+    JoinRefusal reason =
+        Stream.of(JoinRefusal.values())
+            .filter(known -> known.name().equals(answer.reason().orElse("")))
+            .findFirst()
+            .orElse(JoinRefusal.OTHER);
+    return new NodeRefusal(
+        "node " + answer.from() + " does not let it join: " + answer.text(), false, reason);
   }
 
   /** Notes why the node was not taken in yet. */

@@ -30,6 +30,7 @@ import org.raftactors.cluster.rollback.MemoryOutput;
 import org.raftactors.cluster.rollback.NodeNotes;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.NodeCommand;
+import org.raftactors.cluster.state.NodeRefusal;
 import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.state.ReplicaRefs;
 import org.raftactors.cluster.status.ClusterReports;
@@ -380,9 +381,8 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
     if (!loaded || stopping) {
       return this;
     }
-    Optional<String> tooLate = entering.ask(launch.isLost());
+    Optional<NodeRefusal> tooLate = entering.ask(launch.isLost());
     if (tooLate.isPresent()) {
-      setup.state().pass();
       return refuse(tooLate.get());
     }
     hasNews |= condition.tick();
@@ -481,12 +481,10 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       rollbackGuard.repeat(new NodeCommand.ReadNotesAgain());
       return this;
     }
-    if (entering.mayPass()) {
-      setup.state().pass();
-    }
-    return refuse(
+    String text =
         "the %3$s of node %1$s in %2$s could not be read or written: the log says why. Nothing was decided that is not durable; start the node again once the cause is gone. If its data is damaged, replace it by a node with a new id and an empty data directory"
-            .formatted(settings.self(), setup.storePlace(), terminated.getRef().path().name()));
+            .formatted(settings.self(), setup.storePlace(), terminated.getRef().path().name());
+    return refuse(new NodeRefusal(text, entering.mayPass(), null));
   }
 
   private Behavior<NodeCommand> execute(List<BootstrapOutput> outputs) {
@@ -514,7 +512,11 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   }
 
   private Behavior<NodeCommand> refuse(String reason) {
-    setup.state().refused().complete(reason);
+    return refuse(NodeRefusal.lasting(reason));
+  }
+
+  private Behavior<NodeCommand> refuse(NodeRefusal refusal) {
+    setup.state().refused().complete(refusal);
     return Behaviors.stopped();
   }
 

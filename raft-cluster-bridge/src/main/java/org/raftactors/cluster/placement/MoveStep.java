@@ -31,15 +31,19 @@ import org.raftactors.core.membership.ReplicaId;
  */
 public sealed interface MoveStep {
 
-  /**
-   * Nothing can be done now.
-   *
-   * @param reason in words
-   */
-  record Wait(String reason) implements MoveStep {
+  /** Nothing can be done now. */
+  record Wait(PlanWait cause) implements MoveStep {
 
     /** The voters that stay must first tell how their disks are. */
     public static final Wait FOR_REPORTS = new Wait("the nodes are asked about their disks");
+
+    public Wait(String reason) {
+      this(PlanWait.of(reason));
+    }
+
+    public String reason() {
+      return cause.text();
+    }
   }
 
   /**
@@ -189,7 +193,7 @@ public sealed interface MoveStep {
         return Wait.FOR_REPORTS;
       }
       VoterCheck check = new VoterCheck(partition, status.voters(), sight, progress);
-      Optional<String> objection = check.objection(voters);
+      Optional<PlanWait> objection = check.objection(voters);
       if (objection.isPresent()) {
         Optional<ReplicaId> lost = onlyRemoves ? writtenOff(map, check) : Optional.empty();
         if (lost.isPresent()) {

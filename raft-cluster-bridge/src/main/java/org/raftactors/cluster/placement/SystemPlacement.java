@@ -192,6 +192,7 @@ record SystemPlacement(ClusterMap map, Planner.Sight sight, Occupancy nodes) {
     VoterCheck check = VoterCheck.beforeAMove(map.system(), sight);
     return check
         .objection(check.without(Objects.requireNonNull(map.system().replicaOn(node)).id()))
+        .map(PlanWait::text)
         .<Intent>map(
             cause ->
                 new Intent.Wait(

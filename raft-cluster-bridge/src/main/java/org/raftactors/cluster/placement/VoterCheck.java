@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
@@ -46,27 +47,28 @@ record VoterCheck(
     return new VoterCheck(partition, voters, sight, new MoveProgress(Set.of(), false, false));
   }
 
-  /** Returns the reason why the partition must not get these voters now, as a clause. */
-  Optional<String> objection(List<ReplicaId> proposed) {
+  /** Returns the reason why the partition must not get these voters now. */
+  Optional<PlanWait> objection(List<ReplicaId> proposed) {
     List<ReplicaId> unable =
         proposed.stream()
             .filter(each -> !present.contains(each) && !ability(each).stores())
             .toList();
     if (!unable.isEmpty()) {
-      return Optional.of(troubles(unable));
+      return Optional.of(troubles("", unable));
     }
     List<ReplicaId> weak = weak(proposed);
     if (2 * weak.size() >= proposed.size()) {
       return Optional.of(
-          "the voters that stay would lack a sound majority, since " + troubles(weak));
+          troubles("the voters that stay would lack a sound majority, since ", weak));
     }
     if (hasConnectedMajority(present) && !hasConnectedMajority(proposed)) {
       return Optional.of(
-          "the voters that stay would lack a sound majority, since the network between %s is cut or slow"
-              .formatted(storingNodes(proposed)));
+          PlanWait.of(
+              "the voters that stay would lack a sound majority, since the network between %s is cut or slow"
+                  .formatted(storingNodes(proposed))));
     }
     return present.stream().anyMatch(this::canLead) && proposed.stream().noneMatch(this::canLead)
-        ? Optional.of("no voter that stays could accept writes, since " + troubles(proposed))
+        ? Optional.of(troubles("no voter that stays could accept writes, since ", proposed))
         : Optional.empty();
   }
 
@@ -147,11 +149,22 @@ record VoterCheck(
             || sight.disk(replica.node()).takesWrites());
   }
 
-  private String troubles(List<ReplicaId> replicas) {
-    return partition.replicas().stream()
-        .filter(each -> replicas.contains(each.id()))
-        .map(this::trouble)
-        .collect(Collectors.joining(", and "));
+  private PlanWait troubles(String prefix, List<ReplicaId> replicas) {
+    List<MappedReplica> weak =
+        partition.replicas().stream().filter(each -> replicas.contains(each.id())).toList();
+    return PlanWait.forNodes(
+        prefix + weak.stream().map(this::trouble).collect(Collectors.joining(", and ")),
+        weak.stream().map(MappedReplica::node).toList(),
+        weak.stream().filter(this::isShortOfRoom).map(MappedReplica::node).toList());
+  }
+
+  private boolean isShortOfRoom(MappedReplica replica) {
+    return switch (Ability.of(partition.id(), replica, sight)) {
+      case SHORT_OF_ROOM -> true;
+      case FULL, SLOW ->
+          Set.of(DiskVerdict.LOW, DiskVerdict.LOW_AND_SLOW).contains(sight.disk(replica.node()));
+      case NONE, SUSPECTED, SOUND -> false;
+    };
   }
 
   private String trouble(MappedReplica replica) {

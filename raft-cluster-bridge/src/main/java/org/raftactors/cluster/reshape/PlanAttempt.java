@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.explain.PlacementFacts;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Plan;
 import org.raftactors.cluster.system.PlanStep;
@@ -125,7 +125,7 @@ final class PlanAttempt {
     }
     PlanStep next = PlanStep.next(map, plan, reports(), giveUp);
     if (deletesLog(next) && awaitsReaders(now)) {
-      next = new PlanStep.Wait("readers of " + plan.source() + PlacementFacts.READERS_LAG);
+      next = new PlanStep.Wait("readers of " + plan.source() + " have not reached its seal", true);
     }
     if (next instanceof PlanStep.Append
         && plan.phase() == Plan.Phase.PLANNED
@@ -165,11 +165,16 @@ final class PlanAttempt {
         .formatted(append.partition(), refusal.map(text -> ", and " + text).orElse(""));
   }
 
+  PlanWait describe(String reason) {
+    return describe(new PlanStep.Wait(reason));
+  }
+
   /** Describes a wait for operators, and marks it if it is not going to end by itself. */
-  String describe(String reason) {
+  PlanWait describe(PlanStep.Wait wait) {
     boolean isStalled =
         isOverdue || answers.values().stream().anyMatch(PlanMessage.Progress::refused);
-    return (isStalled ? PlacementFacts.STALLED : "") + reason + problems();
+    return new PlanWait(
+        wait.reason() + problems(), isStalled, wait.forReaders(), List.of(), List.of());
   }
 
   /**

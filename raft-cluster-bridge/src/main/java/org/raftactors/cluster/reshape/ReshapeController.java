@@ -22,6 +22,7 @@ import org.raftactors.ReshapeResult;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.DirectAsk;
 import org.raftactors.cluster.client.StatusQuestion;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.Addresses;
@@ -87,7 +88,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
   private final NodeState state;
   private final Addresses addresses;
   private final MapChanges changes;
-  private final BiConsumer<Long, String> waits;
+  private final BiConsumer<Long, PlanWait> waits;
   private final Map<Long, PlanAttempt> attempts = new HashMap<>();
 
   /** The plans of these attempts, as they were seen last. */
@@ -105,7 +106,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
       NodeState state,
       Addresses addresses,
       MapChanges changes,
-      BiConsumer<Long, String> waits) {
+      BiConsumer<Long, PlanWait> waits) {
     super(context);
     this.process = ProcessEnvironment.of(context.getSystem());
     this.timers = timers;
@@ -123,7 +124,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
       NodeState state,
       Addresses addresses,
       MapChanges changes,
-      BiConsumer<Long, String> waits) {
+      BiConsumer<Long, PlanWait> waits) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
@@ -270,7 +271,7 @@ final class ReshapeController extends AbstractBehavior<ReshapeController.Event> 
             .findFirst());
     PlanStep step = attempt.next(map, plan, settings.reshape().giveUpAfter(), process.nanoTime());
     if (step instanceof PlanStep.Wait wait) {
-      waits.accept(id, attempt.describe(wait.reason()));
+      waits.accept(id, attempt.describe(wait));
     } else if (step instanceof PlanStep.Append append && attempt.take(step)) {
       waits.accept(id, attempt.describe(attempt.awaitedEntry(append)));
       append(map, id, append);

@@ -15,6 +15,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.cluster.backup.SnapshotLender;
 import org.raftactors.cluster.hosting.MergeWatch;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.MapChanges;
@@ -57,7 +58,7 @@ public final class Reshaping implements MergeWatch {
       NodeState state,
       Addresses addresses,
       MapChanges changes,
-      BiConsumer<Long, String> waits) {
+      BiConsumer<Long, PlanWait> waits) {
     this.files = new StagedFiles(ProcessEnvironment.of(system), partitions.snapshots(), storeId);
     this.sealed = new SealedSnapshots(system, partitions, state);
     SourceCopier copier = new SourceCopier(system, partitions.snapshots(), files, state::clusterId);

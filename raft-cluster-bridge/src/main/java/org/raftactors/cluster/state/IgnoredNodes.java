@@ -37,14 +37,28 @@ public final class IgnoredNodes {
    *
    * @param cluster of the sender, if that is another cluster
    */
-  public synchronized void add(
-      String node, String address, Optional<String> cluster, String reason) {
+  public void add(String node, String address, Optional<String> cluster, String reason) {
+    note(node, address, cluster, reason, false);
+  }
+
+  /** Notes a request to join that is not granted. */
+  public void addJoiner(String node, String address, String reason) {
+    note(node, address, Optional.empty(), "it asks to join, but " + reason, true);
+  }
+
+  private synchronized void note(
+      String node, String address, Optional<String> cluster, String reason, boolean joiner) {
     accepted(node, address);
     if (entries.size() >= MOST) {
       entries.remove(entries.keySet().iterator().next());
     }
     Ignored ignored =
-        new Ignored(cut(node), cut(address), cluster.map(IgnoredNodes::cut), cut(reason));
+        new Ignored(
+            cut(node),
+            cut(address),
+            cluster.map(IgnoredNodes::cut),
+            cut(reason),
+            Optional.of(joiner));
     entries.put(key(node, address), new Entry(ignored, intervals.getAsLong()));
   }
 

@@ -23,7 +23,6 @@ import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
-import org.raftactors.cluster.JoinRefusal;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.settings.NodeSettings;
@@ -81,7 +80,7 @@ public final class NodeState {
   private final MapListeners borrowings;
   private final CompletableFuture<String> started = new CompletableFuture<>();
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
-  private final CompletableFuture<String> refused = new CompletableFuture<>();
+  private final CompletableFuture<NodeRefusal> refused = new CompletableFuture<>();
   private final Presence presence;
   private final Releases releases;
   private final int eagerPartitions;
@@ -96,11 +95,9 @@ public final class NodeState {
   private volatile String clusterId = "";
   private volatile List<String> earlierClusters = List.of();
   private volatile boolean uneven;
-  private volatile boolean passing;
   private volatile boolean removed;
   private volatile boolean stopping;
   private volatile boolean created;
-  private volatile @Nullable JoinRefusal joinRefusal;
   private volatile String waitsFor = "";
   private volatile List<NodeId> apart = List.of();
   private volatile boolean outnumbered;
@@ -332,20 +329,13 @@ public final class NodeState {
   }
 
   /** The reason why the node must not take part, if it is found out that it must not. */
-  public CompletableFuture<String> refused() {
+  public CompletableFuture<NodeRefusal> refused() {
     return refused;
   }
 
-  /**
-   * Tells whether the reason for the refusal may pass: then the node can be started again as it is.
-   */
-  public boolean isPassing() {
-    return passing;
-  }
-
-  /** To be called before the reason is told. */
-  public void pass() {
-    passing = true;
+  /** Returns the refusal, if there has been one by now. */
+  public Optional<NodeRefusal> refusal() {
+    return Optional.ofNullable(refused.getNow(null));
   }
 
   /** Tells whether the node has left its cluster, or a recovery has fenced it. */
@@ -353,7 +343,7 @@ public final class NodeState {
     return removed;
   }
 
-  /** To be called before the reason is told. */
+  /** The node runs on until it has stored its removal, and is refused only then. */
   public void markRemoved() {
     removed = true;
   }
@@ -366,16 +356,6 @@ public final class NodeState {
   /** A stop begins, which cannot be called off. */
   public void markStopping() {
     stopping = true;
-  }
-
-  /** The reason why the node was not taken in, null unless that is so. */
-  public @Nullable JoinRefusal joinRefusal() {
-    return joinRefusal;
-  }
-
-  /** To be called before the reason is told in words. */
-  public void refuseJoin(JoinRefusal reason) {
-    joinRefusal = reason;
   }
 
   /** The reason why the replicas have not started yet, empty if it is just a matter of time. */

@@ -15,6 +15,7 @@ import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.state.Arrivals;
+import org.raftactors.cluster.state.NodeRefusal;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.storage.MissedEnd;
@@ -250,7 +251,7 @@ public final class Health {
   /** Returns the health of a node that has not started or has stopped, and else nothing. */
   public static Optional<NodeHealth> unlessRunning(ActorSystem<?> system, NodeState state) {
     if (state.stopped().isDone()) {
-      String refusal = state.refused().getNow("");
+      String refusal = state.refusal().map(NodeRefusal::text).orElse("");
       String problem =
           refusal.isEmpty() ? "the node has stopped" : "the node was refused: " + refusal;
       return Optional.of(new NodeHealth(false, false, List.of(problem)));

@@ -32,6 +32,7 @@ import org.raftactors.cluster.explain.ServiceFacts;
 import org.raftactors.cluster.explain.ServiceFacts.Period;
 import org.raftactors.cluster.explain.SettingFacts;
 import org.raftactors.cluster.settings.HostCluster;
+import org.raftactors.cluster.state.NodeRefusal;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.Presence;
 import org.raftactors.cluster.state.SystemLeadership;
@@ -40,6 +41,7 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.Vitals;
 import org.raftactors.core.hosted.TableUsage;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
 import org.raftactors.monitoring.ReplicaSample;
@@ -202,7 +204,9 @@ record OwnFacts(
     return new NodeFacts.Life(
         state.started().isDone(),
         stopped,
-        stopped ? state.refused().getNow("") : Health.beforeTheStart(system, state),
+        stopped
+            ? state.refusal().map(NodeRefusal::text).orElse("")
+            : Health.beforeTheStart(system, state),
         !state.standstill().isRuledOut(),
         state.map().version(),
         overloaded() - overloadedBefore,
@@ -287,13 +291,16 @@ record OwnFacts(
   }
 
   private ReplicaFacts withInner(ReplicaFacts facts) {
+    FailureCode failure = Monitor.get(system).failureCode(facts.status());
     return new ReplicaFacts(
         facts.status(),
         facts.earlier(),
-        Monitor.get(system).replica(facts.status().partition()).map(this::inner));
+        Monitor.get(system)
+            .replica(facts.status().partition())
+            .map(sample -> inner(sample, failure)));
   }
 
-  private ReplicaFacts.Inner inner(ReplicaSample sample) {
+  private ReplicaFacts.Inner inner(ReplicaSample sample, FailureCode failure) {
     Vitals vitals = sample.vitals();
     long since =
         ProcessEnvironment.of(system).currentTimeMillis() - ReplicaFacts.RECENTLY.toMillis();
@@ -316,7 +323,8 @@ record OwnFacts(
         Optional.of(Monitor.get(system).setbacks(sample.status().partition())),
         vitals
             .uncommittedMembers()
-            .map(members -> new ReplicaFacts.Voters(members.voters(), members.outgoing())));
+            .map(members -> new ReplicaFacts.Voters(members.voters(), members.outgoing())),
+        Optional.of(failure.name()));
   }
 
   private List<NodeFacts.Event> events(Optional<PartitionId> only) {

@@ -14,6 +14,7 @@ import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.NodeProgress;
 import org.raftactors.cluster.NodeProgress.Stage;
+import org.raftactors.cluster.state.NodeRefusal;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -51,7 +52,8 @@ public final class ProgressWatch {
     return poll(
         () -> {
           // A refusal fails the start only a moment after the node has stopped.
-          boolean wasRefused = state.stopped().isDone() && state.joinRefusal() != null;
+          boolean wasRefused =
+              state.stopped().isDone() && state.refusal().map(NodeRefusal::join).isPresent();
           if (state.started().isCompletedExceptionally()
               || (wasRefused && !state.started().isDone())) {
             return state.started().thenApply(never -> DONE);
@@ -129,7 +131,8 @@ public final class ProgressWatch {
   private void requireRunning() {
     if (state.stopped().isDone()) {
       throw new IllegalStateException(
-          "the node that was asked has stopped: " + state.refused().getNow("ask another one"));
+          "the node that was asked has stopped: "
+              + state.refusal().map(NodeRefusal::text).orElse("ask another one"));
     }
   }
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionStatus;
@@ -14,7 +13,8 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.MappedPartition;
-import org.raftactors.monitoring.StuckReplicas;
+import org.raftactors.monitoring.FailureCode;
+import org.raftactors.monitoring.Monitor;
 
 /**
  * Keeps a partition that its state machines have crippled from making its nodes unready, which
@@ -25,14 +25,9 @@ public record SharedFailures(ActorSystem<?> system, NodeState state, Addresses a
   private static final Duration PATIENCE = Duration.ofSeconds(1);
   private static final int BATCH = 128;
 
-  /** Matches the failures of an application that cannot start, whatever its commands are. */
-  private static final Pattern MISTAKEN_SETUP =
-      Pattern.compile("make (its|a new) state machine|cannot change its kind");
-
   /** Leaves out such replicas. It asks other nodes only until a replica is found that counts. */
   public CompletionStage<List<PartitionStatus>> without(List<PartitionStatus> own) {
-    List<PartitionStatus> batch =
-        own.stream().filter(SharedFailures::maySuffer).limit(BATCH).toList();
+    List<PartitionStatus> batch = own.stream().filter(this::maySuffer).limit(BATCH).toList();
     return MajoritySurvey.all(batch.stream().map(this::isShared))
         .thenCompose(
             shared -> {
@@ -47,9 +42,10 @@ public record SharedFailures(ActorSystem<?> system, NodeState state, Addresses a
             });
   }
 
-  private static boolean maySuffer(PartitionStatus own) {
-    return StuckReplicas.byItsApplication(own)
-        ? !MISTAKEN_SETUP.matcher(own.detail()).find()
+  private boolean maySuffer(PartitionStatus own) {
+    FailureCode failure = Monitor.get(system).failureCode(own);
+    return failure.isOfTheApplication()
+        ? !failure.isOfTheSetup()
         : own.detail().isEmpty() && own.leader().isEmpty();
   }
 

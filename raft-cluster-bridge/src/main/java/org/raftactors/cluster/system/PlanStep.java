@@ -17,8 +17,14 @@ public sealed interface PlanStep {
    * Nothing can be done now.
    *
    * @param reason in words
+   * @param forReaders true if only lagging readers keep the plan from ending
    */
-  record Wait(String reason) implements PlanStep {}
+  record Wait(String reason, boolean forReaders) implements PlanStep {
+
+    public Wait(String reason) {
+      this(reason, false);
+    }
+  }
 
   /**
    * The leader of a partition is to append an entry that changes the generation.

@@ -23,6 +23,7 @@ import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.NodeAnswer.Kind;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemCommand;
@@ -65,7 +66,7 @@ class DiagnosisTest {
         Stream.of("NO_ROOM", "OF_A_LATER_RELEASE")
             .map(kind -> new PlacementFacts.Unbegun(new PartitionId(1), kind, kind, "p1 waits"))
             .toList();
-    n1.placement = Optional.of(new PlacementFacts(waits, Map.of()));
+    n1.placement = Optional.of(PlacementFacts.of(waits, Map.of()));
 
     assertThat(found()).containsExactly("WARNING placement-waits", "INFO placement-waits");
   }
@@ -78,7 +79,8 @@ class DiagnosisTest {
     scene.map =
         Planner.after(map, new SystemCommand.Assign(map.version(), id, Optional.empty(), leaving));
     long move = Objects.requireNonNull(scene.map.partition(id)).move().orElseThrow().id();
-    n1.placement = Optional.of(new PlacementFacts(List.of(), Map.of(move, "r2 has not answered")));
+    n1.placement =
+        Optional.of(PlacementFacts.of(List.of(), Map.of(move, PlanWait.of("r2 has not answered"))));
 
     assertThat(found()).contains("WARNING move-waits");
     assertThat(text()).contains("from n3 waits: r2 has not answered");
@@ -90,7 +92,8 @@ class DiagnosisTest {
     scene.map =
         Planner.after(
             map, new SystemCommand.PlanSplit(map.version(), new PartitionId(1), 9, "it is busy"));
-    n1.placement = Optional.of(new PlacementFacts(List.of(), Map.of(1L, "r3 has not answered")));
+    n1.placement =
+        Optional.of(PlacementFacts.of(List.of(), Map.of(1L, PlanWait.of("r3 has not answered"))));
     assertThat(found()).containsExactly("INFO reshaping");
     assertThat(text())
         .contains("split of p2 from p1", "it is busy", "It waits: r3 has not answered");

@@ -11,6 +11,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.SystemCommand;
@@ -192,7 +193,8 @@ class LastingStatesTest {
     letLeave("n3");
     long move = requireNonNull(scene.map.partition(P2)).move().orElseThrow().id();
     PlacementFacts.Unbegun turn = new PlacementFacts.Unbegun(P1, "TURN", "limit", "p1 waits");
-    n1.placement = Optional.of(new PlacementFacts(List.of(turn), Map.of(move, "it is refused")));
+    n1.placement =
+        Optional.of(PlacementFacts.of(List.of(turn), Map.of(move, PlanWait.of("it is refused"))));
 
     assertThat(problem("node-leaving")).contains("cannot finish", "of p2", "it is refused");
   }

@@ -52,7 +52,9 @@ final class Scene {
     PartitionStatus.Snapshots snapshots = PartitionStatus.Snapshots.UNKNOWN;
     Optional<ReplicaFacts.Earlier> earlier = Optional.empty();
     MachineCondition machine = MachineCondition.SERVING;
+    PartitionStatus.State state = PartitionStatus.State.RUNNING;
     String detail = "";
+    Optional<String> failure = Optional.empty();
     Optional<Setbacks> setbacks = Optional.empty();
     NodeFacts.Life life = NodeFacts.Life.of(true, false, "", false, 0, 0, 0);
     Optional<NodeFacts.Disk> disk = Optional.empty();
@@ -161,7 +163,7 @@ final class Scene {
         new PartitionStatus(
             partition,
             new ReplicaId(node.replica == 0 ? number : node.replica),
-            PartitionStatus.State.RUNNING,
+            node.state,
             node.detail,
             node.role,
             node.term,
@@ -193,7 +195,8 @@ final class Scene {
                 0,
                 1,
                 node.setbacks,
-                node.uncommitted)));
+                node.uncommitted,
+                node.failure)));
   }
 
   static List<ReplicaId> ids(List<Integer> numbers) {

@@ -13,6 +13,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.placement.MoveWatch;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -37,6 +38,10 @@ class StuckPlansTest {
     long before = scene.map.version();
     scene.map = Planner.after(scene.map, command);
     assertThat(scene.map.version()).isGreaterThan(before);
+  }
+
+  private void tell(PlanWait wait) {
+    scene.node(1).placement = Optional.of(PlacementFacts.of(List.of(), Map.of(1L, wait)));
   }
 
   private MappedNode node(String id) {
@@ -107,12 +112,35 @@ class StuckPlansTest {
     apply(new SystemCommand.PlanMerge(0, P1, new PartitionId(2), ""));
     apply(new SystemCommand.DecideMerge(0, 1, new SealedState(1, 0)));
     apply(new SystemCommand.SwitchPlan(0, 1));
-    String wait = PlacementFacts.STALLED + "n2 has no room";
-    scene.node(1).placement = Optional.of(new PlacementFacts(List.of(), Map.of(1L, wait)));
+    tell(new PlanWait("n2 has no room", true, false, List.of(), List.of()));
 
     assertThat(warning("reshape-waits"))
         .contains("It waits: n2 has no room", "does not end")
         .doesNotContain("`recover`");
+  }
+
+  @Test
+  void remedyOfAMerge_ignoresTheWordsOfItsWait() {
+    apply(new SystemCommand.PlanMerge(0, P1, new PartitionId(2), ""));
+
+    tell(new PlanWait("reworded", true, true, List.of(), List.of()));
+    assertThat(warning("reshape-waits")).contains("wait-for-readers");
+
+    tell(new PlanWait("they have not reached its seal", true, false, List.of(), List.of()));
+    assertThat(warning("reshape-waits")).doesNotContain("wait-for-readers");
+  }
+
+  @Test
+  void remedyOfAMove_ignoresTheWordsOfItsWait() {
+    apply(new SystemCommand.PutNode(0, node("n3").as(NodeStanding.LEAVING), Optional.of(2)));
+    apply(new SystemCommand.Assign(0, P1, Optional.empty(), Optional.of(new ReplicaId(3))));
+    List<NodeId> n2 = List.of(new NodeId("n2"));
+
+    tell(PlanWait.forNodes("n1 has noticed something", n2, List.of()));
+    assertThat(warning("move-waits")).contains("replaces n2").doesNotContain("free space");
+
+    tell(PlanWait.forNodes("n1 has noticed something", n2, n2));
+    assertThat(warning("move-waits")).contains("free space").doesNotContain("replaces n2");
   }
 
   @Test

@@ -33,6 +33,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.hosting.SystemPartition;
 import org.raftactors.cluster.hosting.SystemPartitionTest;
 import org.raftactors.cluster.placement.Intent;
+import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
@@ -84,7 +85,7 @@ class MoveControllerTest {
         }
 
         @Override
-        public void waits(Move move, String reason) {}
+        public void waits(Move move, PlanWait reason) {}
 
         @Override
         public Planner.Sight sight() {

@@ -186,7 +186,7 @@ class NodeActorTest {
     down(n3);
     wipe("n3");
     TestNode back = up("n3");
-    assertThat(TestNode.await(back.state.refused()))
+    assertThat(TestNode.await(back.state.refused()).text())
         .contains("node n3", directory.resolve("n3").toString(), "does not start");
     assertThat(back.replicas).isEmpty();
     TestNode.await(back.state.stopped());
@@ -206,7 +206,7 @@ class NodeActorTest {
     Files.move(directory.resolve("n2"), directory.resolve("was-n2"));
     Files.move(directory.resolve("n3"), directory.resolve("n2"));
     TestNode swapped = up("n2");
-    assertThat(TestNode.await(swapped.state.refused())).contains("is that of node n3");
+    assertThat(TestNode.await(swapped.state.refused()).text()).contains("is that of node n3");
     assertThat(swapped.replicas).isEmpty();
   }
 

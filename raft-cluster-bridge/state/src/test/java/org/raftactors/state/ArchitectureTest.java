@@ -22,6 +22,7 @@ import org.raftactors.actor.machine.WriteBehind;
 import org.raftactors.core.invariant.InvariantViolation;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.EndedIds;
+import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.StuckReplicas;
 import org.raftactors.persistence.rocksdb.internal.FullCompaction;
 import org.raftactors.snapshot.StateStorePurges;
@@ -45,6 +46,8 @@ class ArchitectureTest {
   private static final Set<String> HOOKS =
       Set.of(
           BatchContext.class.getName(),
+          FailureCode.class.getName(),
+          FailureCode.Carrier.class.getName(),
           FinalResults.class.getName(),
           EndedIds.class.getName(),
           FullCompaction.class.getName(),

@@ -94,7 +94,7 @@ class SnapshotSearchTest {
                   CompletableFuture.failedStage(
                       new IOException(
                           isStalled.test(node, seconds.getAsLong())
-                              ? OwnSnapshots.STALLED
+                              ? BackupFailure.STALLED.marker()
                               : "no leader")),
               () -> false,
               process);
