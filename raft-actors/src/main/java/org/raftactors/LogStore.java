@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.actor.EndOfJournal;
+import org.raftactors.actor.log.EndOfJournal;
 import org.raftactors.pekko.PluginDeletion;
 
 /**

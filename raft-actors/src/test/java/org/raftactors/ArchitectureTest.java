@@ -6,6 +6,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -22,6 +23,7 @@ import java.util.UUID;
 @AnalyzeClasses(packages = "org.raftactors", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
+  private static final String ACTOR = "org.raftactors.actor";
   private static final String CORE = "org.raftactors.core..";
   private static final String TESTKIT = "org.raftactors.testkit..";
   private static final String SIMULATION = "org.raftactors.testkit.simulation..";
@@ -81,6 +83,7 @@ class ArchitectureTest {
           .resideInAnyPackage(
               "org.raftactors",
               "org.raftactors.actor..",
+              "org.raftactors.apply..",
               "org.raftactors.codec..",
               "org.raftactors.link..",
               "org.raftactors.loop..",
@@ -105,13 +108,40 @@ class ArchitectureTest {
           .resideInAnyPackage("org.raftactors.actor..");
 
   @ArchTest
-  static final ArchRule theStateMachineDoesNotKnowTheActorOfItsReplica =
+  static final ArchRule applyingKnowsNeitherSnapshotsNorTheReplica =
       noClasses()
           .that()
-          .resideInAPackage("org.raftactors.actor.machine")
+          .resideInAPackage("org.raftactors.apply..")
           .should()
           .dependOnClassesThat()
-          .resideInAPackage("org.raftactors.actor");
+          .resideInAnyPackage("org.raftactors.snapshot..", "org.raftactors.actor..");
+
+  @ArchTest
+  static final ArchRule theReplicaHasLayers =
+      layeredArchitecture()
+          .consideringOnlyDependenciesInLayers()
+          .layer("actor")
+          .definedBy(ACTOR)
+          .layer("intake")
+          .definedBy(ACTOR + ".intake")
+          .layer("log")
+          .definedBy(ACTOR + ".log")
+          .layer("divergence")
+          .definedBy(ACTOR + ".divergence")
+          .layer("shared")
+          .definedBy(ACTOR + ".shared")
+          .layer("machine")
+          .definedBy(ACTOR + ".machine")
+          .whereLayer("intake")
+          .mayOnlyAccessLayers("shared", "machine")
+          .whereLayer("log")
+          .mayOnlyAccessLayers("shared", "machine")
+          .whereLayer("divergence")
+          .mayOnlyAccessLayers("shared", "machine")
+          .whereLayer("shared")
+          .mayOnlyAccessLayers("machine")
+          .whereLayer("machine")
+          .mayNotAccessAnyLayer();
 
   /** Only the actor and the simulator drive the core. */
   @ArchTest

@@ -2,6 +2,8 @@ package org.raftactors.actor;
 
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.actor.log.LogDeletion;
+import org.raftactors.actor.log.ReplicaLog;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.snapshot.PurgeLog;

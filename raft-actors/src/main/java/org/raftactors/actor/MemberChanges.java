@@ -5,6 +5,7 @@ import org.raftactors.ChangeMembers;
 import org.raftactors.MembersResult;
 import org.raftactors.Reshape;
 import org.raftactors.ReshapeResult;
+import org.raftactors.actor.shared.Peers;
 import org.raftactors.core.MembersAnswer;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.ReshapeAnswer;

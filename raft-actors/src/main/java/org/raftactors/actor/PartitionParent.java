@@ -42,6 +42,8 @@ import org.raftactors.actor.machine.StateDiverged;
 import org.raftactors.actor.machine.StateMachineFailure;
 import org.raftactors.actor.machine.StateMachineRecovery;
 import org.raftactors.actor.machine.Tenancy;
+import org.raftactors.actor.shared.RestartPolicy;
+import org.raftactors.actor.shared.TailBudget;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.Vitals;
 import org.raftactors.core.membership.ReplicaId;

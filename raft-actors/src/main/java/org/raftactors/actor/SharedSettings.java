@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.actor.machine.ResultBudget;
 import org.raftactors.actor.machine.StartLimiter;
+import org.raftactors.actor.shared.TailBudget;
 import org.raftactors.link.LinksOfSystem;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.settings.Determinism;

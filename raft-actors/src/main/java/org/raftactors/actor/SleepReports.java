@@ -3,6 +3,7 @@ package org.raftactors.actor;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaLookup;
+import org.raftactors.actor.shared.TailBudget;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.sleep.Asleep;
 import org.raftactors.core.sleep.SleepWatch;

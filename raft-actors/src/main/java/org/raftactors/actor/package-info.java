@@ -8,6 +8,9 @@
  * its own, in the package {@link org.raftactors.actor.machine}. The replica sends that actor {@code
  * HostMessage}s, such as a batch of committed entries, and receives {@code ShellMessage}s from it.
  * The other actors here are the replica's parent and its helpers, which also talk by messages.
+ *
+ * <p>The actor delegates to the subpackages {@code intake}, {@code log} and {@code divergence},
+ * which know neither the actor nor each other. They build on {@code shared} and {@code machine}.
  */
 @InternalApi
 @NullMarked

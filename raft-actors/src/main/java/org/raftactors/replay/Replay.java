@@ -22,6 +22,9 @@ import org.raftactors.actor.machine.BatchBudget;
 import org.raftactors.actor.machine.EntryApplier;
 import org.raftactors.actor.machine.EntryContext;
 import org.raftactors.actor.machine.MachineTraits;
+import org.raftactors.apply.AppliedDigest;
+import org.raftactors.apply.HostedState;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -39,14 +42,11 @@ import org.raftactors.post.Declined;
 import org.raftactors.post.OfflinePost;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.reshape.Birth;
-import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.ForeignSnapshot;
-import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.RestoreFailedException;
 import org.raftactors.snapshot.ScratchSnapshot;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.WriteDigest;
 
 /**
  * Feeds one state machine with a snapshot and entries, outside a replica but by a replica's rules.

@@ -5,11 +5,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
+import org.raftactors.apply.HostedState;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.Fence;
-import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.SnapshotInfo;
 
 /**

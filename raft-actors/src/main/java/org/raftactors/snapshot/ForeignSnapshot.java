@@ -6,6 +6,7 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.apply.HostedState;
 import org.raftactors.core.hosted.ResultMemory;
 
 /**

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.monitoring.SnapshotEffort;
 import org.raftactors.util.Hashes;
 

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.raftactors.apply.HostedState;
+import org.raftactors.apply.HostedView;
 import org.raftactors.core.hosted.HostedRestore;
 import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.reshape.Span;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import org.raftactors.PartitionId;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.SnapshotBase;
 import org.raftactors.core.membership.Configuration;

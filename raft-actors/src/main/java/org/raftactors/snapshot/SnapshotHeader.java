@@ -13,7 +13,7 @@ import org.raftactors.core.log.SnapshotBase;
  * @param base the last position that the state includes, and the configuration in force there
  * @param timestampMillis the leader's time of the entry at that position; later entries of the log
  *     must not have an earlier one
- * @param digest the {@link AppliedDigest} at that position, empty if it is not known
+ * @param digest the {@code AppliedDigest} at that position, empty if it is not known
  */
 public record SnapshotHeader(
     String clusterId,

@@ -10,7 +10,7 @@ import org.raftactors.core.log.LogPosition;
  * @param header header of the snapshot
  * @param sizeBytes of the whole file
  * @param hash of everything in it, as hexadecimal digits: what identifies it for good
- * @param hosted true if it has a {@link HostedState}, which older releases cannot read
+ * @param hosted true if it has a {@code HostedState}, which older releases cannot read
  */
 @InternalApi
 public record SnapshotInfo(

@@ -10,6 +10,8 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.apply.HostedView;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.util.Hashes;
 

@@ -18,8 +18,8 @@ import org.raftactors.Alarms;
 import org.raftactors.PartitionStatus;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
+import org.raftactors.apply.StoredDigest;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.snapshot.StoredDigest;
 
 /** Real replicas whose state machine writes different rows for the same command. */
 @Tag("long")

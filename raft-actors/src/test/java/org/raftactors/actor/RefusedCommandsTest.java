@@ -28,6 +28,7 @@ import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
+import org.raftactors.apply.RefusedEntries;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -42,7 +43,6 @@ import org.raftactors.core.hosted.LaneId;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.WriteAlarms;
-import org.raftactors.snapshot.RefusedEntries;
 
 /** A state machine refuses commands for keys that its partition does not own. */
 @Tag("long")

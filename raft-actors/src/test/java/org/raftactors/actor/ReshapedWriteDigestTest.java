@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.PartitionId;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Id;
 import org.raftactors.core.reshape.Attachment;
@@ -21,7 +22,6 @@ import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.WriteDigest;
 
 /** Splits and merges pass a difference in the written state on, and do not hide it. */
 @Tag("long")

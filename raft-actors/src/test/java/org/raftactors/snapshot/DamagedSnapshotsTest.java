@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.SnapshotView;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.process.ProcessEnvironment;
 
 /** Really damaged files: found, reported by name, never handed out. */

@@ -14,7 +14,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
 import org.raftactors.StartProgress;
 import org.raftactors.TakeSnapshot;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.formation.Membership;
 import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.purge.NodeBuild;

@@ -6,7 +6,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.RaftStreams;
 import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
-import org.raftactors.cluster.client.Routes;
+import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.post.NodePost;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.ApplicationCheck;

@@ -1,6 +1,7 @@
 package org.raftactors.cluster;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -18,6 +19,8 @@ import org.raftactors.persistence.rocksdb.RocksDbStores;
     packages = "org.raftactors.cluster",
     importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
+
+  private static final String CLIENT = "org.raftactors.cluster.client";
 
   private static final String PURE =
       ".*\\.(BootstrapProtocol|JoinProtocol|StoreMemory|StoreHistory|Holdings|BegunReplicas"
@@ -90,6 +93,29 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule thePackagesHaveNoCycles =
       slices().matching("org.raftactors.cluster.(*)..").should().beFreeOfCycles();
+
+  @ArchTest
+  static final ArchRule theClientHasLayers =
+      layeredArchitecture()
+          .consideringOnlyDependenciesInLayers()
+          .layer("engine")
+          .definedBy(CLIENT)
+          .layer("once")
+          .definedBy(CLIENT + ".once")
+          .layer("read")
+          .definedBy(CLIENT + ".read")
+          .layer("plain")
+          .definedBy(CLIENT + ".plain")
+          .layer("routing")
+          .definedBy(CLIENT + ".routing")
+          .whereLayer("once")
+          .mayOnlyAccessLayers("plain", "routing")
+          .whereLayer("read")
+          .mayOnlyAccessLayers("plain", "routing")
+          .whereLayer("plain")
+          .mayOnlyAccessLayers("routing")
+          .whereLayer("routing")
+          .mayNotAccessAnyLayer();
 
   @ArchTest static final ArchRule theMapKnowsNothingOfPlacement = usesNoneOf("system", "placement");
 

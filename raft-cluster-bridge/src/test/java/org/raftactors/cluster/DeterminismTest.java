@@ -98,7 +98,7 @@ class DeterminismTest {
                   // It attaches its reply to a stage from Pekko. Use pipeToSelf with DirectAsk.
                   "org.apache.pekko.actor.typed.javadsl.ActorContext.ask")
               .or(DeterminismTest::takesStageFromPekko),
-          "cluster.client.DirectAsk"); // unwraps the Scala future
+          "cluster.client.routing.DirectAsk"); // unwraps the Scala future
 
   @ArchTest
   static final ArchRule pathsComeFromTheEnvironment =

@@ -16,7 +16,7 @@ import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.Written;
 import org.raftactors.persistence.rocksdb.internal.JournalOperations;
 import org.raftactors.persistence.rocksdb.internal.SnapshotOperations;
-import org.raftactors.persistence.rocksdb.internal.SnapshotSelection;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.FutureConverters;

@@ -50,7 +50,7 @@ class RejectCausesTest {
   private static final String SECRET = "secret";
 
   private final Logger logger =
-      (Logger) LoggerFactory.getLogger("org.raftactors.cluster.client.Rejections");
+      (Logger) LoggerFactory.getLogger("org.raftactors.cluster.client.routing.Rejections");
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
   @BeforeEach

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.RaftPartition;
+import org.raftactors.apply.HostedState;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.core.log.LogEntry;
-import org.raftactors.snapshot.HostedState;
-import org.raftactors.snapshot.WriteDigest;
 
 /**
  * Hands the digests of what is applied to the shell, which compares them, and to a state machine

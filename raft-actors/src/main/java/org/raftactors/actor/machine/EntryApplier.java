@@ -13,6 +13,8 @@ import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachine;
+import org.raftactors.apply.HostedState;
+import org.raftactors.apply.RecordedStep;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.EntryRefused;
@@ -26,8 +28,6 @@ import org.raftactors.core.post.IdRows;
 import org.raftactors.core.post.Packet;
 import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
-import org.raftactors.snapshot.HostedState;
-import org.raftactors.snapshot.RecordedStep;
 
 /**
  * The rules by which entries with commands change a state. Replicas and replays share them, so both

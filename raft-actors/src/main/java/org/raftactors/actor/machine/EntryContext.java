@@ -7,10 +7,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.PartitionId;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Fence;
-import org.raftactors.snapshot.WriteDigest;
 import org.raftactors.util.Hashes;
 
 /** The {@link ApplyContext} of one entry after the other. */

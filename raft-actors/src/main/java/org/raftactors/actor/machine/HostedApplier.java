@@ -9,6 +9,8 @@ import org.raftactors.KeyNotOwnedException;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.StateMachine;
+import org.raftactors.apply.HostedProgress;
+import org.raftactors.apply.HostedState;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.NotOwned;
@@ -22,8 +24,6 @@ import org.raftactors.monitoring.TableBudget;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.post.Declined;
-import org.raftactors.snapshot.HostedProgress;
-import org.raftactors.snapshot.HostedState;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -2,11 +2,11 @@ package org.raftactors.actor.machine;
 
 import java.io.IOException;
 import java.util.List;
-import org.raftactors.snapshot.AppliedDigest;
-import org.raftactors.snapshot.HostedState;
+import org.raftactors.apply.AppliedDigest;
+import org.raftactors.apply.HostedState;
+import org.raftactors.apply.StoredDigest;
 import org.raftactors.snapshot.SnapshotInfo;
 import org.raftactors.snapshot.Snapshots;
-import org.raftactors.snapshot.StoredDigest;
 import org.raftactors.snapshot.UnusableSnapshotException;
 
 /** Finds the digests with which a state machine with storage of its own goes on after a start. */

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.StateMachine;
+import org.raftactors.apply.HostedState;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.FailureCode;
-import org.raftactors.snapshot.HostedState;
 
 /**
  * Tells a state machine its key range, and asks it for the size of its storage. Belongs to the

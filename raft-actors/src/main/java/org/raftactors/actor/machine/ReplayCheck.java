@@ -1,10 +1,10 @@
 package org.raftactors.actor.machine;
 
+import org.raftactors.apply.StoredDigest;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.core.write.WriteMark;
 import org.raftactors.monitoring.FailureCode;
 import org.raftactors.settings.Determinism;
-import org.raftactors.snapshot.StoredDigest;
-import org.raftactors.snapshot.WriteDigest;
 
 /**
  * Compares a replay with what the same entries wrote before the start. If all replicas replay with

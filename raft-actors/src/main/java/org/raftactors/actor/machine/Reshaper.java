@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachine;
+import org.raftactors.apply.HostedState;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
@@ -20,7 +21,6 @@ import org.raftactors.reshape.Birth;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.reshape.SourceStaged;
 import org.raftactors.reshape.SplitHolds;
-import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.SnapshotHeader;
 
 /**

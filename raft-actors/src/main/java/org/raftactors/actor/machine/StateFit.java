@@ -5,12 +5,12 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.raftactors.StateMachine;
+import org.raftactors.apply.EntryMark;
+import org.raftactors.apply.StoredDigest;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.monitoring.FailureCode;
-import org.raftactors.snapshot.EntryMark;
 import org.raftactors.snapshot.Snapshots;
-import org.raftactors.snapshot.StoredDigest;
 
 /**
  * Checks a state in storage of its own against the log. A start counts the log as committed up to

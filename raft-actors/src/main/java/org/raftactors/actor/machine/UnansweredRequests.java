@@ -8,11 +8,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Read;
 import org.raftactors.RejectCause;
+import org.raftactors.apply.HostedProgress;
 import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.DrainRate;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Uncertainty;
-import org.raftactors.snapshot.HostedProgress;
 
 /**
  * Requests that the state machine's host has not answered. Each client gets exactly one answer,

@@ -10,6 +10,7 @@ import java.util.SplittableRandom;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.raftactors.apply.HostedState;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.Envelope;
@@ -21,7 +22,6 @@ import org.raftactors.core.hosted.Skipped;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
-import org.raftactors.snapshot.HostedState;
 
 /** Random rounds of all kinds of requests meet the real table. */
 class ForecastTest {

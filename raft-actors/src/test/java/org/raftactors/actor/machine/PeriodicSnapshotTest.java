@@ -8,13 +8,13 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.apply.AppliedDigest;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
-import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.SnapshotPolicy;
 import org.raftactors.snapshot.SnapshotTaker;
 

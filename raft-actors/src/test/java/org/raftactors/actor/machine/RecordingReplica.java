@@ -21,6 +21,7 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StorageFailure;
 import org.raftactors.actor.Ledger;
+import org.raftactors.apply.HostedState;
 import org.raftactors.core.Round;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -34,7 +35,6 @@ import org.raftactors.post.Changes;
 import org.raftactors.post.Post;
 import org.raftactors.post.Recorder;
 import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.snapshot.HostedState;
 
 /**
  * The real evaluation and the real table on the test's thread. The rows are a counter, which each

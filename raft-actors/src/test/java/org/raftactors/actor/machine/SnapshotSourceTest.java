@@ -16,6 +16,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.apply.AppliedDigest;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
@@ -28,7 +29,6 @@ import org.raftactors.core.write.DurableState;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;
 import org.raftactors.process.ProcessEnvironment;
-import org.raftactors.snapshot.AppliedDigest;
 
 /** Snapshots name the members as of their own position, whatever was appended since. */
 class SnapshotSourceTest {

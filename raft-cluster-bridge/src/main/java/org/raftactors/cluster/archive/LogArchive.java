@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.StoreProvider;
@@ -32,7 +33,6 @@ import org.raftactors.replay.Replay;
 import org.raftactors.replay.ReplayException;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.WriteDigest;
 
 /**
  * The archive of one cluster, for the tools that list, restore and check it. It reads only the

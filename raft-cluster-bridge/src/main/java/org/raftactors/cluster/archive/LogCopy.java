@@ -26,7 +26,7 @@ import org.raftactors.archive.CopyLog;
 import org.raftactors.archive.Page;
 import org.raftactors.archive.PointDigest;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;

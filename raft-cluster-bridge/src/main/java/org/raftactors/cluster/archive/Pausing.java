@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.archive.WriteGate;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.process.ProcessEnvironment;
 
 /**

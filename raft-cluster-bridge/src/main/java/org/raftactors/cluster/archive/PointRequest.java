@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.archive.WriteGate;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.RollCall;
 import org.raftactors.cluster.system.ClusterMap;

@@ -16,6 +16,7 @@ import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.archive.Page;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.system.ApplicationPart;
@@ -28,7 +29,6 @@ import org.raftactors.replay.ReplayException;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.RestoreFailedException;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.WriteDigest;
 
 /** Replays the partitions of one restore point, one at a time. For one thread, which it blocks. */
 final class Replays {

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.raftactors.PartitionId;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.replay.ReplayException;
-import org.raftactors.snapshot.WriteDigest;
 
 /** Compares the writes of one restore with the digests of the replicas. For one thread. */
 public final class Verification {

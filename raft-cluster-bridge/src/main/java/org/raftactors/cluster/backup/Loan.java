@@ -17,7 +17,7 @@ import org.apache.pekko.japi.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.backup.LendingMessage.Lent;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;

@@ -16,7 +16,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.snapshot.SnapshotLimits;
 import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.snapshot.Snapshots;

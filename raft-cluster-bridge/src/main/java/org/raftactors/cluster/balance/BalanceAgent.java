@@ -27,7 +27,7 @@ import org.raftactors.cluster.balance.BalanceMessage.Reply;
 import org.raftactors.cluster.balance.BalanceMessage.Verdict;
 import org.raftactors.cluster.balance.BalanceMessage.Willingness;
 import org.raftactors.cluster.balance.LeaderReport.Traits;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.disk.DiskWatch;
 import org.raftactors.cluster.disk.DiskWatch.DiskSample;

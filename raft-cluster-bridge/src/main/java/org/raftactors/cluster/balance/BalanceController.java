@@ -29,7 +29,7 @@ import org.raftactors.cluster.balance.BalanceMessage.Polled;
 import org.raftactors.cluster.balance.BalanceMessage.Reply;
 import org.raftactors.cluster.balance.BalanceMessage.Verdict;
 import org.raftactors.cluster.balance.BalanceStep.Transfer;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;

@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.cluster.balance.BalanceMessage.Willingness;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;

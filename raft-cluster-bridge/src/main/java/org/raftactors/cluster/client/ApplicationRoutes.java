@@ -11,6 +11,8 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RaftStreams;
 import org.raftactors.RejectCause;
+import org.raftactors.cluster.client.once.HostedGate;
+import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedApplication;
 import org.raftactors.cluster.system.MappedPartition;

@@ -17,6 +17,8 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.UnknownReason;
+import org.raftactors.cluster.client.once.HostedEnd;
+import org.raftactors.cluster.client.routing.Rejections;
 import org.raftactors.monitoring.Distribution;
 import org.raftactors.monitoring.Histogram.Bucket;
 import org.raftactors.monitoring.Monitor;

@@ -23,6 +23,25 @@ import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.clientlink.ClientLinks;
+import org.raftactors.cluster.client.once.HostedCall;
+import org.raftactors.cluster.client.once.HostedEnd;
+import org.raftactors.cluster.client.once.HostedGate;
+import org.raftactors.cluster.client.once.HostedScope;
+import org.raftactors.cluster.client.once.HostedSender;
+import org.raftactors.cluster.client.plain.PendingProposal;
+import org.raftactors.cluster.client.plain.RoundSender;
+import org.raftactors.cluster.client.plain.Routing;
+import org.raftactors.cluster.client.read.LeaseHolders;
+import org.raftactors.cluster.client.read.PendingRead;
+import org.raftactors.cluster.client.read.ReadLink;
+import org.raftactors.cluster.client.routing.Addressed;
+import org.raftactors.cluster.client.routing.BatchReplies;
+import org.raftactors.cluster.client.routing.ClientEnvironment;
+import org.raftactors.cluster.client.routing.Inbox;
+import org.raftactors.cluster.client.routing.Rejections;
+import org.raftactors.cluster.client.routing.Routes;
+import org.raftactors.cluster.client.routing.StandIns;
+import org.raftactors.cluster.client.routing.WriteLinks;
 import org.raftactors.cluster.settings.ClientSettings;
 import org.raftactors.cluster.settings.ExactlyOnceSettings;
 import org.raftactors.cluster.system.ClusterMap;
@@ -200,7 +219,7 @@ public final class ClientEngine {
     }
 
     @Override
-    void deliver(ProposalResult<byte[]> result) {
+    protected void deliver(ProposalResult<byte[]> result) {
       CompletableFuture<T> waiting = Objects.requireNonNull(stage);
       stage = null;
       try {

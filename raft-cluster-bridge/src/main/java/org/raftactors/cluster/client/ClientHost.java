@@ -7,6 +7,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
+import org.raftactors.cluster.client.once.HostedGate;
+import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.system.ClusterMap;
 
 /**

@@ -8,6 +8,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Describe;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
+import org.raftactors.cluster.client.routing.DirectAsk;
 
 /**
  * Asks a replica on any node for its status, with a message that every release answers. The answer

@@ -22,7 +22,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.TransferLeadership;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.state.Conditions;
 import org.raftactors.cluster.state.Connections;

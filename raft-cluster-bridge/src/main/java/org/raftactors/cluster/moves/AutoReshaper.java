@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.RaftPartition;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.placement.ReshapeAdvisor;

@@ -31,7 +31,7 @@ import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.placement.MoveStep;
 import org.raftactors.cluster.placement.MoveWatch;

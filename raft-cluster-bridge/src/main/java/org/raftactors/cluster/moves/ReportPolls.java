@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.placement.NodeReport;
 import org.raftactors.cluster.placement.Reports;
 import org.raftactors.cluster.placement.Usage;

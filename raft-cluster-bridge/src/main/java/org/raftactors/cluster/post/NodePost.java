@@ -28,7 +28,7 @@ import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.client.LevelRequest;
-import org.raftactors.cluster.client.Routes;
+import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.state.LevelGate;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.MappedPartition;

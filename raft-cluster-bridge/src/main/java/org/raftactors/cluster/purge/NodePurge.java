@@ -21,7 +21,7 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.backup.SnapshotWatch;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.hosting.HostingRules;
 import org.raftactors.cluster.state.MapChanges;

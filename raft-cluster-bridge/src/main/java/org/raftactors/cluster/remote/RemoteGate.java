@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.client.once.HostedGate;
 import org.raftactors.cluster.state.MapMessage.Permission;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.format.Feature;

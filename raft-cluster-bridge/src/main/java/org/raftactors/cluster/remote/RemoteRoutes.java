@@ -20,7 +20,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.NodeRecord;
-import org.raftactors.cluster.client.Routes;
+import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.remote.Contacts.Place;
 import org.raftactors.cluster.remote.Contacts.Way;
 import org.raftactors.cluster.settings.Roster;

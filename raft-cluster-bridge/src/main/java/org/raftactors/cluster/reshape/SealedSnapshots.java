@@ -16,7 +16,7 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.backup.OwnSnapshots;
 import org.raftactors.cluster.backup.SnapshotLender;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;

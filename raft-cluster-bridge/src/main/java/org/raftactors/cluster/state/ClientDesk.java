@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.RejectCause;
-import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.client.once.HostedGate;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.MapMessage.Detour;
 import org.raftactors.cluster.state.MapMessage.Introduction;

@@ -16,7 +16,7 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.bootstrap.RestoredAt;
-import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.client.once.HostedGate;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;

@@ -9,7 +9,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.client.Routes;
+import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;

@@ -20,7 +20,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.cluster.ClusterNode;
 import org.raftactors.cluster.ClusterReadiness;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.explain.Overview;
 import org.raftactors.cluster.explain.Survey;
 import org.raftactors.cluster.settings.RosterNode;

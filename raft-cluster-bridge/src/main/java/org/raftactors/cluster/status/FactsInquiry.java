@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.pattern.Patterns;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.explain.FactsFormat;
 import org.raftactors.cluster.explain.NodeAnswer;
 import org.raftactors.cluster.explain.NodeAnswer.Kind;

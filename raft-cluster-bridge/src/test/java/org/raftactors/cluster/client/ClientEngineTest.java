@@ -42,6 +42,8 @@ import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.client.plain.Rounds;
+import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.settings.ClientSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Genesis;

@@ -12,6 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectReason;
+import org.raftactors.cluster.client.plain.PendingProposal;
+import org.raftactors.cluster.client.plain.PipelineFixture;
+import org.raftactors.cluster.client.plain.ProposalBatch;
 import org.raftactors.memory.HeapShare;
 
 /** A client at four times the rate that its leader can take, in virtual time. */

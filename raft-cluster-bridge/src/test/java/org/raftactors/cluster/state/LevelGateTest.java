@@ -15,7 +15,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.bootstrap.RestoredAt;
-import org.raftactors.cluster.client.HostedGate;
+import org.raftactors.cluster.client.once.HostedGate;
 import org.raftactors.cluster.formation.ClusterView;
 import org.raftactors.cluster.placement.Planner;
 import org.raftactors.cluster.settings.Roster;

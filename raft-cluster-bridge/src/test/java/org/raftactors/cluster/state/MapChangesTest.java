@@ -20,7 +20,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.NodeConfigs;
 import org.raftactors.cluster.client.ClientEngine;
-import org.raftactors.cluster.client.Routes;
+import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Fleet;

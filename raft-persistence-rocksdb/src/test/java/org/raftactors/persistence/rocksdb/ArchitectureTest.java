@@ -4,6 +4,7 @@ import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.properties.HasName;
@@ -29,10 +30,33 @@ class ArchitectureTest {
               resideInAPackage("org.raftactors..").and(resideOutsideOfPackage(PLUGIN)));
 
   @ArchTest
+  static final ArchRule theStoreHasLayers =
+      layeredArchitecture()
+          .consideringOnlyDependenciesInLayers()
+          .layer("engine")
+          .definedBy(INTERNAL)
+          .layer("database")
+          .definedBy(INTERNAL + ".database")
+          .layer("segments")
+          .definedBy(INTERNAL + ".segments")
+          .layer("files")
+          .definedBy(INTERNAL + ".files")
+          .layer("format")
+          .definedBy(INTERNAL + ".format")
+          .whereLayer("database")
+          .mayOnlyAccessLayers("segments", "files", "format")
+          .whereLayer("segments")
+          .mayOnlyAccessLayers("files", "format")
+          .whereLayer("files")
+          .mayOnlyAccessLayers("format")
+          .whereLayer("format")
+          .mayNotAccessAnyLayer();
+
+  @ArchTest
   static final ArchRule onlyTheRangeReaderIterates =
       noClasses()
           .that()
-          .doNotHaveFullyQualifiedName(INTERNAL + ".RangeReader")
+          .doNotHaveFullyQualifiedName(INTERNAL + ".format.RangeReader")
           .should()
           .callMethodWhere(
               JavaCall.Predicates.target(HasName.Predicates.nameStartingWith("newIterator")));
@@ -40,7 +64,7 @@ class ArchitectureTest {
   @ArchTest
   static final ArchRule onlyTheInternalPackageTouchesTheDatabase =
       noClasses()
-          .that(not(resideInAPackage(INTERNAL)))
+          .that(not(resideInAPackage(INTERNAL + "..")))
           .should()
           .dependOnClassesThat()
           .areAssignableTo(RocksDB.class);

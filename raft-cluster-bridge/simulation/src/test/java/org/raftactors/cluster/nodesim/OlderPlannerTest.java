@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.balance.BalanceMessage.Poll;
 import org.raftactors.cluster.balance.BalanceMessage.Polled;
-import org.raftactors.cluster.client.DirectAsk;
+import org.raftactors.cluster.client.routing.DirectAsk;
 import org.raftactors.cluster.nodesim.machine.Machine;
 
 /** A node of release 0.2.0 plans the balancing, and knows nothing of a preferred zone. */

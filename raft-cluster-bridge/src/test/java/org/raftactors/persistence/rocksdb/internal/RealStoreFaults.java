@@ -12,6 +12,10 @@ import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
+import org.raftactors.persistence.rocksdb.internal.segments.LocalFiles;
+import org.raftactors.persistence.rocksdb.internal.segments.Run;
+import org.raftactors.persistence.rocksdb.internal.segments.SegmentDirectory;
+import org.raftactors.persistence.rocksdb.internal.segments.Stamp;
 import org.rocksdb.RocksDBException;
 
 /** Faults of the disk below a running RocksDB store, for the comparison with its model. */

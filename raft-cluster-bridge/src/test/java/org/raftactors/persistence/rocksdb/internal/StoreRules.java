@@ -10,6 +10,15 @@ import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.persistence.rocksdb.WriteTimes;
+import org.raftactors.persistence.rocksdb.internal.files.FreeSpace;
+import org.raftactors.persistence.rocksdb.internal.files.MarkCheck;
+import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
+import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
+import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
+import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
+import org.raftactors.persistence.rocksdb.internal.format.Mark;
+import org.raftactors.persistence.rocksdb.internal.format.StoreIdentity;
+import org.raftactors.persistence.rocksdb.internal.format.StorePosition;
 
 /**
  * The parts of the real store that need neither RocksDB nor a thread, made accessible to the model
@@ -19,7 +28,7 @@ import org.raftactors.persistence.rocksdb.WriteTimes;
 public final class StoreRules {
 
   /** The name of the file of the high-water mark. */
-  public static final String MARK_FILE = HighWaterMark.FILE;
+  public static final String MARK_FILE = MarkFile.FILE;
 
   /** The time between two measurements of the free space. */
   public static final Duration MEASURING_INTERVAL = Duration.ofNanos(FreeSpace.INTERVAL_NANOS);

@@ -1,5 +1,7 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.internal.database.Database;
+import org.raftactors.persistence.rocksdb.internal.format.Batch;
 import org.rocksdb.RocksDBException;
 
 /** The one call that makes a batch durable; tests put failures and hangs in its place. */

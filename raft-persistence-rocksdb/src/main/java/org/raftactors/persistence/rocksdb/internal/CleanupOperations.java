@@ -13,6 +13,8 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
+import org.raftactors.persistence.rocksdb.internal.database.MetaTable;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
 import scala.jdk.javaapi.FutureConverters;
 
 /** Operations of the cleanup on a store. */

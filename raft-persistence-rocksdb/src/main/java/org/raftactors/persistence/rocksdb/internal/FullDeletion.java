@@ -1,5 +1,7 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.internal.format.RangeReader;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import org.rocksdb.RocksDBException;
 
 /** Deletes all events and snapshots of a persistence id, and on demand the id itself. */

@@ -10,6 +10,9 @@ import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
+import org.raftactors.persistence.rocksdb.internal.database.JournalChunk;
+import org.raftactors.persistence.rocksdb.internal.format.RecordCodec;
+import org.raftactors.persistence.rocksdb.internal.format.StoredRecord;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 

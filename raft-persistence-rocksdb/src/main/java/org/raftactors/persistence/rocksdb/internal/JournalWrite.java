@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import org.rocksdb.RocksDBException;
 
 /**

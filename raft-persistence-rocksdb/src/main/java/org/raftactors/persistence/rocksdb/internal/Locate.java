@@ -1,5 +1,7 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.internal.format.IdEntry;
+
 /**
  * Asks where the data of a persistence id is, behind all writes queued before. The number in the
  * answer is 0 if there are none.

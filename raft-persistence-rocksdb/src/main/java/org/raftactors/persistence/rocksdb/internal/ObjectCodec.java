@@ -6,6 +6,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.persistence.rocksdb.internal.format.Payload;
 import scala.Option;
 
 /** Between objects and their serialized form, by the serializers of the actor system. */

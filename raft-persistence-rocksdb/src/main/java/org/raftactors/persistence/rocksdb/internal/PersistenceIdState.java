@@ -3,6 +3,8 @@ package org.raftactors.persistence.rocksdb.internal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.persistence.rocksdb.internal.format.IdEntry;
+import org.raftactors.persistence.rocksdb.internal.format.RecordCodec;
 
 /**
  * End of the journal of one persistence id, as the writer thread sees it: including what it has

@@ -4,6 +4,11 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.persistence.rocksdb.internal.database.Database;
+import org.raftactors.persistence.rocksdb.internal.database.JournalEnd;
+import org.raftactors.persistence.rocksdb.internal.database.MetaTable;
+import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
+import org.raftactors.persistence.rocksdb.internal.format.IdEntry;
 import org.rocksdb.RocksDBException;
 
 /**

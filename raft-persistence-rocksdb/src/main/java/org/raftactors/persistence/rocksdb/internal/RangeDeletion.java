@@ -2,6 +2,10 @@ package org.raftactors.persistence.rocksdb.internal;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.raftactors.persistence.rocksdb.internal.database.Database;
+import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
+import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
+import org.raftactors.persistence.rocksdb.internal.format.RangeReader;
 import org.rocksdb.RocksDBException;
 
 /**

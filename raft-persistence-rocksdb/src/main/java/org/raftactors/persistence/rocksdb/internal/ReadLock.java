@@ -9,6 +9,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.raftactors.persistence.rocksdb.internal.database.DirectoryLock;
+import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

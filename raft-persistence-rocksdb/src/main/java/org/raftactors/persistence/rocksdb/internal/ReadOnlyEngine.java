@@ -17,6 +17,27 @@ import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.raftactors.persistence.rocksdb.internal.database.DataFiles;
+import org.raftactors.persistence.rocksdb.internal.database.Database;
+import org.raftactors.persistence.rocksdb.internal.database.DirectoryCheck;
+import org.raftactors.persistence.rocksdb.internal.database.JournalChunk;
+import org.raftactors.persistence.rocksdb.internal.database.JournalEnd;
+import org.raftactors.persistence.rocksdb.internal.database.KnownDamage;
+import org.raftactors.persistence.rocksdb.internal.database.MetaTable;
+import org.raftactors.persistence.rocksdb.internal.database.PersistenceIdChunk;
+import org.raftactors.persistence.rocksdb.internal.database.ReadOnlyChecks;
+import org.raftactors.persistence.rocksdb.internal.database.ReadOnlySegments;
+import org.raftactors.persistence.rocksdb.internal.database.RecycledFragments;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotCheck;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
+import org.raftactors.persistence.rocksdb.internal.files.Directories;
+import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
+import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
+import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
+import org.raftactors.persistence.rocksdb.internal.format.IdEntry;
+import org.raftactors.persistence.rocksdb.internal.format.Payload;
+import org.raftactors.persistence.rocksdb.internal.format.RecordCodec;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -53,7 +74,7 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
               "its history",
               db -> {
                 ReadOnlySegments view =
-                    db.viewLog(Files.exists(markDirectory.resolve(HighWaterMark.FILE)));
+                    db.viewLog(Files.exists(markDirectory.resolve(MarkFile.FILE)));
                 noted.load(db);
                 return view;
               });
@@ -86,8 +107,7 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
   }
 
   private static void requireStore(Path directory, Path markDirectory) throws IOException {
-    for (Path file :
-        List.of(directory.resolve("CURRENT"), markDirectory.resolve(HighWaterMark.FILE))) {
+    for (Path file : List.of(directory.resolve("CURRENT"), markDirectory.resolve(MarkFile.FILE))) {
       if (Directories.isHidden(file)) {
         throw new AccessDeniedException(String.valueOf(file.getParent()));
       }
@@ -101,7 +121,7 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
     }
     DirectoryCheck.refuseEmptyMountPoint(directory, markDirectory);
     if (!Files.exists(directory.resolve("CURRENT"))) {
-      boolean lost = Files.exists(markDirectory.resolve(HighWaterMark.FILE));
+      boolean lost = Files.exists(markDirectory.resolve(MarkFile.FILE));
       throw StoreErrors.error(
           lost ? Reason.CORRUPTED : Reason.DIRECTORY,
           directory,

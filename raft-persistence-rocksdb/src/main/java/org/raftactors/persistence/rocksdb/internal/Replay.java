@@ -5,6 +5,10 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.PersistentRepr$;
+import org.raftactors.persistence.rocksdb.internal.database.JournalChunk;
+import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
+import org.raftactors.persistence.rocksdb.internal.format.Payload;
+import org.raftactors.persistence.rocksdb.internal.format.StoredRecord;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
 

@@ -13,6 +13,14 @@ import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.ScrubReport;
+import org.raftactors.persistence.rocksdb.internal.database.Database;
+import org.raftactors.persistence.rocksdb.internal.database.JournalChunk;
+import org.raftactors.persistence.rocksdb.internal.database.JournalEnd;
+import org.raftactors.persistence.rocksdb.internal.database.PersistenceIdChunk;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotCheck;
+import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
+import org.raftactors.persistence.rocksdb.internal.format.IdEntry;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,6 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.raftactors.persistence.rocksdb.internal.database.Database;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
+import org.raftactors.persistence.rocksdb.internal.format.RangeReader;
+import org.raftactors.persistence.rocksdb.internal.format.RecordCodec;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import org.rocksdb.RocksDBException;
 
 /** Deletes snapshots of a persistence id. */

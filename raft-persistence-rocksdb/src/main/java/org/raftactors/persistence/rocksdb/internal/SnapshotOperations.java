@@ -7,6 +7,13 @@ import org.apache.pekko.dispatch.Futures;
 import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
+import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
+import org.raftactors.persistence.rocksdb.internal.format.Payload;
+import org.raftactors.persistence.rocksdb.internal.format.RangeReader;
+import org.raftactors.persistence.rocksdb.internal.format.RecordCodec;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
+import org.raftactors.persistence.rocksdb.internal.format.StoredRecord;
 import scala.concurrent.Future;
 
 /** Operations of the snapshot plugin on a store. Serializes on the caller's thread. */

@@ -1,5 +1,6 @@
 package org.raftactors.persistence.rocksdb.internal;
 
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import org.rocksdb.RocksDBException;
 
 /** Stores a snapshot; one with the same sequence number is replaced. */

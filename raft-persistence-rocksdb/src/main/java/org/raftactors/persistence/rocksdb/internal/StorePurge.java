@@ -1,6 +1,9 @@
 package org.raftactors.persistence.rocksdb.internal;
 
 import java.util.function.Supplier;
+import org.raftactors.persistence.rocksdb.internal.database.Database;
+import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
+import org.raftactors.persistence.rocksdb.internal.segments.Segments;
 import org.rocksdb.RocksDBException;
 
 /** Removes the deleted events and snapshots from the files of a store. */

@@ -8,7 +8,27 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.StorePressure;
-import org.raftactors.persistence.rocksdb.internal.Rows.Family;
+import org.raftactors.persistence.rocksdb.internal.database.Database;
+import org.raftactors.persistence.rocksdb.internal.database.EventChecksum;
+import org.raftactors.persistence.rocksdb.internal.database.HighWaterMark;
+import org.raftactors.persistence.rocksdb.internal.database.MetaTable;
+import org.raftactors.persistence.rocksdb.internal.files.FreeSpace;
+import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
+import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
+import org.raftactors.persistence.rocksdb.internal.files.TornEnds;
+import org.raftactors.persistence.rocksdb.internal.format.Batch;
+import org.raftactors.persistence.rocksdb.internal.format.BatchHistory;
+import org.raftactors.persistence.rocksdb.internal.format.Change;
+import org.raftactors.persistence.rocksdb.internal.format.DamageEntry;
+import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
+import org.raftactors.persistence.rocksdb.internal.format.ForgottenEntry;
+import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
+import org.raftactors.persistence.rocksdb.internal.format.IdEntry;
+import org.raftactors.persistence.rocksdb.internal.format.RangeReader;
+import org.raftactors.persistence.rocksdb.internal.format.RecordCodec;
+import org.raftactors.persistence.rocksdb.internal.format.Rows.Family;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
+import org.raftactors.persistence.rocksdb.internal.format.StorePosition;
 import org.rocksdb.RocksDBException;
 
 /**

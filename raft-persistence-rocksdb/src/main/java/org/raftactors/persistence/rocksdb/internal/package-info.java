@@ -7,15 +7,11 @@
  *   <li><b>Engine</b>: {@code StoreEngine} opens, closes and reads; {@code StoreWriter} writes the
  *       tasks of {@code StoreQueue} in batches, each in a {@code WriterSession}, on the thread that
  *       {@code LoopWrites} chooses.
- *   <li><b>Opening</b>: {@code Database}, and before it {@code DirectoryCheck}, {@code LogCheck}
- *       and {@code MarkCheck}, which find what a crash left or a disk lost.
- *   <li><b>Segments</b>: {@code Segments} opens them after a {@code SegmentScan}; {@code
- *       SegmentLog} appends {@code Frames}; {@code SegmentIndex} finds events; {@code
- *       SegmentKeeper} recycles.
- *   <li><b>Checks</b> while it runs: {@code Scrub}, {@code KnownDamage}.
- *   <li><b>Space</b>: {@code FreeSpace}, {@code SpaceReclaimer}, {@code GradualDeletion}.
- *   <li><b>Bytes on disk</b>: {@code StoreKeys}, {@code RecordCodec}, {@code MetaTable}.
+ *   <li><b>Upkeep</b>: {@code Scrub} checks the data, and {@code SpaceReclaimer} frees space.
  * </ul>
+ *
+ * <p>The layers below are {@code database}, {@code segments}, {@code files} and {@code format}.
+ * Each uses only the layers after it in this list.
  */
 @InternalApi
 @NullMarked

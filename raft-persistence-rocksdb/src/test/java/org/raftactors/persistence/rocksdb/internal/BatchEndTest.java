@@ -8,6 +8,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.OldForm;
+import org.raftactors.persistence.rocksdb.internal.files.BatchEnd;
+import org.raftactors.persistence.rocksdb.internal.files.LogScan;
+import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
 
 /** The number at the end of a batch is found wherever the log has put it. */
 @OldForm

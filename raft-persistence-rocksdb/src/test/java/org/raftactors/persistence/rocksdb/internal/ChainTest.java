@@ -21,6 +21,8 @@ import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.format.RecordCodec;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 
 /**
  * Each event names the checksum of the one before it. What only this finds: a record that is whole,

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import scala.jdk.javaapi.FutureConverters;
 
 class CleanupTest {

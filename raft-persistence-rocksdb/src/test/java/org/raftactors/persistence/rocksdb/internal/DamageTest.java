@@ -22,6 +22,8 @@ import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import scala.jdk.javaapi.FutureConverters;
 
 /**

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
 import org.rocksdb.TableProperties;
 import scala.jdk.javaapi.FutureConverters;
 

@@ -17,6 +17,7 @@ import org.raftactors.persistence.rocksdb.OldForm;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 
 /** A log whose beginning is deleted as it grows: the disk has room for all of it, for ever. */
 class DiskSpaceTest {

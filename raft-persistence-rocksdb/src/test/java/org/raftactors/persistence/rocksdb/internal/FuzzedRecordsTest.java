@@ -19,6 +19,21 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
+import org.raftactors.persistence.rocksdb.internal.database.Database;
+import org.raftactors.persistence.rocksdb.internal.database.HighWaterMark;
+import org.raftactors.persistence.rocksdb.internal.database.KnownDamage;
+import org.raftactors.persistence.rocksdb.internal.database.MetaTable;
+import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
+import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
+import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
+import org.raftactors.persistence.rocksdb.internal.format.IdEntry;
+import org.raftactors.persistence.rocksdb.internal.format.MetaRows;
+import org.raftactors.persistence.rocksdb.internal.format.Payload;
+import org.raftactors.persistence.rocksdb.internal.format.RecordCodec;
+import org.raftactors.persistence.rocksdb.internal.format.StoreIdentity;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
+import org.raftactors.persistence.rocksdb.internal.format.StorePosition;
+import org.raftactors.persistence.rocksdb.internal.format.StoredRecord;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -114,7 +129,7 @@ class FuzzedRecordsTest {
     HistoryEntry history = new HistoryEntry(new StorePosition(11, 7), 1, new StorePosition(10, 6));
     HighWaterMark.open(temporary, temporary, store, before).close();
     HighWaterMark.open(temporary, temporary, store, history).close();
-    Path file = temporary.resolve(HighWaterMark.FILE);
+    Path file = temporary.resolve(MarkFile.FILE);
     Damage damage = new Damage(SEED, List.of(Files.readAllBytes(file)));
     int refused = 0;
     for (int i = 0; i < CASES / CASES_PER_FILE_CASE; i++) {
@@ -185,7 +200,7 @@ class FuzzedRecordsTest {
       MetaTable.identify(db);
       MetaTable.nextId(db);
       MetaTable.entry(db, "p");
-      MetaTable.history(db.rows());
+      MetaRows.history(db.rows());
       new KnownDamage().load(db);
     } catch (DamagedRecordException e) {
       assertThat(e.getMessage()).isNotBlank();

@@ -17,6 +17,11 @@ import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.StoreVerdict.Kind;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.database.HighWaterMark;
+import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
+import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
+import org.raftactors.persistence.rocksdb.internal.format.StoreIdentity;
+import org.raftactors.persistence.rocksdb.internal.format.StorePosition;
 
 class HighWaterMarkTest {
 
@@ -55,7 +60,7 @@ class HighWaterMarkTest {
   void markedWrite_isNotAnswered_beforeItsMark() {
     try (TestStore store = new TestStore(temporary.resolve("store"), TestStore.NO_MARKS)) {
       store.written("p", "w", 1, "a");
-      Path file = temporary.resolve("store").resolve(HighWaterMark.FILE);
+      Path file = temporary.resolve("store").resolve(MarkFile.FILE);
       byte[] before = read(file);
       store.written("p", "w", 2, "b");
       assertThat(read(file)).isEqualTo(before);
@@ -71,11 +76,11 @@ class HighWaterMarkTest {
     try (TestStore store =
         new TestStore(directory, "raft-actors.persistence.rocksdb.store.mark-interval = 10 ms")) {
       store.engine.awaitOpen();
-      byte[] before = read(directory.resolve(HighWaterMark.FILE));
+      byte[] before = read(directory.resolve(MarkFile.FILE));
       store.written("p", "w", 1, "a");
       await()
           .atMost(TestSystems.CEILING)
-          .until(() -> !Arrays.equals(before, read(directory.resolve(HighWaterMark.FILE))));
+          .until(() -> !Arrays.equals(before, read(directory.resolve(MarkFile.FILE))));
     }
   }
 
@@ -87,8 +92,7 @@ class HighWaterMarkTest {
       store.written("p", "w", 1, TestStore.marked("vote"));
       store.image(image);
     }
-    Path mark =
-        Files.setLastModifiedTime(image.resolve(HighWaterMark.FILE), FileTime.fromMillis(0));
+    Path mark = Files.setLastModifiedTime(image.resolve(MarkFile.FILE), FileTime.fromMillis(0));
     byte[] before = read(mark);
     try (TestStore store = new TestStore(image, TestStore.NO_MARKS)) {
       store.engine.awaitOpen();
@@ -124,7 +128,7 @@ class HighWaterMarkTest {
   void mark_isAbsent_withoutSyncs() {
     Path directory = temporary.resolve("store");
     new TestStore(directory).closeAfter(store -> store.written("p", "w", 1, "a"));
-    assertThat(directory.resolve(HighWaterMark.FILE)).exists();
+    assertThat(directory.resolve(MarkFile.FILE)).exists();
     try (TestStore store =
         new TestStore(directory, "raft-actors.persistence.rocksdb.store.sync = off")) {
       store.written("p", "w2", 2, "b");
@@ -132,7 +136,7 @@ class HighWaterMarkTest {
       assertThat(store.engine.counters().syncs()).isZero();
       assertThat(store.engine.verdict().kind()).isEqualTo(Kind.UNMARKED);
     }
-    assertThat(directory.resolve(HighWaterMark.FILE)).doesNotExist();
+    assertThat(directory.resolve(MarkFile.FILE)).doesNotExist();
     new TestStore(directory)
         .closeAfter(
             store -> {
@@ -149,7 +153,7 @@ class HighWaterMarkTest {
     try (HighWaterMark mark = open(KNOWN, five)) {
       mark.write(new StorePosition(10, 100), false);
     }
-    Path file = temporary.resolve(HighWaterMark.FILE);
+    Path file = temporary.resolve(MarkFile.FILE);
     byte[] whole = read(file);
     byte[] damaged = whole.clone();
     int newest = whole[9] > whole[SLOT + 9] ? 0 : SLOT;
@@ -168,7 +172,7 @@ class HighWaterMarkTest {
   @DisplayName("F16: a mark of a later version is refused, naming both")
   void laterVersion_isRefusedByName() throws IOException {
     open(NEW, history(5, 50, 0, 0)).close();
-    Path file = temporary.resolve(HighWaterMark.FILE);
+    Path file = temporary.resolve(MarkFile.FILE);
     byte[] bytes = read(file);
     for (int slot : new int[] {0, SLOT}) {
       bytes[slot] = 9;
@@ -188,10 +192,10 @@ class HighWaterMarkTest {
     Path directory = temporary.resolve("store");
     new TestStore(directory).closeAfter(store -> store.engine.awaitOpen());
     // Remains, after a power failure, of a file that grew but whose content was not synced.
-    Files.delete(directory.resolve(HighWaterMark.FILE));
+    Files.delete(directory.resolve(MarkFile.FILE));
     Files.write(directory.resolve(HighWaterMark.UNFINISHED), new byte[4096 + 37]);
     new TestStore(directory).closeAfter(store -> store.written("p", "w", 1, "a"));
-    assertThat(directory.resolve(HighWaterMark.FILE)).exists();
+    assertThat(directory.resolve(MarkFile.FILE)).exists();
     assertThat(directory.resolve(HighWaterMark.UNFINISHED)).doesNotExist();
   }
 
@@ -202,19 +206,19 @@ class HighWaterMarkTest {
     assertThatThrownBy(() -> open(NEW, HistoryEntry.NONE))
         .isInstanceOfSatisfying(
             RocksDbStoreException.class, e -> assertThat(e.reason()).isEqualTo(Reason.IO));
-    assertThat(temporary.resolve(HighWaterMark.FILE)).doesNotExist();
+    assertThat(temporary.resolve(MarkFile.FILE)).doesNotExist();
   }
 
   @Test
   void creation_takesTheSpaceOfAllLaterMarks() {
     open(NEW, HistoryEntry.NONE).close();
-    assertThat(temporary.resolve(HighWaterMark.FILE)).hasSize(2 * SLOT);
+    assertThat(temporary.resolve(MarkFile.FILE)).hasSize(2 * SLOT);
   }
 
   @Test
   void emptiedMark_countsAsDamage() throws IOException {
     open(NEW, history(5, 50, 0, 0)).close();
-    Files.write(temporary.resolve(HighWaterMark.FILE), new byte[0]);
+    Files.write(temporary.resolve(MarkFile.FILE), new byte[0]);
     assertThatThrownBy(() -> open(KNOWN, history(10, 1, 1, 5))).hasMessageContaining("both slots");
   }
 

@@ -20,6 +20,8 @@ import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -88,10 +90,10 @@ class OpeningTest {
   @DisplayName("F9: a mark without its database is not a new store")
   void markWithoutItsDatabase_isNotTakenForANewStore() throws Exception {
     new TestStore(directory).closeAfter(store -> store.written("p", "w", 1, "a"));
-    Path mark = directory.resolve(HighWaterMark.FILE);
+    Path mark = directory.resolve(MarkFile.FILE);
     byte[] bytes = Files.readAllBytes(mark);
     Path emptied = Files.createDirectory(directory.resolve("emptied"));
-    Files.write(emptied.resolve(HighWaterMark.FILE), bytes);
+    Files.write(emptied.resolve(MarkFile.FILE), bytes);
     assertOpening(emptied, Reason.CORRUPTED).hasMessageContaining("not a new store");
     ActorSystem system = TestSystems.start(emptied);
     try {

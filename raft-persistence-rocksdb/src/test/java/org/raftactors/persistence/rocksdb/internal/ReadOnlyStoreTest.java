@@ -27,6 +27,10 @@ import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
+import org.raftactors.persistence.rocksdb.internal.database.DirectoryCheck;
+import org.raftactors.persistence.rocksdb.internal.files.DamageFlag;
+import org.raftactors.persistence.rocksdb.internal.files.LogScan;
+import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
 
 /**
  * Real files, as a stop, a crash and a failing disk leave them. Each reading is checked to change
@@ -130,19 +134,19 @@ class ReadOnlyStoreTest {
     read(
         store ->
             assertThat(damaged(store.problems()))
-                .containsExactly(directory.resolve(HighWaterMark.FILE)));
+                .containsExactly(directory.resolve(MarkFile.FILE)));
   }
 
   @Test
   void missingMarkAndRaisedFlag_areDamage() throws Exception {
     copy("stopped");
-    Files.delete(directory.resolve(HighWaterMark.FILE));
+    Files.delete(directory.resolve(MarkFile.FILE));
     DamageFlag.raise(directory, "a test");
     read(
         store ->
             assertThat(damaged(store.problems()))
                 .containsExactly(
-                    directory.resolve(DamageFlag.FILE), directory.resolve(HighWaterMark.FILE)));
+                    directory.resolve(DamageFlag.FILE), directory.resolve(MarkFile.FILE)));
   }
 
   @Test

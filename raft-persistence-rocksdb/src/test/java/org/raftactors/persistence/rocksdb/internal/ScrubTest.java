@@ -18,6 +18,7 @@ import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import scala.jdk.javaapi.FutureConverters;
 
 class ScrubTest {

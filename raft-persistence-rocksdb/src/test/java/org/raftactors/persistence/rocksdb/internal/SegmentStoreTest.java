@@ -26,7 +26,10 @@ import org.raftactors.persistence.rocksdb.ReadOnlyStore.Problem;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.persistence.rocksdb.TestSystems;
-import org.raftactors.persistence.rocksdb.internal.Rows.Family;
+import org.raftactors.persistence.rocksdb.internal.format.Change;
+import org.raftactors.persistence.rocksdb.internal.format.Rows.Family;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
+import org.raftactors.persistence.rocksdb.internal.segments.SegmentDirectory;
 
 /** A real store with segments: its files, its forms, and the readers of its directory. */
 class SegmentStoreTest {

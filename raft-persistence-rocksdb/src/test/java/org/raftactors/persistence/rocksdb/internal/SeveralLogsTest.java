@@ -21,6 +21,8 @@ import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.database.LogCheck;
+import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
 import org.rocksdb.FlushOptions;
 
 /** Damage when two write-ahead logs are alive, because one column family still needs the older. */
@@ -142,9 +144,7 @@ class SeveralLogsTest {
       cut(torn, (int) (Files.size(torn) - end));
     }
     image = TestStore.crashImage(unmarked, temporary.resolve("lost"));
-    Files.write(
-        image.resolve(HighWaterMark.FILE),
-        Files.readAllBytes(directory.resolve(HighWaterMark.FILE)));
+    Files.write(image.resolve(MarkFile.FILE), Files.readAllBytes(directory.resolve(MarkFile.FILE)));
     assertRefusesToOpen();
 
     try (ReadOnlyStore files = ReadOnlyStore.open(unmarked, unmarked)) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.StoreVerdict.Kind;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 
@@ -187,9 +188,9 @@ class StorageFaultsTest {
     Path old = TestStore.crashImage(directory, temporary.resolve("old"));
     new TestStore(directory, elsewhere)
         .closeAfter(store -> store.written("p", "w2", 2, TestStore.marked("vote")));
-    Path mark = temporary.resolve("mark").resolve(HighWaterMark.FILE);
+    Path mark = temporary.resolve("mark").resolve(MarkFile.FILE);
     byte[] newer = Files.readAllBytes(mark);
-    assertThat(directory.resolve(HighWaterMark.FILE)).doesNotExist();
+    assertThat(directory.resolve(MarkFile.FILE)).doesNotExist();
 
     TestStore.assertRefused(old, Kind.LOST_WRITES, elsewhere);
 
@@ -232,7 +233,7 @@ class StorageFaultsTest {
   @DisplayName("F9: a store whose mark vanished is refused, and one that never had a mark is not")
   void lostMark_isRefused() throws IOException {
     new TestStore(directory).closeAfter(store -> store.written("p", "w", 1, "a"));
-    Path mark = directory.resolve(HighWaterMark.FILE);
+    Path mark = directory.resolve(MarkFile.FILE);
     byte[] older = Files.readAllBytes(mark);
     new TestStore(directory)
         .closeAfter(

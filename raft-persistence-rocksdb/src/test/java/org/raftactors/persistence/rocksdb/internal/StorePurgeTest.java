@@ -12,6 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.OldForm;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.database.MetaTable;
+import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 
 class StorePurgeTest {
 

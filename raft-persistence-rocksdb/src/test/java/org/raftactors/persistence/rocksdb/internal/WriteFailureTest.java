@@ -22,6 +22,7 @@ import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.TestSystems;
+import org.raftactors.persistence.rocksdb.internal.database.DirectoryCheck;
 import org.rocksdb.RocksDBException;
 
 class WriteFailureTest {

@@ -24,6 +24,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.apply.AppliedDigest;
+import org.raftactors.apply.HostedState;
+import org.raftactors.apply.WriteDigest;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.backup.BackupSnapshots;
 import org.raftactors.cluster.RaftApplication;
@@ -49,12 +52,9 @@ import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
-import org.raftactors.snapshot.AppliedDigest;
 import org.raftactors.snapshot.ForeignSnapshot;
-import org.raftactors.snapshot.HostedState;
 import org.raftactors.snapshot.SnapshotHeader;
 import org.raftactors.snapshot.SnapshotStore;
-import org.raftactors.snapshot.WriteDigest;
 import org.raftactors.state.simulation.SimulatedStore;
 
 /** Runs the commands {@code status}, {@code restore} and {@code check}, and judges the results. */

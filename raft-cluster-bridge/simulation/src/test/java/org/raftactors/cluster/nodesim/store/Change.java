@@ -2,7 +2,7 @@ package org.raftactors.cluster.nodesim.store;
 
 import java.time.Instant;
 import java.util.List;
-import org.raftactors.persistence.rocksdb.internal.SnapshotSelection;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
 
 /** What one operation has changed in a store. */
 public sealed interface Change {

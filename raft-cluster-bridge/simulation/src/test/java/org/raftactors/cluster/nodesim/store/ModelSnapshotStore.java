@@ -13,7 +13,7 @@ import org.apache.pekko.persistence.snapshot.japi.SnapshotStore;
 import org.apache.pekko.serialization.Serialization;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.persistence.rocksdb.internal.SnapshotSelection;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
 import scala.PartialFunction;
 import scala.concurrent.Future;
 import scala.runtime.BoxedUnit;

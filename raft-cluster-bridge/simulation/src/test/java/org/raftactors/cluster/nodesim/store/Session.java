@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
 import org.raftactors.persistence.rocksdb.StorePressure;
-import org.raftactors.persistence.rocksdb.internal.SnapshotSelection;
 import org.raftactors.persistence.rocksdb.internal.StoreRules;
 import org.raftactors.persistence.rocksdb.internal.StoreRules.Fence;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
 
 /**
  * The positions of the persistence ids during one opening of a store, including the batch under

@@ -8,7 +8,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.persistence.rocksdb.internal.SnapshotSelection;
+import org.raftactors.persistence.rocksdb.internal.database.SnapshotSelection;
 
 /** The events and snapshots of a store. Only the model changes them. */
 public final class StoreContents {

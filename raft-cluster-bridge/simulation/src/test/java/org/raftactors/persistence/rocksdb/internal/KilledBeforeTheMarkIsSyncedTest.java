@@ -7,6 +7,11 @@ import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.nodesim.files.KillThenPowerCut;
+import org.raftactors.persistence.rocksdb.internal.database.HighWaterMark;
+import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
+import org.raftactors.persistence.rocksdb.internal.format.Mark;
+import org.raftactors.persistence.rocksdb.internal.format.StoreIdentity;
+import org.raftactors.persistence.rocksdb.internal.format.StorePosition;
 
 /** The real high-water mark on the simulated disk, which only this module has. */
 class KilledBeforeTheMarkIsSyncedTest {

@@ -1,0 +1,62 @@
+package org.raftactors.actor.intake;
+
+import org.raftactors.ReplicaLookup;
+import org.raftactors.actor.shared.Peers;
+import org.raftactors.apply.HostedProgress;
+import org.raftactors.core.RaftCore;
+import org.raftactors.core.Role;
+import org.raftactors.format.Feature;
+
+/**
+ * Decides whether a leader records outcomes. It does if its application asks for that, and also
+ * while request ids are in rows, because only an evaluation can find them there. Such a leader
+ * never falls back on bare commands: it takes no write until all replicas can read records. Belongs
+ * to the shell; nothing is durable.
+ */
+final class RecordingMode {
+
+  private final ReplicaLookup lookup;
+  private final RaftCore core;
+  private final Peers peers;
+  private boolean wanted;
+  private boolean allowed;
+
+  RecordingMode(ReplicaLookup lookup, RaftCore core, Peers peers) {
+    this.lookup = lookup;
+    this.core = core;
+    this.peers = peers;
+  }
+
+  void machineStarted(boolean records) {
+    wanted = records;
+  }
+
+  /** Tells whether new request ids become rows, and so need no room on the heap. */
+  boolean keepsIdsInRows() {
+    return wanted;
+  }
+
+  /** Called after each input of the core. */
+  void follow(HostedProgress applied, long now) {
+    boolean records = wanted || applied.idRowsMillis() >= 0;
+    if (records != core.evaluatesProposals()) {
+      core.evaluateProposals(records, now);
+      lookup.needs(Feature.RECORDING);
+    }
+  }
+
+  /** True while this leader must accept no write and fire no timer. */
+  boolean lacksLevel() {
+    if (allowed || !core.evaluatesProposals() || core.role() != Role.LEADER) {
+      return false;
+    }
+    allowed = lookup.allows(Feature.RECORDING) && (lookup.node().isPresent() || peersMayRead());
+    return !allowed;
+  }
+
+  /** Without a node there is no format level, and only the members can tell their releases. */
+  private boolean peersMayRead() {
+    return core.members().members().stream()
+        .noneMatch(each -> peers.lacks(each, Feature.RECORDING));
+  }
+}

@@ -1,0 +1,153 @@
+package org.raftactors.apply;
+
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.RejectCause;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.hosted.EntryRefused;
+import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.HostedEntry;
+import org.raftactors.core.hosted.HostedTable;
+import org.raftactors.core.hosted.NotOwned;
+import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.Recorded;
+import org.raftactors.core.hosted.StoredIds;
+import org.raftactors.core.hosted.Verdict;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.post.IdRows;
+import org.raftactors.post.Declined;
+import org.raftactors.post.Post;
+
+/**
+ * Applies one recorded entry. The table decides as it does for a bare entry, and the verdict stands
+ * in for the application.
+ *
+ * <p>If an entry that the leader was sure of is turned away, later verdicts of its round may rest
+ * on writes that never happened. All these entries are <i>void</i>: they count as not run, and
+ * their proposers retry. Only void entries are noted as refused. A failure can be read from its
+ * entry, so no number of failures makes a start rebuild the rows.
+ */
+@InternalApi
+public final class RecordedStep {
+
+  /** The rows of the state machine. The defaults suit rows that already include the entry. */
+  public interface Rows {
+
+    /** Tells whether a delivery fits the marks of its pairs. */
+    default boolean admits(Body delivery) {
+      return true;
+    }
+
+    default void redo(Body body, Verdict.Done done) {}
+
+    default void changeIds(Consumer<IdRows> change) {}
+  }
+
+  private final HostedTable table;
+  private final long partition;
+  private final LogEntry entry;
+  private final Envelope request;
+  private final Verdict verdict;
+  private final int idSlot;
+  private final Rows rows;
+  private boolean admitted;
+
+  /** The rejection of a request that has left its refusal in the table. */
+  private @Nullable Declined rejection;
+
+  RecordedStep(
+      HostedTable table,
+      long partition,
+      LogEntry entry,
+      Recorded record,
+      boolean isVoid,
+      Rows rows) {
+    this.table = table;
+    this.partition = partition;
+    this.entry = entry;
+    this.request = Envelope.decode(entry.payload());
+    this.verdict = isVoid ? Verdict.Empty.NOT_RUN : record.verdict();
+    this.idSlot = isVoid ? Recorded.NO_ID : record.idSlot();
+    this.rows = rows;
+  }
+
+  /**
+   * Returns an {@link Outcome} or a {@link Declined}.
+   *
+   * @param log as {@link StoredIds} describes it
+   */
+  Object apply(long log) {
+    Object answer;
+    try {
+      Outcome outcome = table.apply(entry, request, idSlot, this::follow);
+      answer = rejection != null ? rejection : admitted ? keepId(outcome, log) : outcome;
+    } catch (Declined e) {
+      answer =
+          admitted || request.entry() instanceof HostedEntry.Plain
+              ? e
+              : Outcome.of(Outcome.Kind.EARLY);
+    }
+    if (!(admitted && verdict instanceof Verdict.Done) && !request.entry().body().isEmpty()) {
+      table.skip(entry.index());
+    }
+    return answer;
+  }
+
+  /** Tells whether the leader's verdict has taken effect. */
+  boolean wasAdmitted() {
+    return admitted;
+  }
+
+  private Outcome keepId(Outcome ofTable, long log) {
+    Outcome first = verdict instanceof Verdict.Answered answered ? answered.outcome() : ofTable;
+    if (idSlot < 0) {
+      return first;
+    }
+    rows.changeIds(ids -> StoredIds.write(ids, idSlot, request, log, first));
+    // A renewal without commands has no use for the result.
+    return request.entry().body().isEmpty()
+        ? new Outcome(Outcome.Kind.DONE, null, entry.index(), entry.term())
+        : first;
+  }
+
+  private byte @Nullable [] follow(HostedEntry hosted) {
+    Body body = hosted.body();
+    boolean delivers = body.packet() != null;
+    admitted = verdict != Verdict.Empty.NOT_RUN && (!delivers || rows.admits(body));
+    if (!admitted && delivers) {
+      return forRelay(Post.MISFIT);
+    } else if (!admitted) {
+      throw new Declined(RejectCause.STATE_MACHINE_UNAVAILABLE);
+    } else if (verdict instanceof Verdict.Done done) {
+      rows.redo(body, done);
+      return delivers ? forRelay(Post.DONE) : done.outcome(entry, body).result();
+    } else if (verdict instanceof Verdict.Failed failed) {
+      if (delivers) {
+        return forRelay(failed.place());
+      }
+      throw refusal(hosted, failed);
+    }
+    return null; // The leader has answered.
+  }
+
+  private static byte[] forRelay(int verdict) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(verdict).array();
+  }
+
+  /** Only a foreign key and the number of a session's command leave a trace in the table. */
+  private RuntimeException refusal(HostedEntry hosted, Verdict.Failed failed) {
+    NotOwned reason = new NotOwned(partition, failed.reason());
+    RejectCause cause = Declined.causeIn(reason);
+    if (hosted instanceof HostedEntry.Fire timer) {
+      table.setAside(timer);
+      return new Declined(RejectCause.COMMAND_FAILED);
+    } else if (cause != null && !(hosted instanceof HostedEntry.Numbered)) {
+      return new Declined(cause, failed.exception());
+    } else if (RejectCause.COMMAND_FAILED.equals(cause)) {
+      rejection = new Declined(RejectCause.COMMAND_FAILED, failed.exception());
+    }
+    return new EntryRefused(reason);
+  }
+}

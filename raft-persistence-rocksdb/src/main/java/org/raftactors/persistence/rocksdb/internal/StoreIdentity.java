@@ -1,6 +1,0 @@
-package org.raftactors.persistence.rocksdb.internal;
-
-import java.util.UUID;
-
-/** Identity of a store, and whether it was created by the opening that says so. */
-record StoreIdentity(UUID storeId, boolean created) {}
