@@ -11,6 +11,7 @@ import java.util.Arrays;
  * number, eight bytes each, big endian. Neither is negative, so RocksDB's unsigned byte order is
  * their numeric order, and everything of one persistence id lies together. Numbers start at 1.
  */
+@SuppressWarnings("MutablePublicArray") // RocksDB takes arrays, and only the store sees these.
 public final class StoreKeys {
 
   /** Length of a journal or snapshot key. */
