@@ -105,7 +105,7 @@ class ConfigurationPageTest {
           new Job(
               "The replicated journal",
               "See [the journal](journal.md) and [its queries](journal-queries.md).",
-              "persistence\\.replicated|lease\\.|pekko\\.library-extensions"),
+              "persistence\\.replicated|lease\\."),
           new Job(
               "Persistence plugins",
               "A node selects its plugins itself. See [the plugin](persistence-plugin.md) and"
@@ -125,12 +125,15 @@ class ConfigurationPageTest {
       new Job(
           "Internal settings",
           """
-          The `reference.conf` files also register the library's serializers, and the stored names of its messages
+          The `reference.conf` files also register the library's serializers, extensions and plugin classes, the dispatchers
+          of its journals, and the stored names of its messages
           (`raft-actors.cbor-names`). Do not change these settings. The library's Jackson messages take further features and
           limits from your `pekko.serialization.jackson` and `JacksonObjectMapperProviderSetup`, which must therefore be the
           same on all nodes.\
           """,
-          "pekko\\.(actor\\.serializ|serialization)|cbor-names|lazy-jackson");
+          "pekko\\.(actor\\.serializ|serialization)|cbor-names|lazy-jackson"
+              + "|pekko\\.library-extensions|.*[.-]class$|node\\.journal-dispatcher"
+              + "|persistence\\.replicated\\.(permits|dispatcher)");
 
   /** Each name in braces becomes a link to that file. */
   private static final String INCLUDES =

@@ -180,15 +180,7 @@ class RoutesPageTest {
       POST /kv/{key}/add | | Adds to a decimal value. The body is `{"by": whole number}`. The answer has `value` and `version`. | 200; 409 `not-a-number` or `overflow`; and those of a write
       GET /kv-digest | `partition` | Returns a hash of one replica's state. | 200, 503
 
-      Any request can get 413 or 431 if it exceeds a [limit](limits.md#the-key-value-service). A write can also get these statuses:
-
-      | Status | Meaning |
-      |---|---|
-      | 410 | The write was applied, but its result is lost. Do not send it again. |
-      | 412 | A condition does not allow the write. Nothing has changed. |
-      | 422 | The `Idempotency-Key` was used for another request to this key. |
-      | 503 with `"error":"rejected"` | This attempt never takes effect. |
-      | 504, and any other 5xx | The write may have happened. |
+      Any request can get 413 or 431 if it exceeds a [limit](limits.md#the-key-value-service). [Errors](../examples/README.md#errors) lists the statuses of a write.
       """;
 
   @Test
