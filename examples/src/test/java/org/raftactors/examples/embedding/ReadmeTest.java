@@ -37,6 +37,7 @@ class ReadmeTest {
           "src-docs",
           "raft-actors/src",
           "raft-persistence-rocksdb/src",
+          "raft-cluster-bridge/README.md",
           "raft-cluster-bridge/src",
           "raft-cluster-bridge/simulation/README.md",
           "raft-cluster-bridge/persistence/src");
