@@ -129,7 +129,7 @@ class ApiBoundaryTest {
             .toList();
 
     assertThat(overview)
-        .hasSize(15)
+        .hasSize(19)
         .isEqualTo(concepts)
         .isSubsetOf(ApiList.types().stream().map(Source::name).toList());
   }
