@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.ApplyContext;
@@ -85,6 +86,7 @@ class FeaturesInSimulationsTest {
   }
 
   @Test
+  @Tag("long")
   void sum_isExact_withStorageOfItsOwn() {
     Set<String> sums = new TreeSet<>();
     SimulationReport report =
@@ -110,6 +112,7 @@ class FeaturesInSimulationsTest {
   }
 
   @Test
+  @Tag("long")
   void streamsAndReads_keepTheirPromises_withPlainCommands() {
     SimulationReport report =
         withEverything()
@@ -155,6 +158,7 @@ class FeaturesInSimulationsTest {
   }
 
   @Test
+  @Tag("long")
   void seed_repeatsItsRun_withEveryFeature() {
     List<String> alone = withEverything().seed(2).run().trace();
 

@@ -66,6 +66,7 @@ class PlantedNonDeterminismTest {
   }
 
   @Test
+  @Tag("long")
   void simulation_findsTheOrderOfAnIdentityHashMap() {
     assertFoundInResults(
         () ->
@@ -93,6 +94,7 @@ class PlantedNonDeterminismTest {
   }
 
   @Test
+  @Tag("long")
   void simulation_findsRandomness() {
     assertFoundInResults(
         () ->
@@ -109,6 +111,7 @@ class PlantedNonDeterminismTest {
   private static final AtomicInteger SHARED = new AtomicInteger();
 
   @Test
+  @Tag("long")
   void simulation_findsAStaticCounter() {
     assertFoundInResults(
         () ->

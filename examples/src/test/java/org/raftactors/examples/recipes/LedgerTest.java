@@ -95,6 +95,7 @@ class LedgerTest {
   }
 
   @Test
+  @Tag("long")
   void simulation_findsALedgerThatForgetsToRefund() {
     var forgetful =
         new DiskMachine<Order, String, Long>() {

@@ -34,6 +34,7 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Codec;
@@ -181,6 +182,7 @@ class RecordingTogetherTest {
   }
 
   @Test
+  @Tag("long")
   void messages_raiseNoAlarm_whenTheyExceedARecordOnlyTogether() {
     long before = alarms().failedCommands();
 
@@ -191,6 +193,7 @@ class RecordingTogetherTest {
   }
 
   @Test
+  @Tag("long")
   void timer_raisesTheAlarm_whenItsMessageIsTooLarge() {
     long before = alarms().failedCommands();
 
@@ -201,6 +204,7 @@ class RecordingTogetherTest {
   }
 
   @Test
+  @Tag("long")
   void record_holdsUpToFourMebibytes() {
     var first = (ProposalResult.Committed<String>) done(client().propose("large add"));
     int fitting = (4 << 20) - 100;
@@ -214,6 +218,7 @@ class RecordingTogetherTest {
   }
 
   @Test
+  @Tag("long")
   void retries_runNoCode_afterASplitARestartAMergeAndARestore() throws IOException {
     payOrRetry();
     result(client().setTimer("timer", "due", Instant.EPOCH, "timer risk"));
@@ -351,6 +356,7 @@ class RecordingTogetherTest {
   }
 
   @Test
+  @Tag("long")
   void round_endsAtTheBoundOnUncommittedBytes() {
     AtomicInteger unapplied = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();

@@ -3,6 +3,7 @@ package org.raftactors.core.planted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.planted.PlantedBug;
@@ -11,6 +12,7 @@ import org.raftactors.testkit.simulation.check.Violation;
 
 /** Random schedules find the bugs in the handling of a journal with an unreadable end. */
 @SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
+@Tag("long")
 class PlantedDoubtBugsTest {
 
   /** The search goes on after a known seed, in case the simulator draws other schedules later. */

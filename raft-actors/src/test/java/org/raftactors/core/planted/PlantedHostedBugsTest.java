@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.raftactors.core.hosted.simulation.HostedSimulation;
@@ -13,8 +14,9 @@ import org.raftactors.planted.PlantedBug;
 
 /**
  * The random schedules of the hosted table find every planted bug. One for each of sessions, ids,
- * tickets, timers and splits is planted in each build; {@code -Pplanted-bugs} plants all.
+ * tickets, timers and splits is planted in the long tier; {@code -Pplanted-bugs} plants all.
  */
+@Tag("long")
 class PlantedHostedBugsTest {
   private static final int SEEDS = 2_000;
   private static final List<String> IN_EACH_BUILD =

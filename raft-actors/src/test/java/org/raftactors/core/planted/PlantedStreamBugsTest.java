@@ -6,11 +6,13 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.planted.Patch;
 import org.raftactors.planted.PlantedBug;
 
 /** Shows that the model of streams can fail. {@code -Dplanted.all=true} runs every bug. */
+@Tag("long")
 class PlantedStreamBugsTest {
   private static final String PACKAGE = "org.raftactors.stream.";
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.reflect.Method;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -14,6 +15,7 @@ import org.raftactors.testkit.QuietLogs;
 
 /** A timer wakes its partition by a rule of the shell, which the simulation of actors guards. */
 @ExtendWith(QuietLogs.class)
+@Tag("long")
 class PlantedTimerBugsTest {
 
   static List<PlantedBug> bugs() {

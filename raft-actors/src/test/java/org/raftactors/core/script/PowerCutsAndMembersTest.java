@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.Configuration;
@@ -15,6 +16,7 @@ import org.raftactors.core.membership.ReplicaId;
  * Members change at random, and all lose power at once. Some stores find an unreadable end that
  * nobody was told of, so nothing is lost. All start again, and must elect.
  */
+@Tag("long")
 class PowerCutsAndMembersTest {
 
   private static final int SEEDS = Integer.getInteger("members.seeds", 150);

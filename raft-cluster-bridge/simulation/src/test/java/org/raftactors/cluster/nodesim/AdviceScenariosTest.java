@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.nodesim.losses.Clusters;
@@ -48,6 +49,7 @@ class AdviceScenariosTest {
   }
 
   @Test
+  @Tag("long")
   void runningNode_isNotReplaced_whenItsHelloIntervalIsLonger() {
     found(Map.of(HELLO, "3s"));
     Machine successor = site.addMachine();
@@ -63,6 +65,7 @@ class AdviceScenariosTest {
   }
 
   @Test
+  @Tag("long")
   void movedNode_isNotTakenForItsOwnCopy_byANodeWithALongerHelloInterval() {
     found(Map.of(HELLO, "3s"));
     node(1).kill();
@@ -77,6 +80,7 @@ class AdviceScenariosTest {
   }
 
   @Test
+  @Tag("long")
   void deadNode_isNotSaidToRun_onTheWordOfANodeWithALongerHelloInterval() {
     found(Map.of(HELLO, "20s"));
     node(2).kill();

@@ -105,6 +105,7 @@ class BadApplicationsTest {
 
   @ParameterizedTest
   @EnumSource(names = {"THROWS", "HANGS"})
+  @Tag("long")
   void onlyVoter_staysWhereItIs_whenItsTargetCannotApplyTheLog(Symptom symptom) {
     start(Map.of());
     cluster.ask(cluster.node(1), node -> node.cluster().partitions().replicate(P1, 1));

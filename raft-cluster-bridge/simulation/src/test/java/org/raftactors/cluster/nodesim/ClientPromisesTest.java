@@ -69,6 +69,7 @@ class ClientPromisesTest {
   }
 
   @Test
+  @Tag("long")
   void schedules_reachWhatIsJudged_afterCrashesSplitsAndMerges() {
     add(3_000, PartitionCall.SPLIT);
     add(8_000, ProcessFault.KILL);

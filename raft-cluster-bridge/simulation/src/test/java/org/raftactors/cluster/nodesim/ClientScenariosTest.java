@@ -133,6 +133,7 @@ class ClientScenariosTest {
   }
 
   @Test
+  @Tag("long")
   void lateAnswer_isTaken_whenItsPartsNeedHalfAMinute() {
     try (SteeredCluster cluster = new SteeredCluster(1, Map.of()).start()) {
       RemoteProcess at = readerOf(cluster, 1_000_000);
@@ -182,6 +183,7 @@ class ClientScenariosTest {
   /** The line needs 12 seconds for all answers, and each caller retries after 5 seconds. */
   @ParameterizedTest
   @ValueSource(ints = {20_000, 400_000})
+  @Tag("long")
   void manyLargeReads_doNotCongestASlowLine(int bytes) {
     int readers = 100;
     long needed = (long) readers * bytes;

@@ -121,6 +121,7 @@ class LogArchiveScenariosTest {
   }
 
   @Test
+  @Tag("long")
   void everyPoint_hasTheCausesOfItsWrites_whileTheArchiverIsLost() throws IOException {
     try (var archived = start(Map.of(SETTINGS + "every", "1s"))) {
       ApplicationCluster cluster = archived.cluster;
@@ -167,6 +168,7 @@ class LogArchiveScenariosTest {
   }
 
   @Test
+  @Tag("long")
   void points_goOnAcrossASplitAndAMerge() throws IOException {
     try (var archived = start(Map.of())) {
       ApplicationCluster cluster = archived.cluster;
@@ -315,6 +317,7 @@ class LogArchiveScenariosTest {
   }
 
   @Test
+  @Tag("long")
   void nodeWithAnotherStore_isReportedSoon_afterTheFirstSegment() {
     try (var archived = new ArchivedCluster(scratch, Map.of())) {
       archived.store.isAway = true;
@@ -335,6 +338,7 @@ class LogArchiveScenariosTest {
   }
 
   @Test
+  @Tag("long")
   void rounds_wakeNoPartitionAndNameANodeWithoutSettings() {
     try (var archived = new ArchivedCluster(scratch, Map.of())) {
       ApplicationCluster cluster = archived.cluster.start();

@@ -31,8 +31,7 @@ import org.raftactors.cluster.nodesim.state.Recording;
 class NodeSimulationTest {
 
   private static final long FIRST_SEED = Long.getLong("nodes.seed", 1);
-  private static final int SCHEDULES =
-      Integer.getInteger("nodes.schedules", System.getProperty("nodes.seed") == null ? 2 : 1);
+  private static final int SCHEDULES = Integer.getInteger("nodes.schedules", 1);
   private static final String STEPS = System.getProperty("nodes.steps");
   private static final String WITH = System.getProperty("nodes.with", ".*");
   private static final boolean SHRINKS =
@@ -48,7 +47,7 @@ class NodeSimulationTest {
   @Tag("long")
   @DisabledIfSystemProperty(named = "nodes.seed", matches = ".*")
   void furtherSchedules_breakNoPromise() throws IOException {
-    assertThat(run(FIRST_SEED + SCHEDULES, 4, WithArchive::addTo).keySet())
+    assertThat(run(FIRST_SEED + SCHEDULES, 5, WithArchive::addTo).keySet())
         .containsAll(
             Stream.of("write", "hosted write", "read", "answer", "closed")
                 .map(SimulatedLinks.CLIENT_FRAMES::concat)

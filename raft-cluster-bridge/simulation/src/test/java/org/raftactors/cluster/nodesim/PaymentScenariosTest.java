@@ -48,6 +48,7 @@ class PaymentScenariosTest {
   }
 
   @Test
+  @Tag("long")
   void money_keepsItsSum_whenSpilledBatchesAreRefusedBesideOtherWrites() {
     settings.put(Spills.SETTING, true);
     settings.putAll(ApplicationFault.THREADS_THAT_MAY_HANG);

@@ -74,6 +74,7 @@ class SharedFailuresTest {
   }
 
   @Test
+  @Tag("long")
   void deployment_goesOn_whenOnlyTheLeaderCanReadACommand() {
     start(3);
     cluster.transfer(1, broken.value(), "n1");
@@ -116,6 +117,7 @@ class SharedFailuresTest {
   }
 
   @Test
+  @Tag("long")
   void badDeployment_ends_whileItsFirstNodeHasNotHeardAllOthers() {
     start(3);
     Machine first = cluster.node(1);
@@ -164,6 +166,7 @@ class SharedFailuresTest {
   }
 
   @Test
+  @Tag("long")
   void purge_ends_whenASnapshotHangs() {
     start(1);
     spoil(cluster.site.machines(), Symptom.HANGS, "snapshot");

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
@@ -46,6 +47,7 @@ class ShrunkClusterTest {
   }
 
   @Test
+  @Tag("long")
   void onlyHolder_startsAlone_whenItIsKilledJustAfterTheOtherVoterHasGone() {
     Site site = found(2, "5s");
     Machine first = site.machines().get(0);
@@ -64,6 +66,7 @@ class ShrunkClusterTest {
   }
 
   @Test
+  @Tag("long")
   void voter_startsWithTheYoungestVoter_whileAMoveAddsNoReplica() {
     Site site = found(3, "500ms");
     Machine third = site.machines().get(2);
@@ -87,6 +90,7 @@ class ShrunkClusterTest {
   }
 
   @Test
+  @Tag("long")
   void returningNode_starts_whenOnlyItsSettingsNameThePresentNodes() {
     Site site = found(3, "500ms");
     List<Machine> founders = List.copyOf(site.machines());

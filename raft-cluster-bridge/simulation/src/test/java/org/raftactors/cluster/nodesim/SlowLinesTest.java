@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ProposalResult;
@@ -44,6 +45,7 @@ class SlowLinesTest {
   /** Each partition alone would stay within the line. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("long")
   void overload_keepsTheLineBusyWithWritesThatSucceed(boolean withIds) {
     try (CountingCluster cluster =
         new CountingCluster(1, Map.of("raft-actors.node.partitions", 8))) {
@@ -69,6 +71,7 @@ class SlowLinesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("long")
   void writesThatWaitForAFullLine_followTheNextLeader(boolean withIds) {
     try (CountingCluster cluster =
         new CountingCluster(3, Map.of("raft-actors.node.partitions", 6))) {

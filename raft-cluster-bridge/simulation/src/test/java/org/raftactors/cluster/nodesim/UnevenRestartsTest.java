@@ -5,6 +5,7 @@ import static org.raftactors.cluster.nodesim.CountingCluster.in;
 
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.nodesim.machine.Machine;
@@ -45,6 +46,7 @@ class UnevenRestartsTest {
   }
 
   @Test
+  @Tag("long")
   void replicasThatAllDiffer_goOn_afterRestartsBesideADeadNode() {
     Map<String, Object> settings = Map.of(StateDisk.SETTING, true, DiskLedger.CHANGED, true);
     try (CountingCluster cluster = new CountingCluster(3, settings)) {

@@ -19,6 +19,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
@@ -35,6 +36,7 @@ class ModelWriterTest {
           .withFallback(ConfigFactory.load());
 
   @Test
+  @Tag("long")
   void acknowledgedWrites_surviveAllFaults_unlessAPowerCutReportsThemLost() {
     List<String> traces = LongStream.range(0, 60).mapToObj(seed -> new Run(seed).run()).toList();
 
