@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ class DiscoveryTest {
   @TempDir private Path directory;
 
   @Test
+  @DisplayName("L-22: a node and a client take their contact points from discovery")
   void nodeAndClient_findTheirCluster_withTheMethodConfigAndTls() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2").through(Via.REMOTE_TLS)) {
       var port =
