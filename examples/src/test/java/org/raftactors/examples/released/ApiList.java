@@ -73,7 +73,7 @@ public final class ApiList {
     List<Source> sources = new ArrayList<>();
     for (String module : elements("module")) {
       Path root = PROJECT.resolve(module).resolve("src/main/java");
-      if (module.startsWith("raft-")) {
+      if (module.startsWith("raft-") && Files.isDirectory(root)) {
         try (Stream<Path> files = Files.walk(root)) {
           for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
             String name = root.relativize(file).toString().replaceFirst("\\.java$", "");
