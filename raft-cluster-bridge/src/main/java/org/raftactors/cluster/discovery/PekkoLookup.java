@@ -9,6 +9,7 @@ import org.apache.pekko.discovery.Lookup;
 import org.apache.pekko.discovery.ServiceDiscovery.Resolved;
 import org.apache.pekko.discovery.ServiceDiscovery.ResolvedTarget;
 import org.raftactors.cluster.discovery.ContactPoints.Point;
+import org.raftactors.process.Stages;
 
 /** The only class that needs {@code pekko-discovery}. It is loaded at the first lookup. */
 final class PekkoLookup {
@@ -19,7 +20,7 @@ final class PekkoLookup {
     Lookup query = Lookup.isValidSrv(service) ? Lookup.parseSrv(service) : Lookup.create(service);
     int ownPort = system.settings().config().getInt("pekko.remote.artery.canonical.port");
     var answer = Discovery.get(system).discovery().lookup(query, ContactPoints.TIMEOUT);
-    return answer.thenApply(resolved -> points(resolved, ownPort));
+    return Stages.plain(answer).thenApply(resolved -> points(resolved, ownPort));
   }
 
   /** Remoting answers only to its canonical host, which may be the name or the IP address. */
