@@ -53,9 +53,12 @@ public final class Benchmark {
   static boolean run(Options options, PrintStream out) throws Exception {
     Results results = new Results(out);
     boolean good =
-        options.scenario() == Scenario.TABLE
-            ? new Table(options, results).run()
-            : rounds(options, results);
+        switch (options.scenario()) {
+          case TABLE -> new Table(options, results).run();
+          case WALLET ->
+              inNewDirectory(options, root -> WalletScenario.prepare(options, root, results));
+          default -> rounds(options, results);
+        };
     if (!options.chart().toString().isEmpty()) {
       Files.writeString(
           options.chart(),
@@ -140,7 +143,7 @@ public final class Benchmark {
       case SPLIT -> new ElasticScenario(options, cluster, results).split();
       case JOIN -> new ElasticScenario(options, cluster, results).join();
       case IDLE -> new IdleScenario(options, cluster, results).run();
-      case STATE, TABLE ->
+      case STATE, TABLE, WALLET ->
           throw new IllegalArgumentException(options.scenario() + " starts its own nodes");
     };
   }

@@ -77,7 +77,19 @@ final class OptionRules {
   private static final Set<String> OF_TABLE =
       Set.of("--rows", "--peer", "--mebibytes", "--prewarm", "--warm", "--measure", "--chart");
 
-  /** All other scenarios have these, but they would make the table's comparisons unequal. */
+  private static final Set<String> OF_WALLET =
+      Set.of(
+          "--cases",
+          "--accounts",
+          "--many-accounts",
+          "--ids",
+          "--beside-factory",
+          "--postgres",
+          "--prewarm",
+          "--warm",
+          "--measure");
+
+  /** These would make the comparisons of the table and of the wallet unequal. */
   private static final Set<String> NOT_OF_TABLE =
       Set.of("--partitions", "--tls", "--sync", "--peer-command");
 
@@ -102,6 +114,8 @@ final class OptionRules {
   private static boolean has(Scenario scenario, String name) {
     if (scenario == Scenario.TABLE) {
       return OF_TABLE.contains(name);
+    } else if (scenario == Scenario.WALLET) {
+      return OF_WALLET.contains(name);
     }
     return NOT_OF_TABLE.contains(name)
         || (scenario == Scenario.STATE ? OF_STATE : OWN.getOrDefault(scenario, Set.of()))
@@ -144,6 +158,7 @@ final class OptionRules {
             && given.contains("--mebibytes")
             && options.table().of("split").isEmpty(),
         "--mebibytes has no effect unless --rows has split");
+    checkWallet(options.wallet(), given);
     Path chart = options.chart().getParent();
     refuse(
         chart != null && !Files.isDirectory(chart),
@@ -155,6 +170,22 @@ final class OptionRules {
         "--mode http has a connection for each operation in flight, "
             + HttpLoader.CONNECTIONS
             + " at most");
+  }
+
+  private static void checkWallet(WalletOptions wallet, Set<String> given) {
+    boolean hasMany = wallet.cases().contains(WalletOptions.Case.MANY);
+    refuse(
+        given.contains("--many-accounts") && !hasMany,
+        "--many-accounts has no effect unless --cases has many");
+    refuse(
+        hasMany && wallet.manyAccounts() <= wallet.accounts(),
+        "--many-accounts is " + wallet.manyAccounts() + ", but must be above --accounts");
+    refuse(
+        given.contains("--ids") && !wallet.cases().contains(WalletOptions.Case.LATE),
+        "--ids has no effect unless --cases has late");
+    refuse(
+        wallet.besideFactory() && wallet.cases().stream().noneMatch(WalletOptions.Case::hasFactory),
+        "--beside-factory has no effect unless --cases has deposit or transfer");
   }
 
   private static void refuse(boolean bad, String message) {

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
  * @param mebibytes size of the state that is split, or of all that a new node gets its share of
  * @param state the cases and sizes of the scenario {@code state}
  * @param table the rows and peers of the scenario {@code table}
+ * @param wallet the cases and sizes of the scenario {@code wallet}
  * @param classArchive true if restarted nodes load their classes from an archive
  * @param tls true if the nodes talk to each other by mutual TLS
  * @param sync true if each commit is synced to disk
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  * @param prewarmWindow operations in flight during the second half of that time
  * @param warmSeconds seconds of load before the measurement of each cell
  * @param measureSeconds seconds that each cell, or the idle cluster, is measured
- * @param rounds number of repetitions, each with a new cluster
+ * @param rounds number of repetitions
  * @param peerCommand a command that is run after each of them, empty for none
  * @param chart path of the chart, empty for none
  * @param dataDir parent of the directory that the nodes write to
@@ -51,6 +52,7 @@ record Options(
     int mebibytes,
     StateOptions state,
     TableOptions table,
+    WalletOptions wallet,
     boolean classArchive,
     boolean tls,
     boolean sync,

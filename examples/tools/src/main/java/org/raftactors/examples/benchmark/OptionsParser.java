@@ -79,6 +79,24 @@ final class OptionsParser {
   @Range(min = 16, max = 65_536)
   int valueBytes = 4_096;
 
+  @Option(names = "--accounts", paramLabel = "N")
+  @Range(min = 2, max = 100_000_000)
+  int accounts = 100_000;
+
+  @Option(names = "--many-accounts", paramLabel = "N")
+  @Range(min = 2, max = 100_000_000)
+  int manyAccounts = 5_000_000;
+
+  @Option(names = "--ids", paramLabel = "N")
+  @Range(min = 1, max = 100_000_000)
+  int ids = 5_000_000;
+
+  @Option(names = "--beside-factory")
+  boolean besideFactory;
+
+  @Option(names = "--postgres", paramLabel = "DIR")
+  @Nullable Path postgres;
+
   @Option(names = "--class-archive")
   boolean classArchive;
 
@@ -152,6 +170,8 @@ final class OptionsParser {
       stateDefaults();
     } else if (scenario == Scenario.TABLE) {
       tableDefaults();
+    } else if (scenario == Scenario.WALLET) {
+      walletDefaults();
     } else if (scenario == Scenario.LOAD && !given.contains("--measure")) {
       measure = WITH_COMPACTIONS;
     }
@@ -189,13 +209,26 @@ final class OptionsParser {
     }
   }
 
-  /** The script names the JVM options of bin/node-options.sh. Those of the command line win. */
+  private void walletDefaults() {
+    cases = given.contains("--cases") ? cases : WalletOptions.ALL_CASES;
+    rounds = given.contains("--rounds") ? rounds : 3;
+    prewarm = given.contains("--prewarm") ? prewarm : 60;
+    warm = given.contains("--warm") ? warm : 2;
+    measure = given.contains("--measure") ? measure : 6;
+    addNodeOptions();
+  }
+
   private void tableDefaults() {
     rounds = given.contains("--rounds") ? rounds : 3;
     mebibytes = given.contains("--mebibytes") ? mebibytes : 100;
     warm = given.contains("--warm") ? warm : 3;
     prewarm = given.contains("--prewarm") ? prewarm : 60;
     measure = given.contains("--measure") ? measure : WITH_COMPACTIONS;
+    addNodeOptions();
+  }
+
+  /** The script names the JVM options of bin/node-options.sh. Those of the command line win. */
+  private void addNodeOptions() {
     boolean hasCollector = jvm.stream().anyMatch(OptionsParser::isCollector);
     jvm.addAll(
         0,
@@ -230,6 +263,7 @@ final class OptionsParser {
         || (scenario == Scenario.OVERLOAD && !given.contains("--mode"))) {
       mode = Mode.CLIENT;
     }
+    boolean isWallet = scenario == Scenario.WALLET;
     return new Options(
         scenario,
         Cell.parse(cells == null ? scenario.cells() : cells),
@@ -243,8 +277,16 @@ final class OptionsParser {
         absence,
         entries,
         mebibytes,
-        new StateOptions(StateOptions.cases(cases), largeMebibytes, valueBytes),
+        new StateOptions(
+            isWallet ? List.of() : StateOptions.cases(cases), largeMebibytes, valueBytes),
         TableOptions.parse(rows, peers),
+        new WalletOptions(
+            isWallet ? WalletOptions.cases(cases) : List.of(),
+            accounts,
+            manyAccounts,
+            ids,
+            besideFactory,
+            postgres),
         classArchive,
         tls,
         sync == Switch.ON,

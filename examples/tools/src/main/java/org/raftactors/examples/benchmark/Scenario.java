@@ -36,7 +36,10 @@ enum Scenario {
   STATE("256:1,256:256"),
 
   /** Ratios to peers, to etcd and between sizes. Its rows choose their own cells. */
-  TABLE("256:1");
+  TABLE("256:1"),
+
+  /** The first service beside PostgreSQL. Its cases choose their own loads. */
+  WALLET("256:1");
 
   private final String cells;
 

@@ -90,6 +90,17 @@ final class ServerProcess {
         .toList();
   }
 
+  /** Ends the waits for this node when another node ends, without which it may never answer. */
+  void failWith(ServerProcess other) {
+    if (!other.equals(this)) {
+      var unused =
+          other
+              .process
+              .onExit()
+              .thenRun(() -> lines.add("failed because " + other.name + " has ended"));
+    }
+  }
+
   long pid() {
     return process.pid();
   }

@@ -1,5 +1,6 @@
 package org.raftactors.examples.benchmark;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -9,13 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.raftactors.examples.process.Folders;
 import org.raftactors.examples.process.FreePorts;
 
-/** The processes of the scenario {@code state}: one cluster at a time. */
+/** The processes of the scenarios {@code state} and {@code wallet}: one cluster at a time. */
 final class StateNodes {
 
   private static final int PATIENCE_SECONDS = 3_600;
@@ -24,7 +27,9 @@ final class StateNodes {
   private static final int REST_SECONDS = 3;
 
   private static final int REST_BYTES = 1 << 20;
+  private static final double IDLE_CORES = 0.25;
 
+  private final ObjectMapper json = new ObjectMapper();
   private final Options options;
   private final Path root;
   private final List<ServerProcess> processes = new CopyOnWriteArrayList<>();
@@ -77,6 +82,7 @@ final class StateNodes {
       processes.add(ServerProcess.java(id, home.resolve(id + ".log"), jvm, program, arguments));
     }
     for (ServerProcess process : processes) {
+      processes.forEach(process::failWith);
       process.await("ready", PATIENCE_SECONDS);
     }
   }
@@ -95,7 +101,7 @@ final class StateNodes {
   ObjectNode ask(Object... words) throws IOException, InterruptedException {
     String line = Stream.of(words).map(String::valueOf).collect(Collectors.joining(" "));
     String answer = processes.get(0).ask(line, "done", PATIENCE_SECONDS).get(1);
-    return (ObjectNode) new ObjectMapper().readTree(answer);
+    return (ObjectNode) json.readTree(answer);
   }
 
   /**
@@ -111,6 +117,38 @@ final class StateNodes {
       seconds += REST_SECONDS;
     } while (Machine.writtenBytes(pid) - before > REST_BYTES && seconds < PATIENCE_SECONDS);
     return seconds;
+  }
+
+  /** Has all nodes obey their commands at the same time, and returns their figures. */
+  List<JsonNode> askEach(IntFunction<List<?>> words) throws IOException, InterruptedException {
+    for (int i = 0; i < processes.size(); i++) {
+      processes
+          .get(i)
+          .send(words.apply(i).stream().map(String::valueOf).collect(Collectors.joining(" ")));
+    }
+    List<JsonNode> answers = new ArrayList<>();
+    for (ServerProcess process : processes) {
+      answers.add(json.readTree(process.await("done", PATIENCE_SECONDS).get(1)));
+    }
+    return answers;
+  }
+
+  double cpuSeconds() throws IOException {
+    double sum = 0;
+    for (ServerProcess process : processes) {
+      sum += Machine.cpuSeconds(process.pid());
+    }
+    return sum;
+  }
+
+  /** Waits until compilers and compactions would not slow another system, or the time is over. */
+  void awaitIdle(int seconds) throws IOException, InterruptedException {
+    LongPredicate inTime = KvLoad.during(seconds);
+    double before;
+    do {
+      before = cpuSeconds();
+      TimeUnit.MILLISECONDS.sleep(200);
+    } while (cpuSeconds() - before > IDLE_CORES * 0.2 && inTime.test(0));
   }
 
   long peakResidentMib() throws IOException {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
@@ -43,18 +44,19 @@ final class TableRatios {
             case ETCD_1, ETCD_64, ETCD_256 ->
                 List.of(
                     compare(
-                        row,
+                        row.word(),
                         "Key-value service beside etcd, " + inFlight(row),
                         RATE,
                         cell("kv", "service", 1, row),
                         cell("etcd", "service", 1, row)));
             case PARTITIONS_16 ->
                 List.of(
-                    compare(row, "16 partitions beside one", RATE, ours(16, row), ours(1, row)));
+                    compare(
+                        row.word(), "16 partitions beside one", RATE, ours(16, row), ours(1, row)));
             case PARTITIONS_1024 ->
                 List.of(
                     compare(
-                        row,
+                        row.word(),
                         "1,024 partitions beside plain persistent actors",
                         RATE,
                         ours(1_024, row),
@@ -62,7 +64,7 @@ final class TableRatios {
             case SPLIT ->
                 List.of(
                     compare(
-                        row,
+                        row.word(),
                         "Longest wait in the first split beside later splits",
                         "longest_wait_ms",
                         round -> splits(round).stream().limit(1).toList(),
@@ -72,14 +74,34 @@ final class TableRatios {
     return all;
   }
 
+  /** PostgreSQL counts with its best rate up to the window, as it would behind a pool. */
+  ObjectNode ofWallet(String kind, int window, String peer) {
+    return compare(
+        kind + "-" + window,
+        "The wallet beside " + peer,
+        RATE,
+        best(OURS, kind, window, window),
+        best(peer, kind, peer.equals(PostgresWallet.NAME) ? 1 : window, window));
+  }
+
+  private IntFunction<List<JsonNode>> best(String peer, String kind, int least, int most) {
+    return round ->
+        printed(peer, kind, round)
+            .filter(line -> line.path("window").asInt() >= least)
+            .filter(line -> line.path("window").asInt() <= most)
+            .max(Comparator.comparingDouble(line -> line.path(RATE).asDouble()))
+            .stream()
+            .toList();
+  }
+
   /** A lone write also has its 99th percentile compared. */
   private Stream<ObjectNode> besidePeer(Row row, String peer) {
     String title = "RaftClient beside " + peer + ", " + inFlight(row);
     IntFunction<List<JsonNode>> theirs = cell(peer, "bench", 1, row);
-    ObjectNode rate = compare(row, title, RATE, ours(1, row), theirs);
+    ObjectNode rate = compare(row.word(), title, RATE, ours(1, row), theirs);
     return row.window > 1
         ? Stream.of(rate)
-        : Stream.of(rate, compare(row, title + ", p99", "p99_us", ours(1, row), theirs));
+        : Stream.of(rate, compare(row.word(), title + ", p99", "p99_us", ours(1, row), theirs));
   }
 
   private static String inFlight(Row row) {
@@ -111,13 +133,13 @@ final class TableRatios {
   }
 
   private ObjectNode compare(
-      Row row,
+      String row,
       String title,
       String figure,
       IntFunction<List<JsonNode>> ours,
       IntFunction<List<JsonNode>> base) {
     ObjectNode line = JsonNodeFactory.instance.objectNode().put("kind", "row");
-    line.put("row", row.word()).put("title", title).put("figure", figure);
+    line.put("row", row).put("title", title).put("figure", figure);
     line.put("better", figure.equals(RATE) ? "higher" : "lower");
     ArrayNode ourFigures = line.putArray("ours");
     ArrayNode baseFigures = line.putArray("base");

@@ -162,6 +162,21 @@ class BenchmarkIT {
   }
 
   @Test
+  void wallet_isMeasuredAlone_withoutPostgres() throws Exception {
+    List<JsonNode> lines =
+        run(
+            "--scenario wallet --cases hot --accounts 20 --rounds 1 --prewarm 0 --warm 0 --measure"
+                + " 1 --postgres "
+                + directory);
+
+    assertThat(output.resolve("err")).content().contains("measuring only the wallet");
+    assertThat(lines)
+        .extracting(line -> line.path("kind").asText())
+        .containsExactly("hot", "money");
+    assertThat(lines.get(1).path("missing_cents").asLong(-1)).isZero();
+  }
+
+  @Test
   void failover_isMeasuredForEveryPartitionAndBesideAPeer() throws Exception {
     List<JsonNode> lines =
         run(

@@ -65,7 +65,7 @@ class OptionsTest {
         "--read-level | any | --read-level is 'any', but must be linearizable, lease, token or"
             + " stale",
         "--scenario | rest | --scenario is 'rest', but must be load, failover, restart, idle,"
-            + " overload, requests, clients, sleep, split, join, state or table",
+            + " overload, requests, clients, sleep, split, join, state, table or wallet",
         "--sync | maybe | --sync is 'maybe', but must be on or off",
         "--reads | 101 | --reads is '101', but must be a number from 0 to 100",
         "--colour | red | is not an argument of benchmark"
@@ -113,6 +113,11 @@ class OptionsTest {
         "--scenario table --rows peers-2 | --rows has 'peers-2', but there are peers-1, peers-64,",
         "--scenario table --peer a | --peer is 'a', but must be NAME=COMMAND",
         "--scenario table --peer a=b --peer a=c | --peer has the name 'a', but each system needs",
+        "--scenario wallet --sync off | --sync has no effect with --scenario wallet",
+        "--scenario wallet --cases rates | --cases has 'rates', but the scenario wallet has",
+        "--scenario wallet --cases hot --ids 1 | --ids has no effect unless --cases has late",
+        "--scenario wallet --cases hot --beside-factory | --beside-factory has no effect unless",
+        "--scenario wallet --many-accounts 9 | --many-accounts is 9, but must be above --accounts",
         "--read-level stale | --read-level has no effect without --reads",
         "--prewarm 0 --prewarm-window 3 | --prewarm-window has no effect without a --prewarm",
         "--chart /no/such/place/c.svg | is to be drawn in /no/such/place, which is not a directory",

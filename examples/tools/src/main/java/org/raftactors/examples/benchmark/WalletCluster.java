@@ -1,0 +1,146 @@
+package org.raftactors.examples.benchmark;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+
+/** Three processes of the first service. They share each load, and the first makes a lone one. */
+final class WalletCluster implements Bank {
+
+  static final String FACTORY = "factory";
+
+  private static final int NODES = 3;
+  private static final int BUSY = 1_024;
+  private static final int FILL_SECONDS = 5;
+  private static final int CREDIT_SECONDS = 300;
+
+  private final Options options;
+  private final StateNodes nodes;
+  private final boolean records;
+  private int opened;
+  private long storedIds;
+  private long paidIn;
+
+  WalletCluster(Options options, Path root, boolean records) {
+    this.options = options;
+    this.nodes = new StateNodes(options, root);
+    this.records = records;
+  }
+
+  void start() throws Exception {
+    List<String> jvm = new ArrayList<>();
+    jvm.add("-D" + WalletServer.ACCOUNTS + "=" + options.wallet().accounts());
+    if (!records) {
+      jvm.add("-D" + WalletServer.FACTORY + "=true");
+      // These ids are on the heap, which would soon be full.
+      jvm.add("-Draft-actors.node.client.exactly-once.id-time-to-live=1m");
+    }
+    nodes.create(WalletServer.class, true, NODES, options.partitions(), jvm.toArray(String[]::new));
+  }
+
+  void stop() {
+    nodes.kill();
+  }
+
+  @Override
+  public String name() {
+    return records ? Results.OURS : FACTORY;
+  }
+
+  @Override
+  public void openUpTo(int accounts) throws Exception {
+    long done = sum(visit("open", opened, accounts), "done");
+    opened = accounts;
+    storedIds += done;
+    paidIn += done * OPENING_CENTS;
+  }
+
+  @Override
+  public void fillUpTo(int ids, int accounts) throws Exception {
+    while (storedIds < ids) {
+      JsonNode figures = load(Operation.DEPOSIT, accounts, BUSY, FILL_SECONDS);
+      System.err.println("benchmark: filling " + figures);
+    }
+  }
+
+  /** Small and large batches of each operation take turns, so that all their code gets hot. */
+  @Override
+  public void prewarm(int accounts, int seconds) throws Exception {
+    LongPredicate inTime = KvLoad.during(seconds);
+    List<Operation> all = List.of(Operation.values());
+    for (int i = 0; inTime.test(i); i++) {
+      load(all.get(i % all.size()), accounts, i % 2 == 0 ? 6 : 256, 1);
+    }
+  }
+
+  @Override
+  public ObjectNode measure(Operation operation, int accounts, int window) throws Exception {
+    load(operation, accounts, window, options.warmSeconds());
+    ObjectNode figures = load(operation, accounts, window, options.measureSeconds());
+    nodes.awaitIdle(options.measureSeconds());
+    return figures;
+  }
+
+  private ObjectNode load(Operation operation, int accounts, int window, int seconds)
+      throws Exception {
+    String word = operation.name().toLowerCase(Locale.ROOT);
+    double cpu = nodes.cpuSeconds();
+    long start = System.nanoTime();
+    List<JsonNode> parts =
+        nodes.askEach(i -> List.of(word, (window + NODES - 1 - i) / NODES, seconds, 0, accounts));
+    if (operation == Operation.TRANSFER) {
+      awaitCredits();
+    }
+    double took = (System.nanoTime() - start) / 1e9;
+    long done = sum(parts, "done");
+    storedIds += operation == Operation.READ ? 0 : done;
+    paidIn += operation == Operation.DEPOSIT ? done : 0;
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("ops_s", Results.thousandths(done / took))
+        .put(
+            "p99_us",
+            parts.stream().mapToLong(part -> part.path("p99_us").asLong()).max().orElse(0))
+        .put("cpu_us", Math.round(1e6 * (nodes.cpuSeconds() - cpu) / Math.max(1, done)))
+        .put("errors", sum(parts, "errors"))
+        .put("ids", storedIds);
+  }
+
+  /** A message leaves the backlog only after its credit has been committed. */
+  private void awaitCredits() throws Exception {
+    LongPredicate inTime = KvLoad.during(CREDIT_SECONDS);
+    do {
+      if (!inTime.test(0)) {
+        throw new IllegalStateException("credits are missing after " + CREDIT_SECONDS + " s");
+      }
+      TimeUnit.MILLISECONDS.sleep(10);
+    } while (sum(nodes.askEach(i -> List.of("backlog")), "messages") > 0);
+  }
+
+  /** Counts again after a difference, since a partition reports no backlog during an election. */
+  @Override
+  public long missingCents() throws Exception {
+    if (sum(visit("audit", 0, opened), "sum") == paidIn) {
+      return 0;
+    }
+    awaitCredits();
+    return paidIn - sum(visit("audit", 0, opened), "sum");
+  }
+
+  /** Sends one request for each account of a range. */
+  private List<JsonNode> visit(String word, int from, int to) throws Exception {
+    long size = (long) to - from;
+    return nodes.askEach(
+        i -> List.of(word, BUSY, 0, from + size * i / NODES, from + size * (i + 1) / NODES));
+  }
+
+  private static long sum(List<JsonNode> parts, String figure) {
+    return parts.stream().mapToLong(part -> part.path(figure).asLong()).sum();
+  }
+}

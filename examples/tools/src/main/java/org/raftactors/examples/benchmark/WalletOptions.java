@@ -1,0 +1,83 @@
+package org.raftactors.examples.benchmark;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.examples.benchmark.Bank.Operation;
+
+/**
+ * The options that only the scenario {@code wallet} has.
+ *
+ * @param cases the chosen cases
+ * @param accounts the number of accounts
+ * @param manyAccounts that number in the case {@code many}
+ * @param ids the number of request ids before the case {@code late}
+ * @param besideFactory true if a cluster with {@code StateStore.factory} takes turns, too
+ * @param postgres the directory with PostgreSQL's programs, or null to search for it
+ */
+record WalletOptions(
+    List<Case> cases,
+    int accounts,
+    int manyAccounts,
+    int ids,
+    boolean besideFactory,
+    @Nullable Path postgres) {
+
+  static final String ALL_CASES = "deposit,transfer,read,hot,many,late";
+
+  enum Case {
+    DEPOSIT,
+    TRANSFER,
+    READ,
+    HOT,
+    MANY,
+    LATE;
+
+    String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    Operation operation() {
+      return switch (this) {
+        case TRANSFER -> Operation.TRANSFER;
+        case READ -> Operation.READ;
+        default -> Operation.DEPOSIT;
+      };
+    }
+
+    /** The numbers of requests in flight, in rising order. */
+    List<Integer> windows() {
+      return switch (this) {
+        case HOT -> List.of(64);
+        case MANY, LATE -> List.of(64, 1_024);
+        default -> List.of(1, 64, 1_024);
+      };
+    }
+
+    /** With {@code factory}, reads are the same, and the heap cannot hold millions of ids. */
+    boolean hasFactory() {
+      return this == DEPOSIT || this == TRANSFER;
+    }
+  }
+
+  int accountsOf(Case chosen) {
+    return switch (chosen) {
+      case HOT -> 1;
+      case MANY -> manyAccounts;
+      default -> accounts;
+    };
+  }
+
+  static List<Case> cases(String list) {
+    List<String> words = List.of(list.split(",", -1));
+    for (String word : words) {
+      if (Stream.of(Case.values()).noneMatch(each -> each.word().equals(word))) {
+        throw new IllegalArgumentException(
+            "--cases has '" + word + "', but the scenario wallet has " + ALL_CASES);
+      }
+    }
+    return Stream.of(Case.values()).filter(each -> words.contains(each.word())).toList();
+  }
+}

@@ -1,0 +1,141 @@
+package org.raftactors.examples.benchmark;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.raftactors.examples.benchmark.WalletOptions.Case;
+
+/**
+ * The first service beside PostgreSQL. The systems stay up, and take turns in each cell, because a
+ * machine's speed drifts. Every second round has the reverse order.
+ */
+final class WalletScenario {
+
+  private final Options options;
+  private final WalletOptions sizes;
+  private final Results results;
+  private final List<Bank> banks;
+
+  WalletScenario(Options options, Results results, List<Bank> banks) {
+    this.options = options;
+    this.sizes = options.wallet();
+    this.results = results;
+    this.banks = banks;
+  }
+
+  static Benchmark.Run prepare(Options options, Path root, Results results) {
+    List<WalletCluster> clusters = new ArrayList<>(List.of(new WalletCluster(options, root, true)));
+    if (options.wallet().besideFactory()) {
+      clusters.add(new WalletCluster(options, root, false));
+    }
+    Optional<PostgresServers> postgres =
+        PostgresServers.find(options.wallet().postgres())
+            .map(found -> new PostgresServers(found, root));
+    if (postgres.isEmpty()) {
+      System.err.println(
+          "benchmark: measuring only the wallet, because PostgreSQL and pgbench were not found."
+              + " Install them, or name their directory with --postgres.");
+    }
+    return new Benchmark.Run(
+        () -> {
+          List<Bank> banks = new ArrayList<>(clusters);
+          if (postgres.isPresent()) {
+            postgres.get().start();
+            banks.add(0, new PostgresWallet(options, postgres.get()));
+          }
+          for (WalletCluster cluster : clusters) {
+            cluster.start();
+          }
+          return new WalletScenario(options, results, banks).run();
+        },
+        () -> {
+          postgres.ifPresent(PostgresServers::stop);
+          clusters.forEach(WalletCluster::stop);
+        });
+  }
+
+  /** Returns false if the money of a system does not add up. */
+  boolean run() throws Exception {
+    for (Bank bank : banks) {
+      System.err.println("benchmark: opening the accounts of " + bank.name() + ", and warming up");
+      bank.openUpTo(sizes.accounts());
+      bank.prewarm(sizes.accounts(), options.prewarmSeconds());
+    }
+    rounds(sizes.cases().stream().filter(each -> each != Case.MANY && each != Case.LATE).toList());
+    if (sizes.cases().contains(Case.MANY)) {
+      for (Bank bank : banksOf(Case.MANY)) {
+        System.err.println("benchmark: opening many accounts of " + bank.name());
+        bank.openUpTo(sizes.manyAccounts());
+      }
+      rounds(List.of(Case.MANY));
+    }
+    if (sizes.cases().contains(Case.LATE)) {
+      for (Bank bank : banksOf(Case.LATE)) {
+        bank.fillUpTo(sizes.ids(), sizes.accounts());
+      }
+      rounds(List.of(Case.LATE));
+    }
+    boolean good = true;
+    for (Bank bank : banks) {
+      long missing = bank.missingCents();
+      results.add(line("money", bank).put("missing_cents", missing));
+      if (missing != 0) {
+        System.err.printf(
+            "benchmark: the balances of %s differ from its deposits by %s cents%n",
+            bank.name(), -missing);
+        good = false;
+      }
+    }
+    return good;
+  }
+
+  private List<Bank> banksOf(Case chosen) {
+    return banks.stream()
+        .filter(bank -> chosen.hasFactory() || !bank.name().equals(WalletCluster.FACTORY))
+        .toList();
+  }
+
+  private void rounds(List<Case> cases) throws Exception {
+    for (int round = 1; round <= options.rounds(); round++) {
+      results.beginRound(round);
+      for (Case each : cases) {
+        List<Bank> turns = new ArrayList<>(banksOf(each));
+        if (round % 2 == 0) {
+          Collections.reverse(turns);
+        }
+        measure(each, turns);
+      }
+    }
+    results.beginRound(0);
+    cases.forEach(this::compare);
+  }
+
+  private void measure(Case chosen, List<Bank> turns) throws Exception {
+    for (int window : chosen.windows()) {
+      for (Bank bank : turns) {
+        ObjectNode figures = bank.measure(chosen.operation(), sizes.accountsOf(chosen), window);
+        results.add(line(chosen.word(), bank).put("window", window).setAll(figures));
+      }
+    }
+  }
+
+  private void compare(Case chosen) {
+    TableRatios ratios = new TableRatios(results.lines(), options.rounds());
+    for (Bank bank : banksOf(chosen)) {
+      if (!bank.name().equals(Results.OURS)) {
+        for (int window : chosen.windows()) {
+          ObjectNode row = ratios.ofWallet(chosen.word(), window, bank.name());
+          results.add(row);
+          System.err.println(TableRatios.text(row, options.rounds()));
+        }
+      }
+    }
+  }
+
+  private ObjectNode line(String kind, Bank bank) {
+    return Results.line(kind, options).retain("ts", "kind").put("peer", bank.name());
+  }
+}

@@ -1,0 +1,105 @@
+package org.raftactors.examples.benchmark;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.raftactors.examples.embedding.WalletNode;
+import org.raftactors.post.Posts;
+
+/** One node of the scenario {@code wallet}, which also makes its share of the load. */
+final class WalletServer {
+
+  static final String FACTORY = "benchmark.factory";
+  static final String ACCOUNTS = "benchmark.accounts";
+
+  private static final int LONGEST_NAME = 64;
+
+  private final int usualAccounts = Integer.getInteger(ACCOUNTS, 0);
+  private final WalletNode wallet;
+  private final Posts posts;
+
+  private WalletServer(ActorSystem<Void> system) {
+    wallet = new WalletNode(system, !Boolean.getBoolean(FACTORY));
+    posts = Posts.get(system);
+  }
+
+  /**
+   * Runs one node with the settings of the first service.
+   *
+   * @param arguments as of {@link BenchmarkServer#configuration}
+   * @throws Exception if the node cannot start; the launcher sees the end of the output
+   */
+  public static void main(String[] arguments) throws Exception {
+    Sayings sayings = new Sayings();
+    Config place = BenchmarkServer.configuration(arguments);
+    Config config = ConfigFactory.parseResources("wallet.conf");
+    for (String path :
+        List.of(
+            "raft-actors.node.node-id",
+            "raft-actors.node.initial-nodes",
+            "raft-actors.persistence.rocksdb.store.directory",
+            "pekko.remote.artery.canonical.port")) {
+      config = config.withValue(path, place.getValue(path));
+    }
+    var server =
+        new WalletServer(
+            ActorSystem.create(Behaviors.empty(), "wallet", ConfigFactory.load(config)));
+    sayings.say("ready");
+    sayings.obey(
+        words -> sayings.inBackground(same -> sayings.say("done " + server.obey(same)), words));
+  }
+
+  /** A load is written as its name, window, seconds, and the two ends of a range of accounts. */
+  private ObjectNode obey(List<String> words) throws Exception {
+    if (words.get(0).equals("backlog")) {
+      return JsonNodeFactory.instance.objectNode().put("messages", posts.backlog().messages());
+    }
+    int[] n = words.stream().skip(1).mapToInt(Integer::parseInt).toArray();
+    LongPredicate inTime = KvLoad.during(n[1]);
+    LongPredicate inRange = i -> n[2] + i < n[3];
+    Supplier<String> any = () -> name(ThreadLocalRandom.current().nextInt(n[2], n[3]));
+    Callers callers =
+        switch (words.get(0)) {
+          case "open" -> new Callers(inRange, i -> deposit(name(n[2] + i), Bank.OPENING_CENTS));
+          case "audit" -> new Callers(inRange, i -> read(name(n[2] + i)));
+          case "deposit" -> new Callers(inTime, i -> deposit(any.get(), 1));
+          case "transfer" -> new Callers(inTime, i -> transfer(any.get(), any.get()));
+          case "read" -> new Callers(inTime, i -> read(any.get()));
+          default -> throw Sayings.unknown(words);
+        };
+    return callers.run(n[0]);
+  }
+
+  /** The further accounts of the case {@code many} have long names, to outgrow the caches. */
+  private String name(long number) {
+    String name = "account" + number;
+    return number < usualAccounts ? name : name + "_".repeat(LONGEST_NAME - name.length());
+  }
+
+  private Callers.Request deposit(String account, int cents) {
+    String id = newId();
+    return () -> wallet.deposit(id, account, cents);
+  }
+
+  private Callers.Request transfer(String from, String to) {
+    String id = newId();
+    return () -> wallet.transfer(id, from, to, 1);
+  }
+
+  private Callers.Request read(String account) {
+    return () -> wallet.balance(account);
+  }
+
+  private static String newId() {
+    var random = ThreadLocalRandom.current();
+    return new UUID(random.nextLong(), random.nextLong()).toString();
+  }
+}
