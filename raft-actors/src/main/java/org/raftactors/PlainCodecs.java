@@ -17,6 +17,7 @@ public final class PlainCodecs {
   private PlainCodecs() {}
 
   private static final class Text implements Codec<String> {
+    private static final int REPLACEMENT = 0xfffd;
 
     @Override
     public byte[] encode(String value) {
@@ -25,6 +26,10 @@ public final class PlainCodecs {
 
     @Override
     public String decode(byte[] bytes, int offset, int length) {
+      String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
+      if (text.indexOf(REPLACEMENT) < 0) {
+        return text;
+      }
       try {
         // Reports what String's constructor would silently replace.
         return StandardCharsets.UTF_8

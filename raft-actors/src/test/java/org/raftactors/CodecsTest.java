@@ -135,6 +135,7 @@ class CodecsTest {
   void plainCodecs_bringTheirValuesBack() {
     comesBack(PlainCodecs.TEXT, "naïve 日本 😀");
     comesBack(PlainCodecs.TEXT, "");
+    comesBack(PlainCodecs.TEXT, Character.toString(0xfffd));
     comesBack(PlainCodecs.BYTES, new byte[] {0, -1, 5});
     assertThatThrownBy(() -> PlainCodecs.TEXT.decode(new byte[] {(byte) 0xff, 0x41}, 0, 2))
         .isInstanceOf(IllegalArgumentException.class)

@@ -97,10 +97,21 @@ final class ByteReader {
    * @return a count for which there is enough left
    */
   int getCount(String name, int minBytes) {
+    return getCount("", name, minBytes);
+  }
+
+  /** Joins the words only for an error, because this runs for each field of each request. */
+  private int getCount(String unit, String name, int minBytes) {
     int count = getInt();
     if (count < 0 || (long) count * minBytes > buffer.remaining()) {
       throw malformed(
-          count + " " + name + " of " + minBytes + " bytes or more do not fit into what is left");
+          count
+              + " "
+              + unit
+              + name
+              + " of "
+              + minBytes
+              + " bytes or more do not fit into what is left");
     }
     return count;
   }
@@ -114,13 +125,13 @@ final class ByteReader {
   }
 
   byte[] getBytes(String name) {
-    byte[] copy = new byte[getCount("bytes of " + name, 1)];
+    byte[] copy = new byte[getCount("bytes of ", name, 1)];
     buffer.get(copy);
     return copy;
   }
 
   String getText(String name) {
-    int length = getCount("bytes of " + name, 1);
+    int length = getCount("bytes of ", name, 1);
     String text = new String(bytes, buffer.position(), length, StandardCharsets.UTF_8);
     skip(length);
     return text;

@@ -40,6 +40,13 @@ final class RocksOptions implements AutoCloseable {
   private static final int FILES_THAT_START_A_COMPACTION = 8;
 
   private static final long BLOCK_SIZE = 8 << 10;
+
+  /**
+   * A lookup of a new request id searches each file for the right part of its filter. Parts of four
+   * times RocksDB's default size shorten that search.
+   */
+  private static final long FILTER_PART_SIZE = 16 << 10;
+
   private static final double FILTER_BITS_PER_KEY = 10;
   private static final double FILTER_SHARE_OF_A_BUFFER = 0.02;
   private static final double SHARE_OF_INDEXES = 0.5;
@@ -131,6 +138,7 @@ final class RocksOptions implements AutoCloseable {
         .setFilterPolicy(filter)
         .setIndexType(IndexType.kTwoLevelIndexSearch)
         .setPartitionFilters(true)
+        .setMetadataBlockSize(FILTER_PART_SIZE)
         .setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true)
         .setPinL0FilterAndIndexBlocksInCache(true)
