@@ -87,6 +87,25 @@ class DiscoveryTest {
 
   @Test
   @Tag("long")
+  void node_isAdmittedByOneCluster_whenDiscoveryNamesTwo() {
+    try (TestCluster cluster = new TestCluster(directory, "a", "b", "joiner")) {
+      var founders =
+          List.of(cluster.founder("a", List.of("a")), cluster.founder("b", List.of("b")));
+      cluster.put("a", "k", "1");
+      cluster.put("b", "k", "1");
+      var joiner = cluster.up("joiner", JOINS, ScriptedDiscovery.SETTINGS);
+
+      ScriptedDiscovery.of(joiner.system()).answer(cluster.roster);
+
+      done(joiner.started());
+      assertThat(founders)
+          .extracting(founder -> done(founder.node().cluster().nodes()).size())
+          .containsExactlyInAnyOrder(1, 2);
+    }
+  }
+
+  @Test
+  @Tag("long")
   void client_outwaitsUselessAnswersAndFindsAClusterThatHasMoved() {
     try (TestCluster before = new TestCluster(directory, "n1");
         TestCluster after = new TestCluster(directory, "n1")) {

@@ -90,6 +90,8 @@ final class Admissions {
     ClusterKind kind = ClusterKind.from(request.kind());
     if (!kind.accepts(cluster.clusterId())) {
       keepOut(request, JoinRefusal.OTHER, kind.refusal("it asks to join", cluster.clusterId()));
+    } else if (request.expected().equals(Optional.of(JoinRequest.UNCHOSEN))) {
+      answer(request, cluster, null, "it belongs to cluster " + cluster.clusterId());
     } else if (!request.expected().map(cluster.lineage()::contains).orElse(true)) {
       keepOut(
           request,
@@ -233,6 +235,7 @@ final class Admissions {
       @Nullable NodeRecord cluster,
       @Nullable JoinRefusal refusal,
       String text) {
+    boolean isAdmitted = cluster != null && text.isEmpty();
     setup
         .addresses()
         .actor(sender(request))
@@ -243,7 +246,7 @@ final class Admissions {
                 request.node(),
                 request.store(),
                 Optional.ofNullable(cluster),
-                Optional.ofNullable(cluster).map(any -> whereaboutsFor(request)),
+                isAdmitted ? Optional.of(whereaboutsFor(request)) : Optional.empty(),
                 false,
                 refusal != null,
                 text,

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -54,6 +55,10 @@ final class Entering {
   /** Requests to join after which each further request also has remoting connect anew. */
   private static final int RECONNECT_AFTER = 8;
 
+  /** A node of 0.4.0 names its cluster only in the text of a refusal. */
+  private static final Pattern EARLIER_NAMING =
+      Pattern.compile("belong to cluster (\\S+): correct");
+
   private final ActorContext<NodeCommand> context;
   private final ThrottledLog repeated = new ThrottledLog(LoggerFactory.getLogger(Entering.class));
   private final NodeSetup setup;
@@ -74,6 +79,9 @@ final class Entering {
 
   /** The time at which another cluster first looked for one of its nodes at this address. */
   private OptionalLong claimedSince = OptionalLong.empty();
+
+  /** The id of the cluster that has answered first. */
+  private Optional<String> chosen = Optional.empty();
 
   private int unwritten;
   private int asked;
@@ -370,7 +378,15 @@ final class Entering {
             entry.greeting().record().map(NodeRecord::clusterId),
             Optional.of(settings.zone()).filter(zone -> !zone.isEmpty()),
             settings.clusterKind().toSend(),
-            Optional.of(settings.expected().id()).filter(id -> !id.isEmpty())));
+            expectedCluster()));
+  }
+
+  /** Discovery may name several clusters. Each would admit a node that had not chosen one first. */
+  private Optional<String> expectedCluster() {
+    String configured = settings.expected().id();
+    return configured.isEmpty() && discovery.isOn() && entry.isSeeking()
+        ? Optional.of(chosen.orElse(NodeCommand.JoinRequest.UNCHOSEN))
+        : Optional.of(configured).filter(id -> !id.isEmpty());
   }
 
   /** The cluster has taken the node in. */
@@ -422,6 +438,8 @@ final class Entering {
 
   /** Notes why the node was not taken in yet. */
   void waitFor(NodeCommand.JoinAnswer answer) {
+    var inText = EARLIER_NAMING.matcher(answer.text()).results().map(found -> found.group(1));
+    chosen = chosen.or(() -> answer.cluster().map(NodeRecord::clusterId)).or(inText::findFirst);
     String said = "node " + answer.from() + " says: " + answer.text();
     repeated
         .about(said)

@@ -91,6 +91,7 @@ final class Contacts {
 
   private final List<RosterNode> configured;
   private final int salt;
+  private final boolean hasConfiguredId;
   private final Map<Place, Contact> contacts = new LinkedHashMap<>();
   private List<Place> discovered = List.of();
   private String cluster;
@@ -108,6 +109,7 @@ final class Contacts {
     this.configured = configured;
     this.cluster = cluster;
     this.salt = salt;
+    this.hasConfiguredId = !cluster.isEmpty();
   }
 
   /** Returns the id of the client's cluster, which is empty until a node has named it. */
@@ -280,7 +282,8 @@ final class Contacts {
   /**
    * Tells why the client must stop: a recovery has replaced its cluster, or only another cluster
    * answers at its configured or discovered addresses. One stranger is not enough while the
-   * client's own cluster answers, since the address of a former node may have been given away.
+   * client's own cluster answers, since the address of a former node may have been given away. A
+   * client with a configured id expects discovery to name other clusters, and waits for its own.
    */
   Optional<String> replacement() {
     Set<Place> named = configured.stream().map(Place::of).collect(Collectors.toSet());
@@ -294,7 +297,8 @@ final class Contacts {
               .formatted(cluster, heard.node(), each.getKey(), heard.cluster());
       if (heard.lineage().contains(cluster)) {
         return Optional.of(found + ", which has replaced it in a recovery");
-      } else if ((named.contains(each.getKey()) || discovered.contains(each.getKey()))
+      } else if ((named.contains(each.getKey())
+              || (!hasConfiguredId && discovered.contains(each.getKey())))
           && !isSilent(each.getValue())
           && round - ownHeardIn > PATIENCE) {
         return Optional.of(found + ", and no node of the client's cluster answers");

@@ -123,7 +123,7 @@ public sealed interface NodeCommand {
    *     are
    * @param zone of the node, if it has one
    * @param kind the node's setting for the kind of its cluster, if that is not empty
-   * @param expected the node's setting for the id of its cluster, if that is not empty
+   * @param expected the id of the only cluster that may admit it, or {@link #UNCHOSEN}
    */
   record JoinRequest(
       int version,
@@ -138,6 +138,9 @@ public sealed interface NodeCommand {
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> kind,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> expected)
       implements NodeCommand, NodeMessage {
+
+    /** No cluster has this id. A node that expects it only asks for the receiver's cluster. */
+    public static final String UNCHOSEN = "(not chosen yet)";
 
     /** Makes the request of a node that expects any cluster without a kind. */
     public JoinRequest(
@@ -187,8 +190,9 @@ public sealed interface NodeCommand {
    * @param from the node that answers
    * @param to the node that is meant
    * @param store the id of its store
-   * @param cluster the cluster, if it has taken the node in or let it go
-   * @param whereabouts places of its nodes, if so
+   * @param cluster the cluster, if it has taken the node in or let it go, or the node has yet to
+   *     choose
+   * @param whereabouts places of its nodes, if it has taken the node in
    * @param left true if the node has left the cluster for good
    * @param refused true if it will never be taken in as it is
    * @param text reason why it is not taken in, and what to do; empty if it is

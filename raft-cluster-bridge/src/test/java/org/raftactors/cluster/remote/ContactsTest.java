@@ -22,7 +22,7 @@ class ContactsTest {
       ClusterMap.initial(new NodeRecord("own", 1, Map.of("n1", "", "n2", "", "n3", ""), ""), NODES);
 
   /** The settings name n1, n2 and a node that has left. */
-  private final Contacts contacts =
+  private Contacts contacts =
       new Contacts(Roster.parse("nodes", List.of("n1@a:1", "n2@b:1", "n0@old:1")).nodes(), "", 7);
 
   @BeforeEach
@@ -62,6 +62,18 @@ class ContactsTest {
 
     rounds(20, () -> hear("found", "x", "other"));
     assertThat(contacts.replacement().orElseThrow()).contains("found:1");
+  }
+
+  @Test
+  void clientWithAClusterId_outwaitsADiscoveredStrangerButNotARecovery() {
+    contacts = new Contacts(List.of(), "own", 7);
+    contacts.discovered(List.of(new Place("found", 1)));
+
+    rounds(20, () -> hear("found", "x", "other"));
+    assertThat(contacts.replacement()).isEmpty();
+
+    hear("found", "x", "own", "recovered");
+    assertThat(contacts.replacement().orElseThrow()).contains("in a recovery");
   }
 
   @Test
