@@ -69,7 +69,11 @@ public final class Chaos {
     private static final long serialVersionUID = 1L;
 
     NotStarted() {
-      super("the nodes did not become ready; see their logs");
+      this("the nodes did not become ready; see their logs");
+    }
+
+    NotStarted(String reason) {
+      super(reason);
     }
   }
 
@@ -120,9 +124,11 @@ public final class Chaos {
     Result result;
     try {
       result =
-          options.runsJournal()
-              ? new JournalChaos(options, cluster).run()
-              : new Chaos(options, cluster).run();
+          switch (options.workload()) {
+            case KV -> new Chaos(options, cluster).run();
+            case JOURNAL -> new JournalChaos(options, cluster).run();
+            case WALLET -> new WalletChaos(options, cluster, root).run();
+          };
       result.findings().forEach(text -> System.err.println("chaos: " + text));
       if (result.status() != 0 || options.keep()) {
         keep(cluster);

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import org.raftactors.examples.process.Reply;
 /**
  * The nodes, each at a {@link Place} of its own, and proxies in front of the remoting and of the
  * replication links of each. Clients are not behind the proxies. Where members change, there are
- * more places than nodes.
+ * more places than nodes. The wallet's nodes have a bucket, and no proxies.
  */
 final class ChaosCluster implements AutoCloseable {
 
@@ -33,14 +34,26 @@ final class ChaosCluster implements AutoCloseable {
   private final List<Proxy> proxies = new ArrayList<>();
   private final List<OwnDisk> disks = new ArrayList<>();
   private final NodeClient client = new NodeClient();
+  private final @Nullable VersionedBucket bucket;
 
   ChaosCluster(ChaosOptions options, Path root) throws IOException {
     this.options = options;
     int count = options.places();
-    List<Integer> ports = FreePorts.find(3 * count);
+    boolean ages = options.workload() == ChaosOptions.Workload.WALLET;
+    List<Integer> ports = FreePorts.find(3 * count + (ages ? VersionedBucket.PORTS : 0));
     for (int i = 0; i < count; i++) {
       places.add(new Place(i, ports.get(i), ports.get(count + i), ports.get(2 * count + i), root));
     }
+    if (ages) {
+      bucket = new VersionedBucket(root.resolve("bucket"), ports.subList(3 * count, ports.size()));
+      List<String> all = places.stream().map(place -> place.address(name(place))).toList();
+      for (Place place : places) {
+        NodeProcess process = place.wallet(options, name(place), all, bucket.location());
+        nodes.add(new ChaosNode(process, place.home(), null, false));
+      }
+      return;
+    }
+    bucket = null;
     String seeds =
         String.join(
             ",",
@@ -108,6 +121,10 @@ final class ChaosCluster implements AutoCloseable {
 
   List<ChaosNode> nodes() {
     return nodes;
+  }
+
+  VersionedBucket bucket() {
+    return Objects.requireNonNull(bucket, "only the wallet has a bucket");
   }
 
   List<Place> places() {
@@ -301,6 +318,9 @@ final class ChaosCluster implements AutoCloseable {
       }
     }
     Proxy.close(proxies);
+    if (bucket != null) {
+      bucket.close();
+    }
     while (!disks.isEmpty()) {
       disks.remove(disks.size() - 1).close();
     }

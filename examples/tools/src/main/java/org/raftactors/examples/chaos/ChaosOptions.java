@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.examples.ProgramOptions;
 import org.raftactors.examples.ProgramOptions.Range;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Option;
  * The command line.
  *
  * @param workload what the nodes run
- * @param journal the size of the journal's workload
+ * @param size the size of the journal's or the wallet's workload
  * @param nodes 3 or 5, in the beginning
  * @param seconds seconds of load and faults
  * @param faults kinds of faults that may strike the nodes
@@ -34,7 +35,7 @@ import picocli.CommandLine.Option;
  */
 record ChaosOptions(
     Workload workload,
-    Journal journal,
+    Size size,
     int nodes,
     int seconds,
     Set<Fault.Kind> faults,
@@ -54,18 +55,31 @@ record ChaosOptions(
   static final Path NONE = Path.of("");
 
   private static final int MOST_NODES = 5;
-  private static final Set<String> ONLY_JOURNAL = Set.of("--entities", "--event-bytes", "--rate");
-  private static final Set<String> ONLY_KV =
-      Set.of("--state", "--load", "--increments", "--drift", "--sleep", "--report");
 
   /** The application of the nodes. */
   enum Workload {
-    KV,
-    JOURNAL
+    KV("--nodes --faults --snapshots --state --load --increments --drift --sleep --report"),
+    JOURNAL("--nodes --faults --snapshots --entities --rate --event-bytes"),
+    WALLET("--entities --rate");
+
+    /** Its options, apart from those that all workloads have. */
+    private final String options;
+
+    Workload(String options) {
+      this.options = options;
+    }
+
+    private boolean has(String option) {
+      return List.of(options.split(" ", -1)).contains(option);
+    }
+
+    private String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
   /** The number of accounts, the size of an event, and the requests a second. */
-  record Journal(int entities, int eventBytes, int rate) {}
+  record Size(int entities, int eventBytes, int rate) {}
 
   /** The option {@code --state} of the nodes. */
   enum State {
@@ -119,6 +133,11 @@ record ChaosOptions(
 
   ChaosOptions {
     faults = Set.copyOf(faults);
+    if (workload == Workload.WALLET && seconds > AgingPlan.MOST_SECONDS) {
+      throw new IllegalArgumentException(
+          "--seconds is '%d', but must be at most %d with --workload wallet"
+              .formatted(seconds, AgingPlan.MOST_SECONDS));
+    }
     if (workload == Workload.JOURNAL
         && (faults.contains(Fault.Kind.DAMAGE) || faults.contains(Fault.Kind.FULL))) {
       throw new IllegalArgumentException(
@@ -187,12 +206,16 @@ record ChaosOptions(
   static ChaosOptions parse(Path script, String... arguments) {
     Builder builder = new Builder();
     ProgramOptions.parse(builder, List.of(arguments));
-    boolean journal = builder.workload == Workload.JOURNAL;
     for (String argument : arguments) {
       String option = argument.replaceFirst("=.*", "");
-      if ((journal ? ONLY_KV : ONLY_JOURNAL).contains(option)) {
+      List<String> owners =
+          Stream.of(Workload.values())
+              .filter(each -> each.has(option))
+              .map(Workload::label)
+              .toList();
+      if (!owners.isEmpty() && !builder.workload.has(option)) {
         throw new IllegalArgumentException(
-            option + " belongs to --workload " + (journal ? "kv" : "journal"));
+            option + " belongs to --workload " + String.join(" or ", owners));
       }
     }
     if (builder.nodes == 4) {
@@ -200,7 +223,7 @@ record ChaosOptions(
     }
     return new ChaosOptions(
         builder.workload,
-        new Journal(builder.entities, builder.eventBytes, builder.rate),
+        new Size(builder.entities, builder.eventBytes, builder.rate),
         builder.nodes,
         builder.seconds,
         builder.faults == null ? Fault.Kind.usual() : Builder.faults(builder.faults),
@@ -215,7 +238,9 @@ record ChaosOptions(
         builder.dataDir == null ? NONE : builder.dataDir.toAbsolutePath(),
         builder.patienceSeconds,
         builder.keep,
-        journal ? script.resolveSibling("chaos-journal-node") : script);
+        builder.workload == Workload.KV
+            ? script
+            : script.resolveSibling("chaos-" + builder.workload.label() + "-node"));
   }
 
   static String help() {
@@ -224,7 +249,7 @@ record ChaosOptions(
 
   @Command(name = "chaos")
   static final class Builder {
-    @Option(names = "--workload", paramLabel = "kv|journal")
+    @Option(names = "--workload", paramLabel = "kv|journal|wallet")
     Workload workload = Workload.KV;
 
     @Option(names = "--nodes", paramLabel = "3|5")

@@ -11,7 +11,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.raftactors.examples.process.NodeProcess;
 
 /** One run with the journal as its workload: load and faults, healing, and the verdict. */
 final class JournalChaos {
@@ -33,7 +32,7 @@ final class JournalChaos {
     this.options = options;
     this.cluster = cluster;
     this.clients = cluster.places().stream().map(AccountClient::new).toList();
-    this.accounts = new Accounts(options.journal().entities());
+    this.accounts = new Accounts(options.size().entities());
     this.waiting = new Waiting(options.patienceSeconds());
   }
 
@@ -103,15 +102,7 @@ final class JournalChaos {
     findings.violations(
         "a node ended although Pekko had not downed it",
         strikes.endedByThemselves().stream().filter(end -> !end.contains(DOWNED)).toList());
-    for (ChaosNode node : cluster.nodes()) {
-      for (NodeProcess process : node.processes()) {
-        List<String> lines = NodeLogs.lines(process);
-        findings.violations(NodeLogs.alarms(process.id(), lines, Integer.MAX_VALUE));
-        findings.violations(
-            process.id() + " ran out of memory",
-            lines.stream().filter(line -> line.contains("OutOfMemoryError")).toList());
-      }
-    }
+    NodeLogs.judgeUndamaged(cluster.nodes(), findings);
   }
 
   private Chaos.Result verdict(

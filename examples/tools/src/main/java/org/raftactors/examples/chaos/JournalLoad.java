@@ -65,7 +65,7 @@ final class JournalLoad implements AutoCloseable {
   }
 
   void start() {
-    long interval = TimeUnit.SECONDS.toNanos(1) / options.journal().rate();
+    long interval = TimeUnit.SECONDS.toNanos(1) / options.size().rate();
     var unused = timer.scheduleAtFixedRate(this::sendNext, 0, interval, TimeUnit.NANOSECONDS);
   }
 
@@ -116,7 +116,7 @@ final class JournalLoad implements AutoCloseable {
 
   private boolean send(AccountClient client, Accounts.Request request) {
     AccountKind kind = accounts.kind(request.account());
-    int bytes = kind == AccountKind.BUSY ? BUSY_BYTES : options.journal().eventBytes();
+    int bytes = kind == AccountKind.BUSY ? BUSY_BYTES : options.size().eventBytes();
     Optional<History> answer = client.send(kind.id(request.account()), request, bytes);
     if (answer.isEmpty()) {
       accounts.unanswered(request);

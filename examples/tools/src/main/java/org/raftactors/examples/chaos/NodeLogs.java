@@ -48,6 +48,19 @@ final class NodeLogs {
         .allMatch(each -> each.contains(failed) || (lacksSystem && each.equals(MAP_NOT_REPLAYED)));
   }
 
+  /** Reports failed replicas and exhausted heaps of nodes whose files no fault has damaged. */
+  static void judgeUndamaged(List<ChaosNode> nodes, Findings findings) throws IOException {
+    for (ChaosNode node : nodes) {
+      for (NodeProcess process : node.processes()) {
+        List<String> lines = lines(process);
+        findings.violations(alarms(process.id(), lines, Integer.MAX_VALUE));
+        findings.violations(
+            process.id() + " ran out of memory",
+            lines.stream().filter(line -> line.contains("OutOfMemoryError")).toList());
+      }
+    }
+  }
+
   static List<String> lines(NodeProcess node) throws IOException {
     return node.output().lines().toList();
   }

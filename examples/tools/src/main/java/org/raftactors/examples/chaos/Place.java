@@ -3,6 +3,7 @@ package org.raftactors.examples.chaos;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,10 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     return "127.0.2." + (number + 1);
   }
 
-  /** The address of the journal's workload. Its port is that of the server for operators. */
+  /**
+   * The address for the load of the journal or the wallet. Its port is that of the server for
+   * operators.
+   */
   String workload() {
     return "127.0.3." + (number + 1);
   }
@@ -67,15 +71,57 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
       arguments.addAll(List.of("--state", "disk"));
     }
     arguments.addAll(cluster);
+    return launcher(options, id, settings(options), arguments);
+  }
+
+  /** The file with the number of the wallet's build that the next process here runs. */
+  Path buildFile() {
+    return root.resolve(home().getFileName() + ".build");
+  }
+
+  /** Prepares a process of the wallet. Its temporary files count as part of its disk. */
+  NodeProcess wallet(ChaosOptions options, String id, List<String> nodes, String archive)
+      throws IOException {
+    List<String> settings = new ArrayList<>(AgingPlan.of(options).settings());
+    for (int i = 0; i < nodes.size(); i++) {
+      settings.add("raft-actors.node.initial-nodes." + i + "=" + nodes.get(i));
+    }
+    settings.add("raft-actors.node.node-id=" + id);
+    settings.add("pekko.remote.artery.canonical.hostname=" + advertised());
+    settings.add("pekko.remote.artery.canonical.port=" + port);
+    settings.add("raft-actors.replication-link.port=" + linkPort);
+    settings.add("raft-actors.admin.server.interface=" + bound());
+    settings.add("raft-actors.admin.server.port=" + httpPort);
+    settings.add("raft-actors.persistence.rocksdb.store.directory=" + home().resolve("data"));
+    settings.add("raft-actors.log-archive.directory=" + archive);
+    settings.add(
+        "raft-actors.log-archive.founding-check=5m"); // A busy machine loads the SDK slowly.
+    if (!AgingPlan.of(options).isFull()) {
+      // A short run shares its machine, and each needless election interrupts the archiver.
+      settings.add("raft-actors.partition.election-timeout-min=3s");
+      settings.add("raft-actors.partition.election-timeout-max=6s");
+    }
+    settings.add("java.io.tmpdir=" + Files.createDirectories(home().resolve("tmp")));
+    return launcher(
+        options,
+        id,
+        settings,
+        List.of(workload(), Integer.toString(httpPort), buildFile().toString()));
+  }
+
+  private NodeProcess launcher(
+      ChaosOptions options, String id, List<String> settings, List<String> arguments) {
     NodeProcess process =
         new NodeProcess(
             options.script(),
             id,
             new InetSocketAddress(bound(), httpPort),
-            settings(options),
+            settings,
             arguments,
             root.resolve(id + ".log"));
-    if (options.seconds() > LONG_RUN_SECONDS) {
+    // The wallet's processes live for one period.
+    boolean ages = options.workload() == ChaosOptions.Workload.WALLET;
+    if (options.seconds() / (ages ? AgingPlan.of(options).builds() : 1) > LONG_RUN_SECONDS) {
       process.javaOptions("-XX:TieredStopAtLevel=4");
     }
     return process;

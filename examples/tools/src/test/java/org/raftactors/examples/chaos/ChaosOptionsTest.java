@@ -60,7 +60,22 @@ class ChaosOptionsTest {
     assertWrong("--rate belongs to --workload journal", "--rate", "5");
     assertWrong("--sleep belongs to --workload kv", "--workload", "journal", "--sleep");
     assertWrong("damage or full", "--workload", "journal", "--faults", "full");
+    assertWrong(
+        "--faults belongs to --workload kv or journal", "--workload=wallet", "--faults=cut");
+    assertWrong("at most 14400", "--workload=wallet", "--seconds=14401");
     assertWrong("needs a value", "--seed");
+  }
+
+  @Test
+  void walletOfTwoHours_getsABuildEveryTenMinutes() {
+    AgingPlan plan =
+        AgingPlan.of(ChaosOptions.parse(SCRIPT, "--workload=wallet", "--seconds=7200"));
+    assertThat(plan.periodMillis()).isEqualTo(600_000);
+    assertThat(plan.settings())
+        .contains(
+            "raft-actors.node.client.exactly-once.id-time-to-live=300s",
+            "raft-actors.log-archive.keep=300s",
+            "raft-actors.log-archive.base-every=300s");
   }
 
   private static void assertWrong(String message, String... arguments) {

@@ -98,7 +98,7 @@ class CommandsPageTest {
       | [`benchmark`](#benchmark) | measure speed on your machine |
       | [`beside-etcd`](#beside-etcd) | compare the service's speed with that of etcd |
       | [`chaos`](#chaos) | test real nodes under faults |
-      | [`chaos-node`](#chaos-node), [`chaos-journal-node`](#chaos-journal-node) | run a node for `chaos`, which does so itself |
+      | [`chaos-node`](#chaos-node), [`chaos-journal-node`](#chaos-journal-node), [`chaos-wallet-node`](#chaos-wallet-node) | run a node for `chaos`, which does so itself |
       | [`simulate`](#simulate) | test the protocol in a simulation |
       | [`run-test`](#run-test) | run one test of the project |
 
@@ -113,6 +113,10 @@ class CommandsPageTest {
       ## chaos-node
 
       This script is `kv-node` with further HTTP routes, which only `chaos` uses. It has the same options and exit statuses.
+
+      ## chaos-wallet-node
+
+      `chaos --workload wallet` starts this node of the first service. Do not start it yourself.
 
       ## chaos-journal-node
 

@@ -1,0 +1,70 @@
+package org.raftactors.examples.chaos;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Something that must level off, with the rule for it. The first third of a series is the warm-up.
+ * The median of the last third may exceed that of the second third by a share plus a fixed amount.
+ * Medians ignore the peaks of snapshots and restarts. Steady growth from zero shows as 67 %.
+ */
+enum Measure {
+  HEAP(5, 1 << 20),
+  RESIDENT(5, 0),
+  THREADS(0, 8),
+  FILES(0, 12),
+  DISK(15, 0),
+
+  /** RocksDB's own logs and manifests take days to reach their limits, so only those count. */
+  BOOKKEEPING(0, 56 << 20),
+
+  OBJECTS(15, 5),
+  BUCKET(20, 0),
+  START(25, 500);
+
+  static final int LEAST_SAMPLES = 9;
+
+  /** Pools and caches still fill during a short run, so only a gross leak shows. */
+  private static final int SHORT_RUN_FACTOR = 6;
+
+  private final int percent;
+  private final long amount;
+
+  Measure(int percent, long amount) {
+    this.percent = percent;
+    this.amount = amount;
+  }
+
+  String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Judges a series. A run that is not full ends before its stored data can level off. */
+  void judge(String name, List<Long> series, boolean isFullRun, Findings findings) {
+    if (!isFullRun && this != HEAP && this != THREADS && this != FILES) {
+      return;
+    }
+    if (series.size() < LEAST_SAMPLES) {
+      findings.doubt(
+          "%s has %d samples, but needs %d".formatted(name, series.size(), LEAST_SAMPLES));
+      return;
+    }
+    long before = median(series, 1);
+    long after = median(series, 2);
+    long most =
+        this == BOOKKEEPING
+            ? amount
+            : before + (before * percent / 100 + amount) * (isFullRun ? 1 : SHORT_RUN_FACTOR);
+    if (after > most) {
+      findings.violation(
+          "%s does not level off: its median rose from %d to %d, but may reach only %d"
+              .formatted(name, before, after, most));
+    }
+  }
+
+  /** Returns the median of the third 0, 1 or 2 of a series with at least three samples. */
+  static long median(List<Long> series, int third) {
+    List<Long> part = series.subList(third * series.size() / 3, (third + 1) * series.size() / 3);
+    return part.stream().sorted().toList().get(part.size() / 2);
+  }
+}

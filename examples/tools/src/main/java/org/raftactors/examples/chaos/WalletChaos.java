@@ -1,0 +1,273 @@
+package org.raftactors.examples.chaos;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.raftactors.examples.process.NodeClient;
+import org.raftactors.examples.process.NodeProcess;
+
+/**
+ * One run that ages a cluster of the wallet: load, deployments and kills, a restore, and the
+ * verdict.
+ *
+ * <p>A restart would hide a leak in a process. So one node, the <i>elder</i>, keeps its first
+ * process until the last sample is taken, and only then gets the newest build.
+ */
+final class WalletChaos {
+
+  private static final int ELDER = 2;
+  private static final int NOBODY = -1;
+  private static final String ARCHIVE = "archive";
+  private static final String NODES = "nodes";
+
+  private final ChaosOptions options;
+  private final ChaosCluster cluster;
+  private final Path root;
+  private final AgingPlan plan;
+  private final Waiting waiting;
+  private final Findings findings = new Findings();
+  private final Promptness promptness = new Promptness();
+  private final ObjectNode levels = JsonNodeFactory.instance.objectNode();
+  private int kills;
+
+  /** The node that gets no requests, as if a load balancer had found that it is not ready. */
+  private volatile int absent = NOBODY;
+
+  WalletChaos(ChaosOptions options, ChaosCluster cluster, Path root) {
+    this.options = options;
+    this.cluster = cluster;
+    this.root = root;
+    this.plan = AgingPlan.of(options);
+    this.waiting = new Waiting(options.patienceSeconds());
+  }
+
+  Chaos.Result run() throws IOException, InterruptedException, Chaos.NotStarted {
+    cluster.bucket().start(waiting);
+    for (Place place : cluster.places()) {
+      Files.writeString(place.buildFile(), "0");
+    }
+    cluster.startAll();
+    if (!waiting.until("all nodes to be ready", cluster::allReady)) {
+      throw new Chaos.NotStarted();
+    }
+    try (var load = new WalletLoad(options, cluster.places(), node -> node != absent, findings)) {
+      try {
+        load.openAccounts();
+        age(load);
+        load.checkMoney("after the load");
+        require("a pruning", () -> cluster.bucket().count().containsKey("markers/segment"));
+        restore();
+        load.checkMoney("after the restore");
+      } catch (ExecutionException | IllegalStateException e) {
+        findings.violation("the run ended early: " + e.getMessage());
+      }
+      return verdict(load);
+    }
+  }
+
+  private void age(WalletLoad load) throws IOException, InterruptedException, ExecutionException {
+    Clock clock = new Clock(0);
+    AgingSamples samples = new AgingSamples(root.resolve("samples.csv"), clock);
+    ExecutorService sampler = Executors.newSingleThreadExecutor();
+    try {
+      load.start(clock, promptness);
+      Future<?> sampling = sampler.submit(() -> sampleAll(samples, clock));
+      int build = 0;
+      do {
+        build++;
+        waiting.pass(build * plan.periodMillis() - clock.nowMillis());
+        for (int node = 0; node < ELDER; node++) {
+          samples.add(NODES, Map.of(Measure.START.label(), deploy(node, build)));
+        }
+        if (build % 3 == 1) {
+          waiting.pass((2 * build + 1) * plan.periodMillis() / 2 - clock.nowMillis());
+          samples.add(NODES, Map.of("start/killed", kill(kills % ELDER, clock)));
+        }
+      } while (build + 1 < plan.builds() && clock.nowMillis() < plan.seconds() * 1_000L);
+      if (plan.isFull() && build + 1 < plan.builds()) {
+        findings.doubt("the time was up after " + build + " deployments");
+      }
+      sampling.get();
+      judge(samples);
+      samples.add(NODES, Map.of("start/elder", deploy(ELDER, build)));
+      require("a second build to decide a withdrawal", () -> load.builds() > 1);
+      load.stop();
+    } finally {
+      sampler.shutdownNow();
+    }
+  }
+
+  private long deploy(int node, int build) throws IOException, InterruptedException {
+    absent = node;
+    Strike.Effect ended = cluster.nodes().get(node).terminate();
+    Files.writeString(cluster.places().get(node).buildFile(), Integer.toString(build));
+    return startAgain(node, ended);
+  }
+
+  private long kill(int node, Clock clock) throws IOException, InterruptedException {
+    kills++;
+    promptness.killBegins();
+    Strike.Effect ended = cluster.nodes().get(node).kill();
+    absent = node;
+    long millis = startAgain(node, ended);
+    promptness.killEnds(clock.now());
+    return millis;
+  }
+
+  /** Returns the milliseconds from the launch of the process until the node is ready. */
+  private long startAgain(int number, Strike.Effect ended)
+      throws IOException, InterruptedException {
+    ChaosNode node = cluster.nodes().get(number);
+    if (!ended.took()) {
+      findings.violation(node + " has ended by itself");
+    }
+    Clock clock = new Clock(0);
+    node.mayRun();
+    require(node + " to be ready", () -> cluster.isReady(node));
+    long millis = clock.nowMillis();
+    absent = NOBODY;
+    System.err.printf(
+        "chaos: %s, and was ready with build %s after %d ms%n",
+        ended.text(), Files.readString(cluster.places().get(number).buildFile()), millis);
+    return millis;
+  }
+
+  /** Takes a fixed number of samples, however slow the machine is, and returns that number. */
+  private long sampleAll(AgingSamples samples, Clock clock)
+      throws IOException, InterruptedException {
+    long rounds = plan.seconds() * 1_000L / plan.sampleMillis();
+    for (long round = 0; round < rounds; round++) {
+      waiting.pass((2 * round + 1) * plan.sampleMillis() / 2 - clock.nowMillis());
+      for (Place place : cluster.places()) {
+        Map<String, Long> values = AgingSamples.disk(place.home());
+        ask(place, "process")
+            .lines()
+            .map(line -> line.split(" ", -1))
+            .forEach(words -> values.put(words[0], Long.valueOf(words[1])));
+        samples.add(cluster.nodes().get(place.number()).toString(), values);
+      }
+      samples.add(ARCHIVE, cluster.bucket().count());
+      samples.add("load", promptness.totals());
+      if (round % 10 == 9) {
+        Files.writeString(
+            root.resolve("classes-" + (round / 10) + ".txt"),
+            ask(cluster.places().get(ELDER), "classes"));
+      }
+    }
+    return rounds;
+  }
+
+  private String ask(Place place, String what) {
+    if (place.number() == absent) {
+      return "";
+    }
+    try (WalletConnection connection = new WalletConnection(place)) {
+      var answer = connection.send("GET /-/" + what, "");
+      return answer.status() == 200 ? answer.text() : "";
+    }
+  }
+
+  private void judge(AgingSamples samples) {
+    // In a short run, the other processes are too young to be compared.
+    List<String> nodes =
+        cluster.nodes().stream().skip(plan.isFull() ? 0 : ELDER).map(ChaosNode::toString).toList();
+    for (Measure measure : Measure.values()) {
+      List<String> sources =
+          switch (measure) {
+            case HEAP, RESIDENT, THREADS, FILES, DISK, BOOKKEEPING -> nodes;
+            case OBJECTS, BUCKET -> List.of(ARCHIVE);
+            case START -> List.of(NODES);
+          };
+      for (String source : sources) {
+        String name = source + "." + measure.label();
+        List<Long> series = samples.of(source, measure);
+        measure.judge(name, series, plan.isFull(), findings);
+        if (series.size() >= Measure.LEAST_SAMPLES) {
+          levels.putArray(name).add(Measure.median(series, 1)).add(Measure.median(series, 2));
+        }
+      }
+    }
+  }
+
+  /** Takes the steps of the manual, with a program that has none of the wallet's builds. */
+  private void restore() throws IOException, InterruptedException {
+    System.err.println("chaos: all nodes are killed, and a new cluster starts from the archive");
+    NodeProcess asked = cluster.nodes().get(0).process();
+    NodeClient client = new NodeClient();
+    require(
+        "a restore point",
+        () -> client.post(asked, "/raft/restore-point").body().contains("\"point\":"));
+    for (ChaosNode node : cluster.nodes()) {
+      if (!node.kill().took()) {
+        findings.violation(node + " has ended by itself");
+      }
+    }
+    String backup = root.resolve("wallet.backup").toString();
+    String from = cluster.bucket().location();
+    admin("log-archive", "restore", "--from", from, "--at", "latest", "--out", backup);
+    for (Place place : cluster.places()) {
+      Path data = place.home().resolve("data");
+      Files.move(data, place.home().resolve("aged"));
+      admin("restore", "--from", backup, "--data-dir", data.toString());
+    }
+    for (ChaosNode node : cluster.nodes()) {
+      node.mayRun();
+    }
+    require("the restored nodes to be ready", cluster::allReady);
+  }
+
+  private void admin(String... arguments) throws IOException, InterruptedException {
+    List<String> command = Stream.concat(Stream.of("admin"), Stream.of(arguments)).toList();
+    var tool =
+        new NodeProcess(
+            options.script(),
+            "raft-admin",
+            new InetSocketAddress(0),
+            List.of(),
+            command,
+            root.resolve("admin.log"));
+    tool.start();
+    try {
+      require(command + " to end", () -> !tool.isAlive());
+    } finally {
+      tool.kill();
+    }
+    if (tool.awaitExit() != 0) {
+      throw new IllegalStateException(command + " has failed: " + tool.outputTail(5));
+    }
+  }
+
+  private void require(String what, BooleanSupplier condition) throws InterruptedException {
+    if (!waiting.until(what, condition)) {
+      throw new IllegalStateException("it waited in vain for " + what);
+    }
+  }
+
+  private Chaos.Result verdict(WalletLoad load) throws IOException {
+    NodeLogs.judgeUndamaged(cluster.nodes(), findings);
+    ObjectNode line =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("verdict", findings.verdict().name().toLowerCase(Locale.ROOT))
+            .put("seed", options.seed())
+            .put("seconds", options.seconds())
+            .put("violations", findings.violations().size())
+            .put("kills", kills);
+    promptness.report(line);
+    load.report(line);
+    line.put("allLevelsJudged", plan.isFull()).set("levels", levels);
+    return Chaos.Result.of(findings, line);
+  }
+}

@@ -1,0 +1,72 @@
+package org.raftactors.examples.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class MeasureTest {
+
+  private static final long MIB = 1 << 20;
+
+  private static Findings judge(Measure measure, boolean isFullRun, LongUnaryOperator sample) {
+    Findings findings = new Findings();
+    measure.judge("n3", LongStream.range(0, 120).map(sample).boxed().toList(), isFullRun, findings);
+    return findings;
+  }
+
+  @Test
+  void everyMeasure_fails_whenItGrowsSteadily() {
+    for (Measure measure : Measure.values()) {
+      assertThat(judge(measure, true, i -> (20 + i) * MIB).violations())
+          .as(measure.label())
+          .singleElement()
+          .asString()
+          .startsWith("n3 does not level off");
+    }
+  }
+
+  @Test
+  void everyMeasure_passes_despiteAWarmUpASawtoothAndAPeak() {
+    for (Measure measure : Measure.values()) {
+      LongUnaryOperator level = i -> (i == 119 ? 900 : Math.min(i, 40) + 3 * (i % 10)) * MIB;
+      assertThat(judge(measure, true, level).verdict())
+          .as(measure.label())
+          .isEqualTo(Findings.Verdict.PASSED);
+    }
+  }
+
+  @Test
+  void smallLeaks_fail_despiteALargeBase() {
+    long requestsOfASample = 60_000;
+    assertThat(judge(Measure.HEAP, true, i -> 40 * MIB + 2 * requestsOfASample * i).violations())
+        .hasSize(1);
+    assertThat(judge(Measure.RESIDENT, true, i -> (500 + i) * MIB).violations()).hasSize(1);
+    assertThat(judge(Measure.THREADS, true, i -> 100 + i / 4).violations()).hasSize(1);
+    assertThat(judge(Measure.FILES, true, i -> 300 + i / 2).violations()).hasSize(1);
+  }
+
+  @Test
+  void growth_fails_despiteASawtooth() {
+    assertThat(judge(Measure.DISK, true, i -> (100 + i + 10 * (i % 10)) * MIB).violations())
+        .hasSize(1);
+  }
+
+  @Test
+  void shortRun_judgesNeitherStoredDataNorTimes() {
+    assertThat(
+            Stream.of(Measure.values())
+                .filter(each -> !judge(each, false, i -> i * MIB).violations().isEmpty()))
+        .containsExactly(Measure.HEAP, Measure.THREADS, Measure.FILES);
+  }
+
+  @Test
+  void run_isInconclusive_whenSamplesAreMissing() {
+    Findings findings = new Findings();
+    Measure.OBJECTS.judge("archive", List.of(1L, 1L, 1L), true, findings);
+    assertThat(findings.verdict()).isEqualTo(Findings.Verdict.INCONCLUSIVE);
+  }
+}
