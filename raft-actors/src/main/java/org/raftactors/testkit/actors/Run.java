@@ -101,7 +101,13 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
   public static <C, Q, R, M extends StateMachine<C, Q, R>> RunResult execute(
       SimulatedSystem system, Plan<C, Q, R, M> plan, long seed) {
     try (HeldLog log = HeldLog.of(system.loop())) {
-      Tried tried = attempt(system, plan, seed);
+      Tried tried;
+      try {
+        tried = attempt(system, plan, seed);
+      } catch (RuntimeException | Error e) {
+        log.release();
+        throw e;
+      }
       if (tried.result() == null) {
         log.release();
         throw new Shrinker<>(system, plan, seed).shrink(tried);
