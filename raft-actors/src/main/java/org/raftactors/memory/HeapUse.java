@@ -12,7 +12,7 @@ public enum HeapUse {
   BATCHES(6, 6, 256),
   ROW_CACHE(5, 5, 256),
   MESSAGES(1, 1, 16),
-  CLIENT(5, 5, 80),
+  CLIENT(5, 20, 80),
   LARGE_RESULTS(4, 16, 128),
   QUEUED_RESULTS(6, 30, Integer.MAX_VALUE),
   QUEUED_READS(2, 8, 64),

@@ -46,6 +46,7 @@ final class Admission {
 
   private final int maxRequests;
   private final long maxBytes;
+  private final HeapShare heap;
   private final HeapShare.Holding held;
   private final LongSupplier clock;
   private final Consumer<Rejection> log;
@@ -63,6 +64,7 @@ final class Admission {
    */
   Admission(
       int maxRequests, long maxBytes, HeapShare heap, LongSupplier clock, Consumer<Rejection> log) {
+    this.heap = heap;
     this.held = heap.hold();
     this.maxRequests = maxRequests;
     this.maxBytes = maxBytes;
@@ -101,9 +103,14 @@ final class Admission {
     if (open == 0 || (open < maxRequests && bytes + size <= maxBytes)) {
       return true;
     }
+    // A burst may use what the heap's plan lends. The loan has its own part of the reserve.
+    long most = maxBytes + (heap.limit() - heap.size()) / (RESERVE_DIVISOR + 1) * RESERVE_DIVISOR;
+    if (open < maxRequests && bytes + size <= most) {
+      return true;
+    }
     Share share = shares.getOrDefault(partition, NOTHING);
     return share.requests < maxRequests - open + reserve(maxRequests)
-        && share.bytes + size - reserve(maxBytes) <= maxBytes - bytes;
+        && share.bytes + size - reserve(most) <= most - bytes;
   }
 
   /** A request that was admitted alone can exceed the bound, but must not use up the reserve. */

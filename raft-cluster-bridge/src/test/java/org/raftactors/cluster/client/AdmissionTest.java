@@ -2,15 +2,19 @@ package org.raftactors.cluster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.memory.HeapShare;
+import org.raftactors.memory.HeapUse;
+import org.raftactors.memory.MemoryPlan;
 
 /** Requests that wait for some partitions leave room for the requests to others. */
 class AdmissionTest {
@@ -18,7 +22,7 @@ class AdmissionTest {
   private static final PartitionId HEALTHY = new PartitionId(1000);
 
   private final List<Rejection> logged = new ArrayList<>();
-  private final Admission admission =
+  private Admission admission =
       new Admission(1000, 1 << 20, HeapShare.of(1 << 20), () -> 0, logged::add);
 
   private int fill(PartitionId partition, int size) {
@@ -43,6 +47,17 @@ class AdmissionTest {
     assertThat(fill(STOPPED, 1 << 14)).isEqualTo(64);
     assertThat(admission.refusal(STOPPED).cause()).isEqualTo(RejectCause.PARTITION_BACKLOG);
     assertThat(fill(HEALTHY, 1 << 14)).isEqualTo(8);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 64", "256, 32"})
+  void burst_getsTheReleasedBound_untilTheTablesAreFull(long inTables, int mebibytes) {
+    var plan = new MemoryPlan(ConfigFactory.defaultReference(), 1 << 30);
+    plan.share(HeapUse.TABLES).add(inTables << 20);
+    admission = new Admission(1000, 32 << 20, plan.share(HeapUse.CLIENT), () -> 0, logged::add);
+
+    assertThat(fill(STOPPED, 1 << 20)).isEqualTo(mebibytes);
+    assertThat(fill(HEALTHY, 1 << 20)).isEqualTo(mebibytes / 8);
   }
 
   @Test
