@@ -110,7 +110,7 @@ class LimitsPageTest {
       | Partitions up to which every replica has its own [metrics](metrics.md) | {ReplicaMeters#ALL_METERED} |
       | Free disk space below which leaders reject writes with `NO_SPACE` | {raft-actors.persistence.rocksdb.store.min-free-disk} (`min-free-disk`) |
 
-      These are the limits that the code enforces. [Many partitions](partitions.md) and the [benchmark](../examples/tools/README.md) say what was measured.
+      These are the limits that the code enforces. [Speed](speed.md) says what was measured.
 
       ## Connections between nodes
 
