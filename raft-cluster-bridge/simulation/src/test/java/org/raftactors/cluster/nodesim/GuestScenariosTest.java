@@ -139,7 +139,10 @@ class GuestScenariosTest {
     leaving.process().process().execute(() -> elected.complete(Done.getInstance()));
 
     await("it has ended", () -> leaving.process() == null);
-    assertThat(othersAtTheEnd).contains(Role.LEADER);
+    // A transfer is done when the next term begins, so the successor may still count its votes.
+    assertThat(othersAtTheEnd).containsAnyOf(Role.CANDIDATE, Role.LEADER);
+    world.runFor(Duration.ofMillis(200)); // This is less than any election timeout.
+    assertThat(site.serving()).anyMatch(other -> status(other).role() == Role.LEADER);
   }
 
   @Test
