@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +25,8 @@ import org.raftactors.cluster.NodeId;
  * <p>A connection is <b>poor</b> if 4 of its last 16 samples have lost a hello, or have taken more
  * than 500 ms for the round trip. It is good again after 6 good samples in a row. The cluster
  * treats a poor connection like a cut. A client sends its requests for such a node through a
- * <b>relay</b>, which is a node with good connections to both ends.
+ * <b>relay</b>, which is a node with good connections to both ends. A stopping node would lose the
+ * requests that it carries when it ends, so it is a relay only if there is no other way.
  *
  * <p>This is advice for routing and placement, and decides about no quorum. Nothing is durable. The
  * node's actor writes, and any thread may ask the questions, whose answers change with each tick.
@@ -95,15 +97,18 @@ public final class Connections {
 
   private final String self;
   private final Predicate<NodeId> isPresent;
+  private final Predicate<NodeId> isStopping;
   private final LongSupplier nanos;
   private final Map<String, Peer> peers = new TreeMap<>();
   private volatile View view = new View(Map.of(), List.of(), List.of(), Map.of());
   private volatile int troubledFor;
   private volatile int outdoneFor;
 
-  Connections(NodeId self, Predicate<NodeId> isPresent, LongSupplier nanos) {
+  Connections(
+      NodeId self, Predicate<NodeId> isPresent, Predicate<NodeId> isStopping, LongSupplier nanos) {
     this.self = self.value();
     this.isPresent = isPresent;
+    this.isStopping = isStopping;
     this.nanos = nanos;
   }
 
@@ -177,9 +182,11 @@ public final class Connections {
     for (NodeId node : others) {
       String name = node.value();
       if (!good.contains(name)) {
+        boolean isCut = !missed.contains(name) || deaf.contains(name);
         good.stream()
             .filter(relay -> lists.getOrDefault(relay, List.of()).contains(name))
-            .findFirst()
+            .min(Comparator.comparing(this::stops))
+            .filter(relay -> isCut || !stops(relay))
             .ifPresent(relay -> relays.put(name, relay));
         if (relays.containsKey(name) && !missed.contains(name)) {
           missed.add(name);
@@ -193,6 +200,10 @@ public final class Connections {
     lists.put(self, good);
     view = new View(lists, missed, deaf, relays);
     return hasChanged;
+  }
+
+  private boolean stops(String node) {
+    return isStopping.test(new NodeId(node));
   }
 
   private long millis() {

@@ -88,7 +88,7 @@ public final class Presence {
   Presence(NodeId self, Duration interval, LongSupplier nanos) {
     this.self = self;
     this.interval = interval;
-    this.connections = new Connections(self, this::isPresent, nanos);
+    this.connections = new Connections(self, this::isPresent, conditions::isStopping, nanos);
   }
 
   /** The node that hears the others. */

@@ -18,10 +18,12 @@ class ConnectionsTest {
   private static final NodeId N3 = new NodeId("n3");
 
   private final Set<NodeId> silent = new HashSet<>();
+  private final Set<NodeId> stopping = new HashSet<>();
   private long millis;
   private long count;
   private final Connections connections =
-      new Connections(N1, node -> !silent.contains(node), () -> millis * 1_000_000);
+      new Connections(
+          N1, node -> !silent.contains(node), stopping::contains, () -> millis * 1_000_000);
 
   private void hello(NodeId from, long roundTrip, String... connected) {
     Optional<Long> echo = Optional.of(millis - roundTrip);
@@ -75,6 +77,26 @@ class ConnectionsTest {
     }
     assertThat(connections.lastingTroubles()).containsExactly("n3");
     assertThat(connections.isOutdone()).isTrue();
+  }
+
+  @Test
+  void stoppingNode_isARelayOnlyAroundACut() {
+    hello(N3, 1, "n1", "n2");
+    hellosOfN2(4, 600, 1_500);
+    assertThat(connections.relays()).isEqualTo(Map.of("n2", "n3"));
+
+    stopping.add(N3);
+    connections.tick(List.of(N2, N3));
+    assertThat(connections.relays()).isEmpty();
+
+    silent.add(N2);
+    connections.tick(List.of(N2, N3));
+    assertThat(connections.relays()).isEqualTo(Map.of("n2", "n3"));
+
+    NodeId fourth = new NodeId("n4");
+    hello(fourth, 1, "n1", "n2");
+    connections.tick(List.of(N2, N3, fourth));
+    assertThat(connections.relays()).isEqualTo(Map.of("n2", "n4"));
   }
 
   @Test
