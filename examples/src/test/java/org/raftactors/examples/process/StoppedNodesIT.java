@@ -2,6 +2,8 @@ package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,8 +14,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class StoppedNodesIT {
 
   /**
-   * So patient that a machine under load causes no elections and no client gives up: then all that
-   * happens to leadership is what the nodes do when they stop.
+   * So patient that a machine under load causes no elections and no client gives up: then
+   * leadership changes only by hand-overs. A successor whose hellos are late may hand over again.
    */
   @RegisterExtension
   final TestCluster cluster =
@@ -21,7 +23,7 @@ class StoppedNodesIT {
           "raft-actors.partition.election-timeout-min=4s",
           "raft-actors.partition.election-timeout-max=5s",
           // A write that waits for a slow start must not be sent just before its deadline.
-          "raft-actors.node.client.deadline=30s",
+          "kv.request-timeout=30s",
           "raft-actors.node.client.give-up-grace=30s");
 
   @Test
@@ -34,10 +36,12 @@ class StoppedNodesIT {
         NodeProcess leader = cluster.awaitLeader(cluster.nodes(), 1);
         List<NodeProcess> others = cluster.others(leader);
         long term = term(leader);
+        List<String> timeouts = electionTimeouts(others);
         assertThat(leader.terminate()).as("exit status of %s", leader).isZero();
-        NodeProcess next = cluster.awaitLeader(others, 1);
-        assertThat(term(next)).isEqualTo(term + 1);
+        cluster.awaitLeader(others, 1);
+        assertThat(electionTimeouts(others)).isEqualTo(timeouts);
         assertThat(leader.output())
+            .containsPattern("p1/r. stepped down in term " + (term + 1) + ": it has handed")
             .contains("leadership of partition p1 was handed over")
             .doesNotContain("was not handed over");
         load.awaitProgress(others, 50);
@@ -49,7 +53,19 @@ class StoppedNodesIT {
     }
     System.err.println("StoppedNodesIT: " + Verdict.check(cluster, attempts));
     // A request may be cut off with its connection, but no node has to say that nobody knows.
-    assertThat(attempts).noneMatch(attempt -> attempt.said().startsWith("504"));
+    assertThat(attempts).filteredOn(attempt -> attempt.said().startsWith("504")).isEmpty();
+  }
+
+  /** Only a replica that misses its leader asks for pre-votes. A successor campaigns at once. */
+  private static List<String> electionTimeouts(List<NodeProcess> nodes) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (NodeProcess node : nodes) {
+      node.output()
+          .lines()
+          .filter(line -> line.matches(".* p1/r. became pre-candidate.*"))
+          .forEach(lines::add);
+    }
+    return lines;
   }
 
   private long term(NodeProcess node) {
