@@ -1,10 +1,12 @@
 package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.examples.process.TestCluster.awaiting;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -24,7 +26,11 @@ class StoppedNodesIT {
           "raft-actors.partition.election-timeout-max=5s",
           // A write that waits for a slow start must not be sent just before its deadline.
           "kv.request-timeout=30s",
-          "raft-actors.node.client.give-up-grace=30s");
+          "raft-actors.node.client.give-up-grace=30s",
+          "raft-actors.node.hand-over-timeout=20s",
+          "pekko.coordinated-shutdown.phases.before-service-unbind.timeout=25s");
+
+  private record Leadership(NodeProcess node, long term) {}
 
   @Test
   void leader_handsOverWithoutLoss_whenTerminatedUnderLoad() throws Exception {
@@ -32,16 +38,21 @@ class StoppedNodesIT {
     List<Attempt> attempts;
     try (Workload load = new Workload(cluster.nodes())) {
       load.awaitProgress(cluster.nodes(), 50);
+      assertThat(electionTimeouts(cluster.nodes())).as("the first election").isNotEmpty();
       for (int round = 0; round < 2; round++) {
-        NodeProcess leader = cluster.awaitLeader(cluster.nodes(), 1);
+        Leadership before =
+            awaiting("a leader that names its term")
+                .until(this::leadership, Optional::isPresent)
+                .orElseThrow();
+        NodeProcess leader = before.node();
         List<NodeProcess> others = cluster.others(leader);
-        long term = term(leader);
         List<String> timeouts = electionTimeouts(others);
         assertThat(leader.terminate()).as("exit status of %s", leader).isZero();
         cluster.awaitLeader(others, 1);
         assertThat(electionTimeouts(others)).isEqualTo(timeouts);
         assertThat(leader.output())
-            .containsPattern("p1/r. stepped down in term " + (term + 1) + ": it has handed")
+            .containsPattern(
+                "p1/r. stepped down in term " + (before.term() + 1) + ": it has handed")
             .contains("leadership of partition p1 was handed over")
             .doesNotContain("was not handed over");
         load.awaitProgress(others, 50);
@@ -68,7 +79,12 @@ class StoppedNodesIT {
     return lines;
   }
 
-  private long term(NodeProcess node) {
-    return cluster.status(node, 1).orElseThrow().get("term").asLong();
+  /** The role and the term come from one answer, because the leader may have changed meanwhile. */
+  private Optional<Leadership> leadership() {
+    NodeProcess node = cluster.awaitLeader(cluster.nodes(), 1);
+    return cluster
+        .status(node, 1)
+        .filter(status -> status.get("role").asText().equals("leader"))
+        .map(status -> new Leadership(node, status.get("term").asLong()));
   }
 }
