@@ -121,12 +121,21 @@ class SwitchOverIT {
     awaitStart(0);
     sawLevelNotRaised = false;
     awaiting("a rejection by the recording leader").until(() -> lead(0) && sawLevelNotRaised);
-    succeed("transfer 1 --to n2");
-    succeed("transfer 2 --to n2");
-    awaitService();
+    leaveRejectingLeader();
+    awaitReadiness();
+    awaitPayments(this::leaveRejectingLeader);
     assertThat(succeed("nodes")).contains("level of the cluster: 5");
     assertThat(admin(FINISH)).contains("needs release 0.5.0", "exit 1");
     assertThat(LOGS.resolve("n0.log")).content().containsOnlyOnce("purge --finish-switch");
+  }
+
+  /** On a busy machine, n0 may become the leader again, and would then reject payments for ever. */
+  private void leaveRejectingLeader() {
+    if (sawLevelNotRaised) {
+      succeed("transfer 1 --to n2");
+      succeed("transfer 2 --to n2");
+      sawLevelNotRaised = false;
+    }
   }
 
   private void finishTheSwitch() throws Exception {
@@ -210,16 +219,28 @@ class SwitchOverIT {
     awaiting("n" + node).until(() -> !send(node, "balance/a0").isEmpty());
   }
 
-  private void awaitService() {
+  private void awaitReadiness() {
     nodes.keySet().forEach(this::awaitStart);
     succeed("ready");
+  }
+
+  private void awaitService() {
+    awaitReadiness();
     awaitPayments();
   }
 
   private void awaitPayments() {
+    awaitPayments(() -> {});
+  }
+
+  private void awaitPayments(Runnable meanwhile) {
     int[] before = IntStream.range(0, PAYERS).map(paid::get).toArray();
     awaiting("payments of all payers")
-        .until(() -> IntStream.range(0, PAYERS).allMatch(i -> paid.get(i) > before[i] + 1));
+        .until(
+            () -> {
+              meanwhile.run();
+              return IntStream.range(0, PAYERS).allMatch(i -> paid.get(i) > before[i] + 1);
+            });
     assertThat(wrongAnswers).isEmpty();
   }
 
