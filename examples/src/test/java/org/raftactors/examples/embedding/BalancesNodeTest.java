@@ -1,10 +1,12 @@
 package org.raftactors.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -39,7 +41,7 @@ class BalancesNodeTest {
     String host = "127.0.0.1";
     Config config =
         new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1)
-            .load();
+            .load(Map.of("raft-actors.node.client.deadline", "50s"));
     // The key of a command or query selects its partition. Here it is the account.
     Codecs<Deposit, String, Long> codecs =
         new Codecs<>(CborCodec.evolving(Deposit.class), PlainCodecs.TEXT, CborCodec.of(Long.class))
@@ -69,7 +71,7 @@ class BalancesNodeTest {
           .singleElement()
           .satisfies(
               it -> assertThat(it.text()).contains("1 command", "ArithmeticException", "p1"));
-      assertThat(get(node.health()).ready()).isTrue();
+      await().atMost(30, TimeUnit.SECONDS).until(() -> get(node.health()).ready());
     } finally {
       system.terminate();
       get(system.getWhenTerminated());

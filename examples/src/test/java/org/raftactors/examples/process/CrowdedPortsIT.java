@@ -139,7 +139,7 @@ class CrowdedPortsIT {
   private void assertServes(NodeProcess node) throws IOException {
     awaiting("a write is taken")
         .until(() -> !node.isAlive() || cluster.client.put(node, "key", "value").status() == 200);
-    assertThat(cluster.client.get(node, "/kv/key").body()).isEqualTo("value");
+    assertThat(cluster.read(node, "key").body()).isEqualTo("value");
     assertThat(node.output()).doesNotContain("OutOfMemoryError");
   }
 }

@@ -47,7 +47,7 @@ class RefusedNodesIT {
     refused(wiped, "n3");
 
     put("b", "2");
-    assertThat(cluster.client.get(cluster.node(2), "/kv/a").body()).isEqualTo("1");
+    assertThat(cluster.read(cluster.node(2), "a").body()).isEqualTo("1");
   }
 
   /** Writes through the first node. An election may outlast one request. */

@@ -41,7 +41,10 @@ final class TestCluster
   /** Setting for tests that hold wherever the leaders are. */
   static final String BALANCED = "raft-actors.leader-balancing.enabled=on";
 
-  /** Most tests look up a leader and then rely on it. Later settings win. */
+  /**
+   * Most tests strike a leader that they have looked up. On a busy machine it may still change,
+   * since late hellos cause hand-overs too. Later settings win.
+   */
   private static final String UNBALANCED = "raft-actors.leader-balancing.enabled=off";
 
   final NodeClient client = new NodeClient();
@@ -250,6 +253,13 @@ final class TestCluster
             });
   }
 
+  /** A linearizable read. It is retried while it is refused, as during an election. */
+  Reply read(NodeProcess node, String key) {
+    return awaiting("an answer to the read of " + key)
+        .pollInSameThread()
+        .until(() -> client.get(node, "/kv/" + key), reply -> reply.status() != 503);
+  }
+
   /** The node that leads a partition, as far as {@code asked} knows. */
   Optional<NodeProcess> leader(NodeProcess asked, int partition) {
     return status(asked, partition)
@@ -320,8 +330,8 @@ final class TestCluster
               () -> {
                 List<JsonNode> all = digests(asked);
                 assertThat(all).hasSize(3).allMatch(all.get(0)::equals);
+                agreed.add(all.get(0));
               });
-      agreed.add(digests(partition).get(0));
     }
     return agreed;
   }

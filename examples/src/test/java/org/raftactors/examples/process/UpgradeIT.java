@@ -109,7 +109,8 @@ class UpgradeIT {
       }
       awaiting("the new level").until(() -> ask(client, "/raise/" + NEW_LEVEL).equals("true"));
       awaiting("the new level in the table")
-          .until(() -> admin(0, "nodes").contains("level of the cluster: " + NEW_LEVEL));
+          .untilAsserted(
+              () -> assertThat(admin(0, "nodes")).contains("level of the cluster: " + NEW_LEVEL));
       assertAddsApplyOnce();
       awaitProgress(client, archive);
       load.awaitProgress(cluster.nodes(), 10);
@@ -286,12 +287,27 @@ class UpgradeIT {
                           .count()
                       == 2);
       var client = third.node.client(EmbeddedNode.NAMED);
-      assertThat(client.propose("key", "a", Duration.ofSeconds(5)).toCompletableFuture().join())
+      var outcome =
+          awaiting("an answer after the start of n3")
+              .until(
+                  () ->
+                      client
+                          .propose("key", "a", Duration.ofSeconds(5))
+                          .toCompletableFuture()
+                          .join(),
+                  each ->
+                      !(each instanceof Rejection no
+                          && no.cause().equals(RejectCause.NODE_NOT_STARTED)));
+      assertThat(outcome)
           .isInstanceOfSatisfying(
               Rejection.class,
               no -> assertThat(no.cause()).isEqualTo(RejectCause.APPLICATION_MISSING));
-      assertThat(view.explain().toCompletableFuture().join().findings())
-          .anyMatch(each -> each.text().contains("nodes [n1] were started without it"));
+      awaiting("the reason in the findings")
+          .untilAsserted(
+              () ->
+                  assertThat(view.explain().toCompletableFuture().join().findings())
+                      .anyMatch(
+                          each -> each.text().contains("nodes [n1] were started without it")));
       assertThat(view.partitions().list()).hasSize(TestCluster.PARTITIONS);
       assertThat(view.level()).isZero();
       assertThat(old.terminate()).isZero();

@@ -1,7 +1,6 @@
 package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.process.TestCluster.awaiting;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.HashSet;
@@ -66,18 +65,9 @@ final class Verdict {
     };
   }
 
-  /** A linearizable read; one that is refused has done nothing and is made again. */
-  private static Reply read(TestCluster cluster, Attempt attempt) {
-    return awaiting("an answer to the read of " + attempt.key())
-        .pollInSameThread()
-        .until(
-            () -> cluster.client.get(cluster.nodes().get(0), "/kv/" + attempt.key()),
-            reply -> reply.status() != 503);
-  }
-
   /** Checks a write against its outcome; true if it is there. */
   private static boolean checkOne(TestCluster cluster, Attempt attempt) {
-    Reply reply = read(cluster, attempt);
+    Reply reply = cluster.read(cluster.nodes().get(0), attempt.key());
     boolean there = reply.status() == 200;
     assertThat(reply.status()).as("%s: %s", attempt, reply).isIn(200, 404);
     switch (attempt.outcome()) {

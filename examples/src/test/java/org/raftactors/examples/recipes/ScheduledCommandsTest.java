@@ -116,9 +116,18 @@ class ScheduledCommandsTest {
 
       await().atMost(LONG).until(() -> arrived.size() == 3 * SOON);
       var client = cluster.remote().client(CODECS);
-      assertThat(IntStream.range(0, SOON))
-          .map(i -> cluster.await(client.read("k" + i, ReadLevel.LINEARIZABLE)).resultOrThrow())
-          .containsOnly("xxx");
+      // The recording leader may have run a command just before the kill, without committing it.
+      await()
+          .atMost(LONG)
+          .untilAsserted(
+              () ->
+                  assertThat(IntStream.range(0, SOON))
+                      .map(
+                          i ->
+                              cluster
+                                  .await(client.read("k" + i, ReadLevel.LINEARIZABLE))
+                                  .resultOrThrow())
+                      .containsOnly("xxx"));
     }
   }
 
