@@ -240,7 +240,7 @@ final class Contacts {
       answering().stream()
           .map(place -> Objects.requireNonNull(Objects.requireNonNull(contacts.get(place)).heard))
           .filter(heard -> heard.connected().contains(silent.id().value()))
-          .findFirst()
+          .min(Comparator.comparing(Heard::unwell))
           .ifPresent(heard -> relays.put(silent.id(), heard.node()));
     }
     return relays;

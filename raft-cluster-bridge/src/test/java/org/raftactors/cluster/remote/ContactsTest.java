@@ -77,6 +77,32 @@ class ContactsTest {
   }
 
   @Test
+  void relay_isANodeThatIsWell_ifThereIsOne() {
+    hearConnectedToN3("a", "n1", true);
+    assertThat(contacts.relays(MAP)).containsEntry(new NodeId("n3"), new NodeId("n1"));
+
+    hearConnectedToN3("b", "n2", false);
+    assertThat(contacts.relays(MAP)).containsEntry(new NodeId("n3"), new NodeId("n2"));
+
+    hearConnectedToN3("a", "n1", false);
+    hearConnectedToN3("b", "n2", true);
+    assertThat(contacts.relays(MAP)).containsEntry(new NodeId("n3"), new NodeId("n1"));
+  }
+
+  private void hearConnectedToN3(String host, String node, boolean unwell) {
+    contacts.heard(
+        new Place(host, 1),
+        new Heard(
+            new NodeId(node),
+            List.of("own"),
+            List.of(),
+            List.of(),
+            unwell,
+            List.of("n3"),
+            List.of()));
+  }
+
+  @Test
   void firstClusterThatAnswers_isKept() {
     assertThat(hear("a", "n1")).as("a node that has not started").isFalse();
     assertThat(hear("b", "n2", "own")).isTrue();
