@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 import org.raftactors.backup.BackupFile;
 
 /** Release 0.3.0 refuses a backup whose header has a version above 3. */
+@Tag("long")
 class BackupLevelTest {
 
   private static final int VERSION_AT = 8;

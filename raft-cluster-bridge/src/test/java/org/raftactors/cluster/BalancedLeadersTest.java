@@ -25,6 +25,7 @@ import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
 import org.raftactors.monitoring.ReplicaSample;
 
+@Tag("long")
 class BalancedLeadersTest {
   private static final NodeId DRAINED = new NodeId("c");
 
@@ -46,7 +47,6 @@ class BalancedLeadersTest {
       """;
 
   @Test
-  @Tag("long")
   void leaders_avoidADrainedNodeAndReturnToItUnderLoad(@TempDir Path directory) {
     try (TestCluster cluster = new TestCluster(directory, "a", "b", "c")) {
       Stream.of("a", "b", "c").forEach(id -> cluster.up(id, SETTINGS));

@@ -26,6 +26,7 @@ import org.raftactors.cluster.formation.ClusterView;
 import org.raftactors.cluster.state.NodeCommand;
 
 /** Requests to the cluster as a program makes them: their stages, refusals and freshness. */
+@Tag("long")
 class ClusterRequestsTest {
 
   private static final List<String> FIRST = List.of("n1", "n2", "n3");
@@ -54,7 +55,6 @@ class ClusterRequestsTest {
 
   @Test
   @DisplayName("S-6: a joining node is told its stages, or why it is refused")
-  @Tag("long")
   void joinDrainAndLeave_reportTheirStages() {
     cluster.join("n5", "n9", "n1");
     assertThatThrownBy(() -> done(at("n5").whenJoined(stage -> {})))

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -28,6 +29,7 @@ class DeferredPartitionsTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void clusterOfManyPartitions_startsOnlyThoseThatAreAsked() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
       List.of("n1", "n2", "n3").forEach(id -> cluster.up(id, MANY));

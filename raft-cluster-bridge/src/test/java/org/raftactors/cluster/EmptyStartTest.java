@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
@@ -80,6 +81,7 @@ class EmptyStartTest {
   }
 
   @Test
+  @Tag("long")
   void snapshotsWithoutTheirStore_areRefused() throws Exception {
     createdWithData();
     Path old = Files.move(directory.resolve("n1"), directory.resolve("elsewhere"));

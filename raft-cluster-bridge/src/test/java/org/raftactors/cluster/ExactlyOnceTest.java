@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -28,6 +29,7 @@ import org.raftactors.core.Role;
 import org.raftactors.format.Feature;
 
 /** Sessions, ids, tickets and timers while leaders die, nodes restart and one is replaced. */
+@Tag("long")
 class ExactlyOnceTest {
   private static final List<String> FIRST = List.of("n1", "n2", "n3");
   private static final String PATIENT = "raft-actors.node.client.exactly-once.deadline = 80s";

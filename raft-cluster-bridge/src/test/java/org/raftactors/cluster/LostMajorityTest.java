@@ -328,6 +328,7 @@ class LostMajorityTest {
   }
 
   @Test
+  @Tag("long")
   void partitionWithoutSurvivor_beginsEmpty_onceThatIsAccepted() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
       List.of("n1", "n2").forEach(cluster::up);

@@ -23,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
@@ -36,6 +37,7 @@ import org.raftactors.StateMachine;
 import org.slf4j.LoggerFactory;
 
 /** A node with a hundred partitions comes back: all of them, a few at a time, and it says so. */
+@Tag("long")
 class ManyPartitionsTest {
 
   private static final int PARTITIONS = 100;

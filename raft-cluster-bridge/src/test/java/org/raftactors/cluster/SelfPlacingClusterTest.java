@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
@@ -21,6 +22,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Plan;
 
 /** Nodes that spread replicas over zones, and split and merge by load, without an operator. */
+@Tag("long")
 class SelfPlacingClusterTest {
   private static final int KEYS = 16;
   private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");

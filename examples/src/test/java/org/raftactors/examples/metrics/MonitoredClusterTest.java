@@ -47,6 +47,7 @@ import org.raftactors.examples.NodeConfig;
 import org.raftactors.examples.process.FreePorts;
 
 /** Three nodes in this JVM, scraped by a real Prometheus while they work and while they break. */
+@Tag("long")
 class MonitoredClusterTest {
 
   private static final String HOST = "127.0.0.1";
@@ -101,7 +102,6 @@ class MonitoredClusterTest {
   }
 
   @Test
-  @Tag("long")
   void alerts_fire_whenTheirConditionLasts() throws Exception {
     assertThat(Prometheus.promtool("", "test", "rules", "alerts-test.yml")).contains("SUCCESS");
     assertThat(matches("Raft[A-Z]\\w+", read("alerts-test.yml")))

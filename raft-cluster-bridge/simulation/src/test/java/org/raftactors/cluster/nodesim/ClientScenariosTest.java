@@ -26,6 +26,7 @@ import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.store.StoreDevice;
 
 /** Clients beside a follower with a bad disk, and at the end of a slow line. */
+@Tag("long")
 class ClientScenariosTest {
 
   private static final String KEY = "k1";
@@ -57,7 +58,6 @@ class ClientScenariosTest {
         .orElseThrow();
   }
 
-  @Tag("long")
   @ParameterizedTest
   @EnumSource
   void allClients_areServedPromptly_whileAFollowerHasABadDisk(BadDisk disk) {
@@ -85,7 +85,6 @@ class ClientScenariosTest {
 
   /** The replica on n3 cannot restart, so it names no leader. The map lists n4 right after it. */
   @Test
-  @Tag("long")
   void requests_avoidADeadNode_whileTheLocalReplicaRejectsThem() {
     try (SteeredCluster cluster = new SteeredCluster(5, Map.of()).start()) {
       assertThat(cluster.answer(cluster.clients.writeInSession(cluster.node(1).process(), KEY)))
@@ -133,7 +132,6 @@ class ClientScenariosTest {
   }
 
   @Test
-  @Tag("long")
   void lateAnswer_isTaken_whenItsPartsNeedHalfAMinute() {
     try (SteeredCluster cluster = new SteeredCluster(1, Map.of()).start()) {
       RemoteProcess at = readerOf(cluster, 1_000_000);
@@ -147,7 +145,6 @@ class ClientScenariosTest {
   /**
    * After many short answers, the client expects no long answers, so only the node can bound them.
    */
-  @Tag("long")
   @Test
   void node_boundsTheQueuedAnswersThatFitAFrame() {
     try (SteeredCluster cluster = new SteeredCluster(1, Map.of()).start()) {
@@ -183,7 +180,6 @@ class ClientScenariosTest {
   /** The line needs 12 seconds for all answers, and each caller retries after 5 seconds. */
   @ParameterizedTest
   @ValueSource(ints = {20_000, 400_000})
-  @Tag("long")
   void manyLargeReads_doNotCongestASlowLine(int bytes) {
     int readers = 100;
     long needed = (long) readers * bytes;

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.OldForm;
@@ -45,6 +46,7 @@ class DiskSpaceTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void endlessLog_staysWithinItsBound_whileItsBeginningIsDeleted() {
     Random random = new Random(7);
     String[] texts = IntStream.range(0, BATCH).mapToObj(i -> text(random)).toArray(String[]::new);
