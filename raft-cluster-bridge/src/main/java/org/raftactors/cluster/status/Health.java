@@ -108,7 +108,10 @@ public final class Health {
       NodeState state, Function<ClusterMap, Optional<SystemCommand>> nextChange) {
     List<String> problems = new ArrayList<>(expected(state, nextChange));
     if (state.isOutnumbered()) {
-      problems.add("the node is in a smaller Pekko cluster than " + state.apart() + ": restart it");
+      problems.add(
+          "the node is in a smaller Pekko cluster than "
+              + state.apart()
+              + ": check its seed nodes, and restart it");
     }
     problems.addAll(state.arrivals().problems());
     aheadOf(state.map(), state).ifPresent(problems::add);

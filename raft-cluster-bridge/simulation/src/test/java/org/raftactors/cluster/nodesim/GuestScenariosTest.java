@@ -184,7 +184,9 @@ class GuestScenariosTest {
 
     assertThat(findings(second)).contains("two-pekko-clusters");
     assertThat(call(first, at -> at.node().health()).problems())
-        .containsExactly("the node is in a smaller Pekko cluster than [n2, n3]: restart it");
+        .containsExactly(
+            "the node is in a smaller Pekko cluster than [n2, n3]: check its seed nodes, and"
+                + " restart it");
     assertThat(call(second, at -> at.node().health()).ready()).isTrue();
     assertThat(Monitor.get(second.process().system()).nodesApart()).isOne();
     assertThat(world.trace().lines())

@@ -88,13 +88,21 @@ record NodeStops(Visit visit, Writes writes) {
     return all.stream().filter(wanted).map(ClusterPartition::id).sorted().toList();
   }
 
-  /** A guest in the smaller of two Pekko clusters is not ready, and asks for a restart. */
+  /**
+   * A guest in the smaller of two Pekko clusters is not ready, and asks for a restart. It first
+   * gets all nodes as its seed nodes, because the founder of a cluster of one lists only itself.
+   */
   private void restartIfOutnumbered(NodeProcess at) {
     for (Machine machine : visit.site().serving()) {
       if (machine.process() == at
           && machine.settings().containsKey("pekko.cluster.roles")
           && at.state().isOutnumbered()
           && visit.nodes().stream().anyMatch(other -> nodesWith(other) > nodesWith(at))) {
+        machine
+            .settings()
+            .put(
+                "pekko.cluster.seed-nodes",
+                visit.nodes().stream().map(each -> each.endpoint().address().toString()).toList());
         machine.kill();
         machine.start();
         visit.need(false, machine + " was in a smaller Pekko cluster");
