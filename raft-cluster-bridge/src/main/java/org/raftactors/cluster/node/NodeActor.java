@@ -213,7 +213,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       return recall(rollbackGuard.notWritten());
     }
     loaded = true;
-    found.upgraded().ifPresent(setup.state().releases()::wereUpgraded);
+    found.upgraded().ifPresent(setup.state().releases()::wereHeard);
     RecordEvent.latestRecord(events)
         .filter(NodeRecord::wasRecovered) // Release 0.1.0 cannot open recovered data.
         .ifPresent(cluster -> setup.state().releases().wereUpgraded(cluster.stores().keySet()));

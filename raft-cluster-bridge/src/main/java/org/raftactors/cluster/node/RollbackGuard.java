@@ -35,6 +35,7 @@ import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.Presence;
+import org.raftactors.cluster.state.Releases;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedReplica;
@@ -188,6 +189,7 @@ final class RollbackGuard {
     memory.allowForPresence(
         TimeUnit.MILLISECONDS.toNanos(hello.intervalMillis() * Presence.MISSED_HELLOS));
     List<MemoryOutput> outputs = new ArrayList<>(doubt(now));
+    memory.heardLevel(hello.greeting().from(), Releases.levelOf(hello));
     outputs.addAll(
         memory.heard(
             hello.greeting().from(), hello.greeting().store(), hello.run(), hello.stores(), now));

@@ -1,6 +1,7 @@
 package org.raftactors.cluster.rollback;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.raftactors.cluster.system.Whereabouts;
 
@@ -17,8 +18,8 @@ import org.raftactors.cluster.system.Whereabouts;
  * @param laterBegun replicas that have begun here, but for those of the first partitions that the
  *     node's cluster began with
  * @param whereabouts the newest known nodes of the cluster, if its map was ever changed
- * @param upgraded the nodes whose last hellos came from a release after 0.1.0. Releases before
- *     0.5.0 ignore and drop this field
+ * @param upgraded the format level of each node whose last hello came from a release after 0.1.0.
+ *     Releases before 0.5.0 ignore and drop this field
  */
 public record NodeNotes(
     int version,
@@ -29,7 +30,7 @@ public record NodeNotes(
     String forgotten,
     Optional<List<StoredReplica>> laterBegun,
     Optional<Whereabouts> whereabouts,
-    Optional<List<String>> upgraded) {
+    Optional<Map<String, Integer>> upgraded) {
 
   /** The version that this program writes, and the only one that it reads. */
   public static final int VERSION = 1;

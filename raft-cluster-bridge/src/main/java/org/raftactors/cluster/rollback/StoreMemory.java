@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.bootstrap.NodeIdentity;
@@ -49,7 +48,7 @@ public final class StoreMemory {
   private final Supplier<OptionalLong> synced;
   private final RecentRuns recentRuns;
   private final Map<String, KnownMark> known = new TreeMap<>();
-  private final Set<String> upgraded = new TreeSet<>();
+  private final Map<String, Integer> upgraded = new TreeMap<>();
   private final Inquiry inquiry;
   private final TwinReports twinReports;
   private final Map<String, StoreMark> held = new HashMap<>();
@@ -107,7 +106,7 @@ public final class StoreMemory {
     holdings.load(durable);
     holdings.whereabouts().ifPresent(inquiry::among);
     durable.known().forEach(each -> known.put(each.node(), each));
-    durable.upgraded().ifPresent(upgraded::addAll);
+    durable.upgraded().ifPresent(upgraded::putAll);
     forgotten = durable.forgotten();
     return forgotten.isEmpty() ? taken() : refused(forgotten);
   }
@@ -157,11 +156,9 @@ public final class StoreMemory {
       return taken();
     }
     if (news.isEmpty()) {
-      urgent |= upgraded.remove(from);
       inquiry.count(from); // it remembers nothing, and can commit
       return decided(now);
     }
-    upgraded.add(from); // written at the latest with the start of that node
     StoreNews said = news.get();
     recentRuns.heard(from, new OtherRun(run, said.address()), now);
     said.known().ifPresent(mark -> compare(from, mark));
@@ -172,6 +169,12 @@ public final class StoreMemory {
       inquiry.count(from);
     }
     return decided(now);
+  }
+
+  /** Notes a node's format level, which is written at the latest with the start of that node. */
+  public void heardLevel(String from, int level) {
+    Integer before = level > 0 ? upgraded.put(from, level) : upgraded.remove(from);
+    urgent |= before != null && before > level;
   }
 
   /** Tells whether a node should get an answer at once: it, or another run of it, has to stop. */
@@ -431,7 +434,7 @@ public final class StoreMemory {
             forgotten,
             holdings.begun().noted(),
             holdings.whereabouts(),
-            Optional.of(List.copyOf(upgraded)));
+            Optional.of(new TreeMap<>(upgraded)));
     outputs.add(new MemoryOutput.Write(writing));
   }
 

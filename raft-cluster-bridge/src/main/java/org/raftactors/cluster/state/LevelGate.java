@@ -220,7 +220,7 @@ public final class LevelGate implements HostedGate {
     return members(map)
         .filter(each -> each.level() < level)
         .findFirst()
-        .map(each -> each.at(each.host(), each.port(), releases.level(each)))
+        .map(each -> each.at(each.host(), each.port(), levelOf(each, level)))
         .<SystemCommand>map(each -> new SystemCommand.PutNode(map.version(), each))
         .or(() -> Optional.of(new SystemCommand.RaiseLevel(map.version(), level)));
   }
@@ -266,7 +266,15 @@ public final class LevelGate implements HostedGate {
   }
 
   private Stream<MappedNode> older(ClusterMap map, int level) {
-    return members(map).filter(each -> releases.level(each) < level);
+    return members(map).filter(each -> levelOf(each, level) < level);
+  }
+
+  /**
+   * A hello from before this process may be outdated, and a level never falls. So such a hello
+   * counts only for a level that the data needs anyway.
+   */
+  private int levelOf(MappedNode member, int wanted) {
+    return wanted <= neededByData.get() ? releases.lastKnownLevel(member) : releases.level(member);
   }
 
   private static Stream<MappedNode> members(ClusterMap map) {

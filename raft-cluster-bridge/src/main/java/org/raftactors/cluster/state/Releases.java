@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -62,7 +61,8 @@ public final class Releases {
   /** The rounds for which each node has been heard without writing its level into the map. */
   private final Map<NodeId, Integer> roundsWithoutLevel = new ConcurrentHashMap<>();
 
-  private final Set<String> upgradedEarlier = ConcurrentHashMap.newKeySet();
+  /** The levels above 0 that were known before this process started. */
+  private final Map<String, Integer> upgradedEarlier = new ConcurrentHashMap<>();
 
   private final LevelGate gate;
 
@@ -71,16 +71,24 @@ public final class Releases {
     heard.put(self, Feature.NEWEST_LEVEL);
   }
 
-  /** Notes a hello. Those of the first release have no news of stores. */
+  /** Notes a hello. */
   public void heard(NodeId node, NodeCommand.Hello hello) {
-    heard.put(
-        node,
-        hello.stores().isEmpty() ? 0 : Math.max(hello.level(), Feature.MEMBER_CHANGES.level()));
+    heard.put(node, levelOf(hello));
+  }
+
+  /** Returns the sender's level. Hellos of the first release have no news of stores. */
+  public static int levelOf(NodeCommand.Hello hello) {
+    return hello.stores().isEmpty() ? 0 : Math.max(hello.level(), Feature.MEMBER_CHANGES.level());
+  }
+
+  /** Notes the levels that earlier processes of this node have heard. */
+  public void wereHeard(Map<String, Integer> levels) {
+    upgradedEarlier.putAll(levels);
   }
 
   /** Notes nodes that were known to run a release after 0.1.0 before this process started. */
   public void wereUpgraded(Collection<String> nodes) {
-    upgradedEarlier.addAll(nodes);
+    nodes.forEach(node -> upgradedEarlier.putIfAbsent(node, Feature.MEMBER_CHANGES.level()));
   }
 
   /**
@@ -90,7 +98,7 @@ public final class Releases {
   public Optional<String> objectionToLeave(ClusterMap map, NodeId id) {
     boolean isUnknown =
         !map.allows(Feature.MEMBER_CHANGES)
-            && !upgradedEarlier.contains(id.value())
+            && !upgradedEarlier.containsKey(id.value())
             && withoutLevel(map).anyMatch(node -> node.id().equals(id) && level(node) == 0);
     return isUnknown
         ? Optional.of(
@@ -107,6 +115,13 @@ public final class Releases {
   /** The newest formats that a node reads. */
   public int level(MappedNode node) {
     return heard.getOrDefault(node.id(), node.level());
+  }
+
+  /** The same, but what an earlier process has heard counts if nothing else is known. */
+  int lastKnownLevel(MappedNode node) {
+    return node.level() > 0 || wasHeard(node.id())
+        ? level(node)
+        : upgradedEarlier.getOrDefault(node.id().value(), 0);
   }
 
   /** Tells whether a node is known to run a release that has a feature. */
@@ -153,7 +168,7 @@ public final class Releases {
   private boolean holdsUpItsOwnLeave(ClusterMap map, MappedNode node) {
     return node.standing() == NodeStanding.LEAVING
         && !wasHeard(node.id())
-        && upgradedEarlier.contains(node.id().value())
+        && upgradedEarlier.containsKey(node.id().value())
         && withoutLevel(map).count() == 1;
   }
 

@@ -64,6 +64,28 @@ class LevelGateTest {
     return gate.isOpen();
   }
 
+  @Test
+  void levelFromAnEarlierProcess_countsOnlyForNeededData_untilItsNodeIsHeard() {
+    int level = Feature.RECORDING.level();
+    releases.wereHeard(Map.of("n2", level));
+    assertThat(gate.next(map, level)).isEmpty();
+
+    gate.dataNeeds(Feature.RECORDING);
+    assertThat(gate.next(map, level)).isPresent();
+
+    helloOfTheFirstRelease();
+    assertThat(gate.next(map, level)).isEmpty();
+  }
+
+  @Test
+  void levelInTheMap_winsOverThatFromAnEarlierProcess() {
+    introduce(Feature.ID_RENEWAL.level());
+    releases.wereHeard(Map.of("n2", Feature.RECORDING.level()));
+    gate.dataNeeds(Feature.RECORDING);
+
+    assertThat(gate.next(map, Feature.RECORDING.level())).isEmpty();
+  }
+
   private void introduce() {
     introduce(Feature.HOSTED_ENTRIES.level());
   }
