@@ -3,6 +3,7 @@ package org.raftactors.cluster.rollback;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.raftactors.cluster.system.Whereabouts;
 
 /**
@@ -59,10 +60,11 @@ public record NodeNotes(
         Optional.empty());
   }
 
-  /** Copies the lists. */
+  /** Copies the collections. */
   public NodeNotes {
     starts = List.copyOf(starts);
     known = List.copyOf(known);
     notBegun = List.copyOf(notBegun);
+    upgraded = upgraded.map(Map::copyOf).map(TreeMap::new);
   }
 }

@@ -434,7 +434,7 @@ public final class StoreMemory {
             forgotten,
             holdings.begun().noted(),
             holdings.whereabouts(),
-            Optional.of(new TreeMap<>(upgraded)));
+            Optional.of(upgraded));
     outputs.add(new MemoryOutput.Write(writing));
   }
 

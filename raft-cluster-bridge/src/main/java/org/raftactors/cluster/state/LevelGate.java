@@ -49,7 +49,7 @@ public final class LevelGate implements HostedGate {
     CompletionStage<?> change(Function<ClusterMap, Optional<SystemCommand>> step, Duration within);
   }
 
-  private record Node(Supplier<ClusterMap> map, Changes changes) {}
+  private record Node(Supplier<ClusterMap> map, Changes changes, long since) {}
 
   private final Releases releases;
   private final Owners owners = new Owners();
@@ -67,7 +67,7 @@ public final class LevelGate implements HostedGate {
 
   /** Called when the node starts. Requests wait until then. */
   public void connect(Supplier<ClusterMap> map, Changes changes) {
-    node = new Node(map, changes);
+    node = new Node(map, changes, nanos.getAsLong());
   }
 
   /** Notes that a replica holds data of a feature, as after a restore into a new cluster. */
@@ -271,10 +271,15 @@ public final class LevelGate implements HostedGate {
 
   /**
    * A hello from before this process may be outdated, and a level never falls. So such a hello
-   * counts only for a level that the data needs anyway.
+   * counts only for a level that this node's data or settings need, and only once its sender has
+   * had time to say hello again.
    */
   private int levelOf(MappedNode member, int wanted) {
-    return wanted <= neededByData.get() ? releases.lastKnownLevel(member) : releases.level(member);
+    Node started = node;
+    boolean hasWaited = started != null && nanos.getAsLong() - started.since() > PATIENCE.toNanos();
+    return hasWaited && wanted <= neededByData.get()
+        ? releases.lastKnownLevel(member)
+        : releases.level(member);
   }
 
   private static Stream<MappedNode> members(ClusterMap map) {

@@ -68,6 +68,7 @@ class LevelGateTest {
   void levelFromAnEarlierProcess_countsOnlyForNeededData_untilItsNodeIsHeard() {
     int level = Feature.RECORDING.level();
     releases.wereHeard(Map.of("n2", level));
+    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
     assertThat(gate.next(map, level)).isEmpty();
 
     gate.dataNeeds(Feature.RECORDING);
@@ -78,8 +79,17 @@ class LevelGateTest {
   }
 
   @Test
+  void levelFromAnEarlierProcess_doesNotCount_beforeItsNodeCouldSayHello() {
+    releases.wereHeard(Map.of("n2", Feature.RECORDING.level()));
+    gate.dataNeeds(Feature.RECORDING);
+
+    assertThat(gate.next(map, Feature.RECORDING.level())).isEmpty();
+  }
+
+  @Test
   void levelInTheMap_winsOverThatFromAnEarlierProcess() {
     introduce(Feature.ID_RENEWAL.level());
+    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
     releases.wereHeard(Map.of("n2", Feature.RECORDING.level()));
     gate.dataNeeds(Feature.RECORDING);
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -89,8 +90,8 @@ record NodeStops(Visit visit, Writes writes) {
   }
 
   /**
-   * A guest in the smaller of two Pekko clusters is not ready, and asks for a restart. It first
-   * gets all nodes as its seed nodes, because the founder of a cluster of one lists only itself.
+   * A guest in the smaller of two Pekko clusters is not ready, and asks for a restart. If it is its
+   * own only seed node, it first gets the members of a larger cluster instead.
    */
   private void restartIfOutnumbered(NodeProcess at) {
     for (Machine machine : visit.site().serving()) {
@@ -100,14 +101,20 @@ record NodeStops(Visit visit, Writes writes) {
           && visit.nodes().stream().anyMatch(other -> nodesWith(other) > nodesWith(at))) {
         machine
             .settings()
-            .put(
+            .replace(
                 "pekko.cluster.seed-nodes",
-                visit.nodes().stream().map(each -> each.endpoint().address().toString()).toList());
+                addressesOf(Stream.of(at)),
+                addressesOf(
+                    visit.nodes().stream().filter(other -> nodesWith(other) > nodesWith(at))));
         machine.kill();
         machine.start();
         visit.need(false, machine + " was in a smaller Pekko cluster");
       }
     }
+  }
+
+  private static List<String> addressesOf(Stream<NodeProcess> nodes) {
+    return nodes.map(each -> each.endpoint().address().toString()).toList();
   }
 
   /** Counts the serving nodes in a node's Pekko cluster, without trusting the node's own count. */
