@@ -266,6 +266,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
           .remedy(
               "If the application forms the Pekko cluster, check its seed nodes or its discovery."
                   + " Restart the members of the smaller Pekko cluster, one node at a time."
+                  + " They need members of the larger cluster as their seed nodes."
                   + " If both are equally large, choose either. A partition with one or two voters"
                   + " pauses while a voter restarts.");
     }

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -90,8 +89,8 @@ record NodeStops(Visit visit, Writes writes) {
   }
 
   /**
-   * A guest in the smaller of two Pekko clusters is not ready, and asks for a restart. If it is its
-   * own only seed node, it first gets the members of a larger cluster instead.
+   * A guest in the smaller of two Pekko clusters is not ready, and asks for a restart. As the
+   * remedy says, it gets the members of the larger cluster as its seed nodes.
    */
   private void restartIfOutnumbered(NodeProcess at) {
     for (Machine machine : visit.site().serving()) {
@@ -99,22 +98,21 @@ record NodeStops(Visit visit, Writes writes) {
           && machine.settings().containsKey("pekko.cluster.roles")
           && at.state().isOutnumbered()
           && visit.nodes().stream().anyMatch(other -> nodesWith(other) > nodesWith(at))) {
+        List<String> larger =
+            visit.nodes().stream()
+                .filter(other -> nodesWith(other) > nodesWith(at))
+                .map(other -> other.endpoint().address().toString())
+                .toList();
         machine
             .settings()
-            .replace(
+            .computeIfPresent(
                 "pekko.cluster.seed-nodes",
-                addressesOf(Stream.of(at)),
-                addressesOf(
-                    visit.nodes().stream().filter(other -> nodesWith(other) > nodesWith(at))));
+                (key, seeds) -> ((List<?>) seeds).isEmpty() ? seeds : larger);
         machine.kill();
         machine.start();
         visit.need(false, machine + " was in a smaller Pekko cluster");
       }
     }
-  }
-
-  private static List<String> addressesOf(Stream<NodeProcess> nodes) {
-    return nodes.map(each -> each.endpoint().address().toString()).toList();
   }
 
   /** Counts the serving nodes in a node's Pekko cluster, without trusting the node's own count. */
