@@ -117,12 +117,14 @@ record NodeStops(Visit visit, Writes writes) {
 
   /** Counts the serving nodes in a node's Pekko cluster, without trusting the node's own count. */
   private long nodesWith(NodeProcess at) {
-    List<UniqueAddress> members = new ArrayList<>();
-    SimulatedMembership.of(at.endpoint()).members().forEach(it -> members.add(it.uniqueAddress()));
-    return visit.nodes().stream()
-        .map(each -> SimulatedMembership.of(each.endpoint()).selfMember().uniqueAddress())
-        .filter(members::contains)
-        .count();
+    return visit.nodes().stream().filter(each -> lists(at, each) && lists(each, at)).count();
+  }
+
+  /** A member that the others have removed may go on listing them. */
+  private static boolean lists(NodeProcess at, NodeProcess other) {
+    UniqueAddress address = SimulatedMembership.of(other.endpoint()).selfMember().uniqueAddress();
+    return SimulatedMembership.of(at.endpoint()).members().stream()
+        .anyMatch(it -> it.uniqueAddress().equals(address));
   }
 
   void members() {
