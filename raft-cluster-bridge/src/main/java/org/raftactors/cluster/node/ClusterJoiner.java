@@ -2,6 +2,7 @@ package org.raftactors.cluster.node;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -30,6 +31,7 @@ import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
@@ -209,7 +211,10 @@ final class ClusterJoiner {
    * Partitions do not need the Pekko cluster, so its repair leaves most nodes with voters running.
    */
   private boolean mayGiveWay(NodeId other) {
-    boolean spared = policy.hearsMajorityOf(notStopping(state.holders())) && !isNeededForTheMap();
+    boolean spared =
+        policy.hearsMajorityOf(notStopping(state.holders()))
+            && !isNeededWhileLeaving()
+            && !isNeededForTheMap();
     if (!spared && !isNeededApart) {
       context
           .getLog()
@@ -227,9 +232,20 @@ final class ClusterJoiner {
 
   /** A node without voters of other partitions may still be a voter of the system partition. */
   private boolean isNeededForTheMap() {
+    return isNeededBy(state.map().system(), Set.of(ReplicaRole.VOTER));
+  }
+
+  /** A leaving node is not among the holders, but its replicas vote until they have moved. */
+  private boolean isNeededWhileLeaving() {
+    Set<ReplicaRole> voting = Set.of(ReplicaRole.VOTER, ReplicaRole.LEAVING);
+    return !state.holders().contains(settings.self())
+        && state.map().partitions().all().stream().anyMatch(each -> isNeededBy(each, voting));
+  }
+
+  private boolean isNeededBy(MappedPartition partition, Set<ReplicaRole> voting) {
     List<NodeId> voters =
-        state.map().system().replicas().stream()
-            .filter(replica -> replica.role() == ReplicaRole.VOTER)
+        partition.replicas().stream()
+            .filter(replica -> voting.contains(replica.role()))
             .map(MappedReplica::node)
             .toList();
     return voters.contains(settings.self())

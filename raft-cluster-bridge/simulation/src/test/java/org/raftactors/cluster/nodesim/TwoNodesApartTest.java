@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.network.Network;
 
 /** With replication factor 1, a node can form a second Pekko cluster on its own. */
@@ -40,19 +42,8 @@ class TwoNodesApartTest {
   @Test
   void nodeApart_keepsRunning_whileAnotherOfThreeNodesIsStopping() {
     try (var cluster = new CountingCluster(3, Map.of("raft-actors.node.partitions", 1))) {
-      var first = cluster.first().process();
-      cluster.await(CountingCluster.in(first, () -> first.node().cluster().replicate(1)), 30);
-      cluster.pass(20);
       List<Machine> others = new ArrayList<>(cluster.site.machines());
-      String holderId = first.state().holders().get(0).value();
-      Machine holder =
-          others.remove(others.stream().map(Machine::nodeId).toList().indexOf(holderId));
-      others.forEach(
-          each ->
-              cluster.site.network().add(Network.Fault.cut(Set.of(each.name()), Set.of(holderId))));
-      holder.kill();
-      holder.start();
-      cluster.pass(30);
+      Machine holder = separateTheHolder(cluster, others);
       var apart = holder.process();
       var stopping = others.get(0).process();
       cluster.site.network().heal();
@@ -70,5 +61,44 @@ class TwoNodesApartTest {
       assertThat(cluster.world.trace().lines())
           .anyMatch(line -> line.contains("shutting down: this node is in another Pekko cluster"));
     }
+  }
+
+  @Test
+  void leavingNode_keepsRunning_whileItHasTheOnlyVoterOfAPartition() {
+    try (var cluster = new CountingCluster(3, Map.of("raft-actors.node.partitions", 1))) {
+      List<Machine> others = new ArrayList<>(cluster.site.machines());
+      Machine holder = separateTheHolder(cluster, others);
+      var apart = holder.process();
+      var asked = others.get(0).process();
+      cluster.site.network().heal();
+      cluster.await(
+          CountingCluster.in(asked, () -> asked.node().cluster().partitions().create("other", 1)),
+          30);
+      others.forEach(each -> each.room().ofTheStore().setFreeSpace(Room.RESERVE * 3 / 4));
+      cluster.pass(6);
+
+      NodeId id = new NodeId(holder.nodeId());
+      cluster.await(CountingCluster.in(asked, () -> asked.node().cluster().leaveAnyway(id)), 30);
+      cluster.pass(40);
+
+      assertThat(asked.state().holders()).isNotEmpty().doesNotContain(id);
+      assertThat(holder.process()).isSameAs(apart);
+    }
+  }
+
+  /** Puts the only node with data into its own Pekko cluster, and takes it out of the list. */
+  private static Machine separateTheHolder(CountingCluster cluster, List<Machine> others) {
+    var first = cluster.first().process();
+    cluster.await(CountingCluster.in(first, () -> first.node().cluster().replicate(1)), 30);
+    cluster.pass(20);
+    String holderId = first.state().holders().get(0).value();
+    Machine holder = others.remove(others.stream().map(Machine::nodeId).toList().indexOf(holderId));
+    others.forEach(
+        each ->
+            cluster.site.network().add(Network.Fault.cut(Set.of(each.name()), Set.of(holderId))));
+    holder.kill();
+    holder.start();
+    cluster.pass(30);
+    return holder;
   }
 }
