@@ -2,8 +2,8 @@ package org.raftactors.cluster.node;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
@@ -35,6 +35,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.Role;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
@@ -232,22 +233,25 @@ final class ClusterJoiner {
 
   /** A node without voters of other partitions may still be a voter of the system partition. */
   private boolean isNeededForTheMap() {
-    return isNeededBy(state.map().system(), Set.of(ReplicaRole.VOTER));
+    return isNeededBy(state.map().system(), replica -> replica.role() == ReplicaRole.VOTER);
   }
 
   /** A leaving node is not among the holders, but its replicas vote until they have moved. */
   private boolean isNeededWhileLeaving() {
-    Set<ReplicaRole> voting = Set.of(ReplicaRole.VOTER, ReplicaRole.LEAVING);
     return !state.holders().contains(settings.self())
-        && state.map().partitions().all().stream().anyMatch(each -> isNeededBy(each, voting));
+        && state.map().partitions().all().stream().anyMatch(this::isNeededBeforeItsMove);
   }
 
-  private boolean isNeededBy(MappedPartition partition, Set<ReplicaRole> voting) {
+  private boolean isNeededBeforeItsMove(MappedPartition partition) {
+    return isNeededBy(
+        partition,
+        replica ->
+            replica.role() != ReplicaRole.LEARNER && !Whereabouts.mayBeNew(partition, replica));
+  }
+
+  private boolean isNeededBy(MappedPartition partition, Predicate<MappedReplica> votes) {
     List<NodeId> voters =
-        partition.replicas().stream()
-            .filter(replica -> voting.contains(replica.role()))
-            .map(MappedReplica::node)
-            .toList();
+        partition.replicas().stream().filter(votes).map(MappedReplica::node).toList();
     return voters.contains(settings.self())
         && 2 * policy.countStaying(notStopping(voters)) <= voters.size();
   }

@@ -113,7 +113,8 @@ public record Whereabouts(
     return List.copyOf(holders);
   }
 
-  private static boolean mayBeNew(MappedPartition partition, MappedReplica replica) {
+  /** Tells whether an open move may have added a replica, which then begins as a learner. */
+  public static boolean mayBeNew(MappedPartition partition, MappedReplica replica) {
     return partition.move().isPresent()
         && replica.id().value() == partition.lastReplica()
         && !partition.genesis().voters().contains(replica.id());
