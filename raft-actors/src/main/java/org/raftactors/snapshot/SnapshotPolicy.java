@@ -53,6 +53,19 @@ public record SnapshotPolicy(
         Long.MAX_VALUE);
   }
 
+  /**
+   * Returns the time until the periodic snapshot. At least a tenth of the period remains, so that a
+   * replica that has just started can replay its log and catch up before it writes its state.
+   *
+   * @param period the setting {@code snapshot-after-time}
+   * @param waited the age of the oldest entry that no snapshot includes, by clocks that may differ
+   */
+  static Duration restOf(Duration period, Duration waited) {
+    Duration rest = waited.isNegative() ? period : period.minus(waited);
+    Duration least = period.dividedBy(10);
+    return rest.compareTo(least) < 0 ? least : rest;
+  }
+
   /** Returns the fewest bytes for which a replica that is short of room does any work. */
   public static long worthFreeing(SavedSnapshot.Retention retention) {
     return Math.min(retention.tailBytes(), 128 << 10);

@@ -1,5 +1,6 @@
 package org.raftactors.snapshot;
 
+import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -50,7 +51,15 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   /** The state has its first entry that no snapshot includes. Without one, there is no timer. */
   public record Changed() implements Command {}
 
-  /** The same, also if nothing was applied since the last one: that one cannot be used. */
+  /**
+   * From the host, at most once: an entry that no snapshot includes is older than this start of the
+   * replica. Without this message, a replica that restarts often would take no snapshot by time.
+   *
+   * @param age how long that entry has waited for a snapshot
+   */
+  public record Waited(Duration age) implements Command {}
+
+  /** Take one even if nothing was applied since the last one, because that cannot be used. */
   public enum TakeAnyway implements Command {
     /** The only one. */
     INSTANCE
@@ -238,6 +247,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
         .onMessageEquals(TakeAnyway.INSTANCE, this::onTakeAnyway)
         .onMessageEquals(Tick.INSTANCE, this::onTake)
         .onMessage(Changed.class, changed -> onChanged())
+        .onMessage(Waited.class, waited -> startTimer(waited.age()))
         .onMessage(Request.class, this::onRequest)
         .onMessageEquals(Granted.INSTANCE, this::onGranted)
         .onMessageEquals(ViewIsLate.INSTANCE, this::onViewIsLate)
@@ -264,7 +274,12 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
   }
 
   private Behavior<Command> onChanged() {
-    timers.startSingleTimer(Tick.INSTANCE, TimerLimit.cut(settings.snapshots().afterTime()));
+    return startTimer(Duration.ZERO);
+  }
+
+  private Behavior<Command> startTimer(Duration waited) {
+    Duration rest = SnapshotPolicy.restOf(settings.snapshots().afterTime(), waited);
+    timers.startSingleTimer(Tick.INSTANCE, TimerLimit.cut(rest));
     return this;
   }
 

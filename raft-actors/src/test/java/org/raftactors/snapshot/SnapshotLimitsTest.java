@@ -2,6 +2,7 @@ package org.raftactors.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -57,6 +58,14 @@ class SnapshotLimitsTest {
     assertThat(policy.isDue(1_000, 10_000, 30_000)).isFalse();
     assertThat(policy.isDue(1_000, 15_000, 30_000)).isTrue();
     assertThat(new SnapshotPolicy(100, 10_000, 0).isDue(100, 1, Long.MAX_VALUE)).isTrue();
+  }
+
+  @Test
+  void policy_shortensThePeriodByTheTimeWaited_downToATenth() {
+    Duration hour = Duration.ofHours(1);
+    assertThat(SnapshotPolicy.restOf(hour, Duration.ofMinutes(20))).hasMinutes(40);
+    assertThat(SnapshotPolicy.restOf(hour, Duration.ofDays(20_000))).hasMinutes(6);
+    assertThat(SnapshotPolicy.restOf(hour, Duration.ofMinutes(-20))).isEqualTo(hour);
   }
 
   /** A receiver that asks, and a sender that answers, with everything that may go wrong between. */

@@ -3,6 +3,7 @@ package org.raftactors.actor.machine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -53,12 +54,15 @@ final class HostedReplay<C, Q, R> {
    * @param missing a merge whose hosted state is lost, or null. The replay has ended before it, and
    *     the state machine, which is further, must not be used
    * @param unsaved what a rebuildable state has applied after its newest snapshot; else null
+   * @param unsavedSinceMillis the time of the newest snapshot's last entry, or 0 without a
+   *     snapshot. It is empty if that snapshot includes the whole state
    */
   record Ahead(
       long savedGeneration,
       List<SnapshotHeader> seeds,
       ShellMessage.@Nullable SourceMissing missing,
-      SnapshotSource.@Nullable Unsaved unsaved) {}
+      SnapshotSource.@Nullable Unsaved unsaved,
+      OptionalLong unsavedSinceMillis) {}
 
   private final Incarnation<C, Q, R> incarnation;
   private final DurableState durable;
@@ -233,10 +237,15 @@ final class HostedReplay<C, Q, R> {
         start.traits().rebuildable()
             ? SnapshotSource.Unsaved.of(outcome.newest(), position.index(), durable)
             : null;
+    SnapshotInfo newest = outcome.newest();
+    OptionalLong since =
+        newest != null && newest.position().index() >= position.index()
+            ? OptionalLong.empty()
+            : OptionalLong.of(outcome.timestampMillis());
     done.complete(
         isOwnState
             ? outcome.ahead(
-                position, new Ahead(savedGeneration, List.copyOf(seeds), missing, unsaved))
+                position, new Ahead(savedGeneration, List.copyOf(seeds), missing, unsaved, since))
             : outcome);
   }
 

@@ -88,7 +88,10 @@ final class SnapshotSource {
   /** The time that an entry is taken to have needed if an earlier process has applied it. */
   private static final long ASSUMED_APPLY_NANOS = 10_000;
 
+  private static final long RESUMED = Long.MIN_VALUE;
+
   private final ReplicaSpec spec;
+  private final LongSupplier wallClock;
   private Configuration configuration;
   private long timestampMillis;
   private AppliedDigest digest;
@@ -117,8 +120,14 @@ final class SnapshotSource {
 
   private long millisInView;
 
-  /** Null unless the state is rebuildable, and so its periodic snapshot obeys the growth. */
-  private @Nullable LongSupplier wallClock;
+  /** The periodic snapshot of a rebuildable state obeys the growth. */
+  private boolean rebuildable;
+
+  /** When this source began, or {@link #RESUMED} once older entries need no earlier timer. */
+  private long startMillis;
+
+  /** No entry that was applied since the start, or that the newest snapshot lacked, is older. */
+  private long oldestMillis = Long.MAX_VALUE;
 
   private @Nullable ActorRef<SnapshotTaker.Command> taker;
   private @Nullable SnapshotPolicy policy;
@@ -127,8 +136,10 @@ final class SnapshotSource {
   /** The taker has a timer for the entries that no snapshot includes. It begins with one. */
   private boolean timed = true;
 
-  SnapshotSource(ReplicaSpec spec, Origin origin) {
+  SnapshotSource(ReplicaSpec spec, Origin origin, LongSupplier wallClockMillis) {
     this.spec = spec;
+    this.wallClock = wallClockMillis;
+    this.startMillis = wallClockMillis.getAsLong();
     this.configuration = origin.configuration();
     this.timestampMillis = origin.timestampMillis();
     this.digest = origin.digest();
@@ -138,8 +149,13 @@ final class SnapshotSource {
   }
 
   /** The state is rebuildable, and may be far too large to be written for a few entries. */
-  void sparePeriodicSnapshots(LongSupplier wallClockMillis) {
-    wallClock = wallClockMillis;
+  void sparePeriodicSnapshots() {
+    rebuildable = true;
+  }
+
+  /** The state includes entries that no snapshot includes, and none is older than this time. */
+  void unsavedSince(long millis) {
+    oldestMillis = Math.min(oldestMillis, millis);
   }
 
   /**
@@ -203,6 +219,7 @@ final class SnapshotSource {
     savedMillis = origin.timestampMillis();
     savedGeneration = fence().generation();
     sizeKnown = true;
+    startMillis = RESUMED;
     entries = 0;
     bytes = 0;
     applyNanos = 0;
@@ -215,6 +232,7 @@ final class SnapshotSource {
 
   /** Counts an entry; false if its bytes are not what the proposer encoded. */
   boolean add(LogEntry entry) {
+    unsavedSince(entry.timestampMillis());
     entries++;
     bytes += entry.sizeBytes();
     timestampMillis = Math.max(timestampMillis, entry.timestampMillis());
@@ -243,7 +261,7 @@ final class SnapshotSource {
    * found no snapshot at the applied position. So only its timer can be in vain.
    */
   boolean wantsView() {
-    if (wallClock == null || policy == null || told || isReshaped()) {
+    if (!rebuildable || policy == null || told || isReshaped()) {
       return hasNews();
     }
     return hasNews()
@@ -254,13 +272,17 @@ final class SnapshotSource {
   /** The taker was told that nothing is new: its timer may have run out. */
   void foundUnchanged() {
     timed = false;
-    if (wallClock != null) {
+    if (rebuildable) {
       tellIfDue(); // the entries that were not worth a snapshot need another timer
     }
   }
 
   /** Tells it once; the taker tries until it has one. */
   void tellIfDue() {
+    if (taker != null && oldestMillis < startMillis) {
+      startMillis = RESUMED;
+      taker.tell(new SnapshotTaker.Waited(Duration.ofMillis(wallClock.getAsLong() - oldestMillis)));
+    }
     if (held) {
       return;
     }
@@ -274,9 +296,7 @@ final class SnapshotSource {
         && (demanded
             || isReshaped()
             || policy.isDue(entries, bytes, lastSizeBytes)
-            || (wallClock != null
-                && hasNews()
-                && policy.isReplayLong(applyNanos, lastSizeBytes)))) {
+            || (rebuildable && hasNews() && policy.isReplayLong(applyNanos, lastSizeBytes)))) {
       told = true;
       taker.tell(SnapshotTaker.Take.INSTANCE);
     }
@@ -303,6 +323,7 @@ final class SnapshotSource {
     savedGeneration = Math.max(savedGeneration, generationInView);
     sizeKnown = true;
     timed = false;
+    startMillis = RESUMED;
     entries -= entriesInView;
     bytes -= bytesInView;
     applyNanos -= applyNanosInView;

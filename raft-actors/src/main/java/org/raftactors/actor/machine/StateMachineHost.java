@@ -143,7 +143,9 @@ public final class StateMachineHost<C, Q, R> {
     this.tenancy = start.tenancy();
     this.progress = progress;
     this.answers = new HostAnswers<>(blueprint, start.traits(), actor.getSystem(), progress);
-    this.source = new SnapshotSource(blueprint.spec(), start.origin());
+    this.source =
+        new SnapshotSource(
+            blueprint.spec(), start.origin(), blueprint.environment().clock()::wallClockMillis);
     boolean mayRefuseKeys =
         start.traits().rebuildable()
             && (start.hosted().range().isPresent()
@@ -163,7 +165,7 @@ public final class StateMachineHost<C, Q, R> {
             label, produced, tasks, progress, blueprint.environment().clock()::nanos);
     this.facts = new MachineFacts(blueprint, replica.stored());
     if (start.traits().rebuildable()) {
-      source.sparePeriodicSnapshots(blueprint.environment().clock()::wallClockMillis);
+      source.sparePeriodicSnapshots();
     }
     this.divisible = start.traits().divisible();
     this.position = start.position();
@@ -198,6 +200,7 @@ public final class StateMachineHost<C, Q, R> {
     blueprint.reshapeWatch().started(divisible);
     if (ahead != null) {
       source.beganAheadOf(ahead.savedGeneration(), ahead.unsaved());
+      ahead.unsavedSinceMillis().ifPresent(source::unsavedSince);
       ahead.seeds().forEach(reshaper::takeUp);
     }
     if (ahead != null && ahead.missing() != null) {

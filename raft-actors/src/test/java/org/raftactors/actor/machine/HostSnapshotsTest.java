@@ -243,6 +243,7 @@ class HostSnapshotsTest {
             started(blueprint(Ledger::new), durable(initial(), 30)),
             new SnapshotPolicy(5, Long.MAX_VALUE, 0));
     apply(host, 1, 4);
+    taker.expectMessageClass(SnapshotTaker.Waited.class, CEILING); // The entries are from 1970.
     taker.expectNoMessage(Duration.ofMillis(100));
     apply(host, 5, 6);
     taker.expectMessage(CEILING, SnapshotTaker.Take.INSTANCE);

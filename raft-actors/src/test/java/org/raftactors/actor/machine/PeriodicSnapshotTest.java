@@ -31,15 +31,53 @@ class PeriodicSnapshotTest {
       new SnapshotSource(
           new ReplicaSpec("c", new PartitionId(1), ONE, List.of(ONE)),
           new SnapshotSource.Origin(
-              new Configuration(List.of(ONE), List.of()), now, AppliedDigest.empty(), 10_000));
+              new Configuration(List.of(ONE), List.of()), now, AppliedDigest.empty(), 10_000),
+          () -> now);
 
   private void attachRebuildable() {
-    source.sparePeriodicSnapshots(() -> now);
+    source.sparePeriodicSnapshots();
     source.attach(taker.getRef(), new SnapshotPolicy(1_000_000, 1 << 30, 1));
   }
 
   private void apply(int bytes) {
     source.add(new LogEntry(++index, 1, now, EntryKind.COMMAND, Payload.of(new byte[bytes])));
+  }
+
+  private void replay(Duration age) {
+    long millis = now - age.toMillis();
+    source.add(new LogEntry(++index, 1, millis, EntryKind.COMMAND, Payload.of(new byte[1])));
+    source.tellIfDue();
+  }
+
+  @Test
+  void taker_learnsOnceHowLongAReplayedEntryHasWaited() {
+    attachRebuildable();
+    now += 1_000;
+    replay(Duration.ofMinutes(50));
+    replay(Duration.ofMinutes(40));
+
+    assertThat(taker.getAllReceived())
+        .containsExactly(new SnapshotTaker.Waited(Duration.ofMinutes(50)));
+  }
+
+  @Test
+  void taker_learnsHowLongTheEntriesInOwnStorageHaveWaited() {
+    source.unsavedSince(now - 7_000);
+    attachRebuildable();
+
+    assertThat(taker.getAllReceived())
+        .containsExactly(new SnapshotTaker.Waited(Duration.ofSeconds(7)));
+  }
+
+  @Test
+  void oldEntries_hastenNoFurtherSnapshot_whileAReplicaCatchesUp() {
+    attachRebuildable();
+    replay(Duration.ZERO);
+    source.label(new LogPosition(index, 1));
+    source.saved(10_000);
+    replay(Duration.ofDays(1));
+
+    assertThat(taker.getAllReceived()).containsExactly(new SnapshotTaker.Changed());
   }
 
   @Test
