@@ -134,8 +134,9 @@ public record Packet(Kind kind, List<Letter> letters) {
 
   private static String key(ByteBuffer in) {
     char[] units = new char[count(in)];
-    in.asCharBuffer().get(units);
-    in.position(in.position() + 2 * units.length);
+    for (int i = 0; i < units.length; i++) {
+      units[i] = in.getChar();
+    }
     return new String(units);
   }
 

@@ -1,6 +1,9 @@
 package org.raftactors.state.rows;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -32,6 +35,10 @@ final class Layout {
   private static final byte RESULT = 0;
   private static final byte RECORD = 1;
   private static final byte ROW = 2;
+
+  /** Each write looks at its address several times, and a buffer for that would be allocated. */
+  private static final VarHandle WORD =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private Layout() {}
 
@@ -128,11 +135,11 @@ final class Layout {
   }
 
   static long spaceOf(byte[] address) {
-    return ByteBuffer.wrap(address).getLong(1);
+    return (long) WORD.get(address, 1);
   }
 
   static long positionOf(byte[] address) {
-    return ByteBuffer.wrap(address).getLong(1 + Long.BYTES);
+    return (long) WORD.get(address, 1 + Long.BYTES);
   }
 
   static byte[] join(byte[] prefix, byte[] name) {
@@ -141,7 +148,20 @@ final class Layout {
     return address;
   }
 
+  /** Orders addresses as the database does. The first two words decide between most rows. */
+  static int compare(byte[] address, byte[] other) {
+    int quick = Math.min(2 * Long.BYTES, Math.min(address.length, other.length));
+    for (int at = 0; at + Long.BYTES <= quick; at += Long.BYTES) {
+      long word = (long) WORD.get(address, at);
+      long otherWord = (long) WORD.get(other, at);
+      if (word != otherWord) {
+        return Long.compareUnsigned(word, otherWord);
+      }
+    }
+    return Arrays.compareUnsigned(address, other);
+  }
+
   static boolean isBefore(byte[] address, byte[] other) {
-    return Arrays.compareUnsigned(address, other) < 0;
+    return compare(address, other) < 0;
   }
 }

@@ -1,7 +1,6 @@
 package org.raftactors.state.rows;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,10 +28,10 @@ final class Overlay {
   /** What a change takes on the heap in addition to its address and value. */
   private static final int OVERHEAD = 144;
 
-  private final NavigableMap<byte[], Change> rows = new TreeMap<>(Arrays::compareUnsigned);
+  private final NavigableMap<byte[], Change> rows = new TreeMap<>(Layout::compare);
 
   /** The end of each deleted range by its start. The ranges neither overlap nor touch. */
-  private final NavigableMap<byte[], byte[]> ranges = new TreeMap<>(Arrays::compareUnsigned);
+  private final NavigableMap<byte[], byte[]> ranges = new TreeMap<>(Layout::compare);
 
   private List<Runnable> undo = new ArrayList<>();
   private @Nullable EmptyRanges emptied;
