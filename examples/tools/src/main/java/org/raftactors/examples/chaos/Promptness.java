@@ -35,7 +35,11 @@ final class Promptness {
   }
 
   synchronized Map<String, Long> totals() {
-    return Map.of("requests", requests, "prompt", prompt);
+    return Map.of(
+        "requests", requests,
+        "prompt", prompt,
+        "requests/outside-kills", outside,
+        "prompt/outside-kills", promptOutside);
   }
 
   synchronized void report(ObjectNode line) {
