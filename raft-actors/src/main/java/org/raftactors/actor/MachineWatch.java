@@ -95,6 +95,7 @@ final class MachineWatch {
         detail,
         snapshots.progress(),
         divisible,
+        snapshots.newestIndex(),
         snapshots.savedGeneration(),
         readersHoldFrom);
   }

@@ -103,6 +103,11 @@ final class SnapshotCoordinator {
     return progress;
   }
 
+  /** The core does not learn of the snapshots that a state in its own storage began without. */
+  long newestIndex() {
+    return newest == null ? 0 : newest.position().index();
+  }
+
   /** Generation of the newest snapshot, 0 if none is known. */
   long savedGeneration() {
     return savedGeneration;

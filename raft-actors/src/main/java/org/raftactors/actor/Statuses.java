@@ -26,6 +26,7 @@ final class Statuses {
       String detail,
       SnapshotEvent.@Nullable Receiving receiving,
       Optional<Boolean> divisible,
+      long snapshotIndex,
       long snapshotGeneration,
       long readersHoldFrom) {
     return new PartitionStatus(
@@ -43,7 +44,7 @@ final class Statuses {
         core.last().index(),
         new PartitionStatus.Snapshots(
             core.base().index(),
-            core.snapshotIndex(),
+            Math.max(core.snapshotIndex(), snapshotIndex),
             core.installing(),
             receiving == null ? 0 : receiving.receivedBytes(),
             receiving == null ? 0 : receiving.sizeBytes()),

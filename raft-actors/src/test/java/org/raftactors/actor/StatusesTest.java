@@ -47,7 +47,7 @@ class StatusesTest {
             List.of(),
             false);
     return Statuses.running(
-        SPEC, core, State.RUNNING, "", null, Optional.empty(), 0, Long.MAX_VALUE);
+        SPEC, core, State.RUNNING, "", null, Optional.empty(), 0, 0, Long.MAX_VALUE);
   }
 
   @Test

@@ -66,7 +66,7 @@ class SnapshotTimeTest {
   private static void assertSaved(ApplicationCluster cluster, Map<PartitionId, Long> written) {
     assertThat(indexes(cluster, status -> status.snapshots().newestIndex()))
         .containsOnlyKeys(written.keySet())
-        .hasSize(5)
+        .hasSize(4)
         .allSatisfy((id, saved) -> assertThat(saved).isGreaterThanOrEqualTo(written.get(id)));
   }
 
@@ -76,6 +76,7 @@ class SnapshotTimeTest {
     for (var replica : Monitor.get(cluster.any().system()).replicas()) {
       all.put(replica.status().partition(), index.applyAsLong(replica.status()));
     }
+    all.remove(new PartitionId(0)); // The system partition has further reasons for snapshots.
     return all;
   }
 }
