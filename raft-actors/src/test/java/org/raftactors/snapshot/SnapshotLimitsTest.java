@@ -61,7 +61,7 @@ class SnapshotLimitsTest {
   }
 
   @Test
-  void policy_shortensThePeriodByTheTimeWaited_downToATenth() {
+  void policy_leavesAtLeastATenthOfThePeriod_afterARestart() {
     Duration hour = Duration.ofHours(1);
     assertThat(SnapshotPolicy.restOf(hour, Duration.ofMinutes(20))).hasMinutes(40);
     assertThat(SnapshotPolicy.restOf(hour, Duration.ofDays(20_000))).hasMinutes(6);

@@ -52,7 +52,8 @@ class SnapshotSourceTest {
   @DisplayName("76: a label has the configuration that was applied last")
   void label_hasTheConfigurationThatWasAppliedLast() {
     SnapshotSource source =
-        new SnapshotSource(SPEC, new SnapshotSource.Origin(ALONE, 0, AppliedDigest.empty(), 0), () -> 0);
+        new SnapshotSource(
+            SPEC, new SnapshotSource.Origin(ALONE, 0, AppliedDigest.empty(), 0), () -> 0);
     source.add(command(1));
     assertThat(source.label(new LogPosition(1, 1)).base().configuration()).isEqualTo(ALONE);
     source.add(change(2, TWO));

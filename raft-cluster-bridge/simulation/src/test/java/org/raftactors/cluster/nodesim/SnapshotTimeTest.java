@@ -20,8 +20,10 @@ class SnapshotTimeTest {
   private final Map<String, Object> settings =
       new HashMap<>(
           Map.of(
-              "raft-actors.partition.snapshot-after-time", "100s",
-              "raft-actors.partition.snapshot-growth", 0));
+              "raft-actors.partition.snapshot-after-time",
+              "100s",
+              "raft-actors.partition.snapshot-growth",
+              0));
 
   @Test
   void stateOnTheHeap_isSavedAtItsTime_throughKills() {
