@@ -90,6 +90,9 @@ public final class PeriodicBackups implements AutoCloseable {
   /** The number of attempts that have failed since then. */
   private int failures;
 
+  /** The time at which the newest backup became too old, which a restart does not change. */
+  private volatile @Nullable Instant missingSince;
+
   private volatile @Nullable String lastingFailure;
 
   PeriodicBackups(
@@ -173,13 +176,19 @@ public final class PeriodicBackups implements AutoCloseable {
     return this;
   }
 
-  /** {@return the time for which a backup has been due and missing, as this process sees it} */
+  /** {@return the time for which a backup has been due and missing} */
   @InternalApi
   public Duration overdue() {
     return overdue(process.now());
   }
 
   Duration overdue(Instant now) {
+    Instant missing = missingSince;
+    return missing == null ? waited(now) : Duration.between(missing, now);
+  }
+
+  /** Goes by this process, or all nodes would step in at once after the cluster was down. */
+  private Duration waited(Instant now) {
     return Duration.between(Objects.requireNonNullElse(dueSince, now), now);
   }
 
@@ -191,6 +200,7 @@ public final class PeriodicBackups implements AutoCloseable {
 
   private void noteBackup() {
     dueSince = null;
+    missingSince = null;
     failures = 0;
     lastingFailure = null;
     retry = retry.reset();
@@ -233,7 +243,9 @@ public final class PeriodicBackups implements AutoCloseable {
       if (!age.isNegative() && age.compareTo(every) < 0) {
         noteBackup();
         return every.minus(age);
-      } else if (!isInCharge.getAsBoolean() && overdue(now).compareTo(every) < 0) {
+      }
+      missingSince = age.compareTo(every) > 0 ? now.minus(age).plus(every) : null;
+      if (!isInCharge.getAsBoolean() && waited(now).compareTo(every) < 0) {
         // The next look must come while a punctual backup of the other node is still young.
         return Collections.min(List.of(FIRST_RETRY, every.dividedBy(2)));
       }

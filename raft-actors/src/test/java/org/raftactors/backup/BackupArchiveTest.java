@@ -350,6 +350,19 @@ class BackupArchiveTest {
   }
 
   @Test
+  void schedule_reportsTheWholeDelay_afterARestart() throws IOException {
+    archive(9).add(backup("c", 1));
+    var restarted =
+        new PeriodicBackups(
+            archive(9), backup("c", 9), HOUR.multipliedBy(2), listener, () -> false, any -> true);
+
+    restarted.step(at(8));
+
+    assertThat(restarted.overdue(at(8))).hasHours(5);
+    assertThat(told).as("the node in charge still has its turn").isEmpty();
+  }
+
+  @Test
   void schedule_goesOn_untilItIsClosed() throws Exception {
     PeriodicBackups backups =
         PeriodicBackups.start(archive(1), backup("c", 1), Duration.ofMillis(20), listener);
