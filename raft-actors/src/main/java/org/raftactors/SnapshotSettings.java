@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param minFreeDisk bytes that stay free of snapshots on the disk of the default store
  * @param afterEntries number of applied entries after which the next one is due
  * @param afterBytes bytes of applied entries after which the next one is due
- * @param afterTime age of the newest one at which the next one is due, if there is anything new
+ * @param afterTime time after the first entry that the newest one lacks at which the next is due
  * @param growth bytes of entries that must be applied before the next one is due by entries or
  *     bytes, as a multiple of the last one's size
  * @param kept number of snapshots that are kept

@@ -1,6 +1,8 @@
 package org.raftactors.snapshot;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.SnapshotSettings;
 import org.raftactors.core.SavedSnapshot;
@@ -22,6 +24,8 @@ public record SnapshotPolicy(
 
   /** That is 20 s for a gigabyte, so that a large state is not written all the time. */
   private static final long APPLY_NANOS_PER_BYTE = 20;
+
+  private static final Duration TIME_TO_CATCH_UP = Duration.ofMinutes(6);
 
   /** A policy with the usual bound on the time of a replay. */
   public SnapshotPolicy(long afterEntries, long afterBytes, double growth) {
@@ -54,15 +58,15 @@ public record SnapshotPolicy(
   }
 
   /**
-   * Returns the time until the periodic snapshot. At least a tenth of the period remains, so that a
-   * replica that has just started can replay its log and catch up before it writes its state.
+   * Returns the time until the periodic snapshot. Six minutes remain, or a tenth of the period if
+   * that is less, so that a replica that has just started can catch up before it writes its state.
    *
    * @param period the setting {@code snapshot-after-time}
    * @param waited the age of the oldest entry that no snapshot includes, by clocks that may differ
    */
   static Duration restOf(Duration period, Duration waited) {
     Duration rest = waited.isNegative() ? period : period.minus(waited);
-    Duration least = period.dividedBy(10);
+    Duration least = Collections.min(List.of(period.dividedBy(10), TIME_TO_CATCH_UP));
     return rest.compareTo(least) < 0 ? least : rest;
   }
 

@@ -61,10 +61,11 @@ class SnapshotLimitsTest {
   }
 
   @Test
-  void policy_leavesAtLeastATenthOfThePeriod_afterARestart() {
+  void policy_leavesTimeToCatchUp_afterARestart() {
     Duration hour = Duration.ofHours(1);
     assertThat(SnapshotPolicy.restOf(hour, Duration.ofMinutes(20))).hasMinutes(40);
-    assertThat(SnapshotPolicy.restOf(hour, Duration.ofDays(20_000))).hasMinutes(6);
+    assertThat(SnapshotPolicy.restOf(Duration.ofMinutes(10), hour)).hasMinutes(1);
+    assertThat(SnapshotPolicy.restOf(Duration.ofDays(365), Duration.ofDays(800))).hasMinutes(6);
     assertThat(SnapshotPolicy.restOf(hour, Duration.ofMinutes(-20))).isEqualTo(hour);
   }
 

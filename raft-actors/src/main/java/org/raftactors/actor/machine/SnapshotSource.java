@@ -281,6 +281,7 @@ final class SnapshotSource {
   void tellIfDue() {
     if (taker != null && oldestMillis < startMillis) {
       startMillis = RESUMED;
+      timed = true;
       taker.tell(new SnapshotTaker.Waited(Duration.ofMillis(wallClock.getAsLong() - oldestMillis)));
     }
     if (held) {

@@ -52,6 +52,7 @@ class PeriodicSnapshotTest {
   @Test
   void taker_learnsOnceHowLongAReplayedEntryHasWaited() {
     attachRebuildable();
+    source.foundUnchanged(); // Somebody has asked for a snapshot before the replay.
     now += 1_000;
     replay(Duration.ofMinutes(50));
     replay(Duration.ofMinutes(40));
