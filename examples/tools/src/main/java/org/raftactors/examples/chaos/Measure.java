@@ -2,6 +2,7 @@ package org.raftactors.examples.chaos;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 
 /**
  * Something that must level off, with the rule for it. The first third of a series is the warm-up.
@@ -60,6 +61,21 @@ enum Measure {
           "%s does not level off: its median rose from %d to %d, but may reach only %d"
               .formatted(name, before, after, most));
     }
+  }
+
+  /**
+   * Turns the series of the nodes into one series for each rank, from the smallest value of each
+   * round to the largest. A role that moves to another node changes none of these series.
+   */
+  static List<List<Long>> byRank(List<List<Long>> nodes) {
+    int rounds = nodes.stream().mapToInt(List::size).min().orElse(0);
+    List<List<Long>> sorted =
+        IntStream.range(0, rounds)
+            .mapToObj(round -> nodes.stream().map(node -> node.get(round)).sorted().toList())
+            .toList();
+    return IntStream.range(0, nodes.size())
+        .mapToObj(rank -> sorted.stream().map(round -> round.get(rank)).toList())
+        .toList();
   }
 
   /** Returns the median of the third 0, 1 or 2 of a series with at least three samples. */

@@ -193,11 +193,24 @@ final class WalletChaos {
       for (String source : sources) {
         String name = source + "." + measure.label();
         List<Long> series = samples.of(source, measure);
-        measure.judge(name, series, plan.isFull(), findings);
-        if (series.size() >= Measure.LEAST_SAMPLES) {
-          levels.putArray(name).add(Measure.median(series, 1)).add(Measure.median(series, 2));
+        if (measure != Measure.DISK) {
+          measure.judge(name, series, plan.isFull(), findings);
         }
+        report(name, series);
       }
+    }
+    // The archiver's node takes further snapshots, and so keeps less log. That role moves.
+    var disks = Measure.byRank(nodes.stream().map(node -> samples.of(node, Measure.DISK)).toList());
+    for (int rank = 0; rank < disks.size(); rank++) {
+      String name = "rank" + (rank + 1) + "." + Measure.DISK.label();
+      Measure.DISK.judge(name, disks.get(rank), plan.isFull(), findings);
+      report(name, disks.get(rank));
+    }
+  }
+
+  private void report(String name, List<Long> series) {
+    if (series.size() >= Measure.LEAST_SAMPLES) {
+      levels.putArray(name).add(Measure.median(series, 1)).add(Measure.median(series, 2));
     }
   }
 

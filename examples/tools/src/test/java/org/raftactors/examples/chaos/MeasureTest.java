@@ -2,7 +2,9 @@ package org.raftactors.examples.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongBinaryOperator;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -53,6 +55,32 @@ class MeasureTest {
   void growth_fails_despiteASawtooth() {
     assertThat(judge(Measure.DISK, true, i -> (100 + i + 10 * (i % 10)) * MIB).violations())
         .hasSize(1);
+  }
+
+  /** Judges three disks. The archiver, which keeps less log, moves from n1 to n3 in round 80. */
+  private static List<String> judgeDisks(LongBinaryOperator leakOfNodeAndRound) {
+    List<List<Long>> nodes = new ArrayList<>();
+    for (long node : List.of(1L, 2L, 3L)) {
+      LongUnaryOperator usual = i -> (node == (i < 80 ? 1 : 3) ? 150 : 220) + 20 * (i % 5);
+      nodes.add(
+          LongStream.range(0, 120)
+              .mapToObj(i -> (usual.applyAsLong(i) + leakOfNodeAndRound.applyAsLong(node, i)) * MIB)
+              .toList());
+    }
+    Findings findings = new Findings();
+    Measure.byRank(nodes).forEach(rank -> Measure.DISK.judge("disk", rank, true, findings));
+    return findings.violations();
+  }
+
+  @Test
+  void disks_pass_whenOnlyTheArchiverMoves() {
+    assertThat(judgeDisks((node, round) -> 0)).isEmpty();
+  }
+
+  @Test
+  void disks_fail_whenAllNodesOrOnlyOneLeak() {
+    assertThat(judgeDisks((node, round) -> 2 * round)).hasSize(3);
+    assertThat(judgeDisks((node, round) -> node == 3 ? 4 * round : 0)).isNotEmpty();
   }
 
   @Test
