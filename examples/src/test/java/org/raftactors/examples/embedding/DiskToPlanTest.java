@@ -29,8 +29,8 @@ import org.raftactors.cluster.testkit.TestCluster;
  *       large states. Properties that begin with {@code raft-actors} override single settings.
  * </ul>
  *
- * <p>The manual's run for large states has {@code -Ddisk.mebibytes=6144 -Ddisk.partitions=16
- * -Ddisk.overwrites=2 -Ddisk.settings=large -Dtest.jvm.options=-Xmx512m}. It needs four times the
+ * <p>The manual's run for large states has {@code -Ddisk.mebibytes=3072 -Ddisk.partitions=16
+ * -Ddisk.overwrites=2 -Ddisk.settings=large -Dtest.jvm.options=-Xmx512m}. It needs five times the
  * data, and 5 GiB more.
  */
 @EnabledIfSystemProperty(named = "disk.mebibytes", matches = "[1-9]\\d*")
@@ -46,7 +46,7 @@ class DiskToPlanTest {
     static Plan named(String name) {
       return switch (name) {
         case "default" -> new Plan(ConfigFactory.empty(), 13);
-        case "large" -> new Plan(ConfigFactory.parseResources("large-state.conf"), 4);
+        case "large" -> new Plan(ConfigFactory.parseResources("large-state.conf"), 5);
         default ->
             throw new IllegalArgumentException(
                 "disk.settings is " + name + ", but must be default or large");
