@@ -103,7 +103,7 @@ final class SnapshotCoordinator {
     return progress;
   }
 
-  /** The core does not learn of the snapshots that a state in its own storage began without. */
+  /** Returns 0 without a snapshot. The core knows none if the state began from its own storage. */
   long newestIndex() {
     return newest == null ? 0 : newest.position().index();
   }

@@ -187,7 +187,10 @@ public final class PeriodicBackups implements AutoCloseable {
     return missing == null ? waited(now) : Duration.between(missing, now);
   }
 
-  /** Goes by this process, or all nodes would step in at once after the cluster was down. */
+  /**
+   * Returns how long this process has waited for a backup. If nodes went by the backup's age, all
+   * of them would make a backup at once after the cluster was down.
+   */
   private Duration waited(Instant now) {
     return Duration.between(Objects.requireNonNullElse(dueSince, now), now);
   }

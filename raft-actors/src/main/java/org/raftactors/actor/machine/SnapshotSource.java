@@ -88,6 +88,7 @@ final class SnapshotSource {
   /** The time that an entry is taken to have needed if an earlier process has applied it. */
   private static final long ASSUMED_APPLY_NANOS = 10_000;
 
+  /** No entry is older than this start time, so the taker is told of no further waiting entry. */
   private static final long RESUMED = Long.MIN_VALUE;
 
   private final ReplicaSpec spec;
