@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.raftactors.ApplyContext;
+import org.raftactors.actor.machine.BatchContext;
 import org.raftactors.core.post.IdRows;
 import org.raftactors.post.Changes;
 import org.raftactors.post.Recorder;
@@ -67,6 +68,12 @@ final class RowsRecorder<C> implements Recorder {
     }
   }
 
+  /** A simulation postpones recurring commands at its end, so that they come to rest. */
+  private static OptionalLong earliestSchedule(ApplyContext context) {
+    return OptionalLong.of(
+        context instanceof BatchContext host ? host.earliestSchedule().orElse(0) : 0);
+  }
+
   private static String text(byte[] bytes) {
     return Text.decode(bytes, 0, bytes.length);
   }
@@ -116,7 +123,7 @@ final class RowsRecorder<C> implements Recorder {
               changed);
       RowsPost post = rows.post();
       call.recordIn(changes);
-      call.scheduleFrom(records ? () -> OptionalLong.of(0) : OptionalLong::empty);
+      call.scheduleFrom(records ? () -> earliestSchedule(context) : OptionalLong::empty);
       call.sendBy(
           (from, to, message) ->
               post.send(call, context, from, to, post.encode(message), hasCaller));
