@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.raftactors.cluster.Restore;
 
 /**
@@ -41,8 +41,14 @@ class ReleasedClusterIT {
 
   private final HttpClient http = HttpClient.newHttpClient();
 
+  static List<String> releases() {
+    return UpgradeIT.ALL_ORDERS
+        ? List.of("0.2.0", "0.3.0", "0.4.0", "0.5.0")
+        : List.of("0.2.0", "0.3.0", "0.5.0");
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0"})
+  @MethodSource("releases")
   void cluster_hasAllKeysAndRequestIds_withTheDataOfARelease(String release) throws Exception {
     Programs.require("tar");
     Path data = Files.createDirectories(cluster.file("data"));
@@ -52,7 +58,7 @@ class ReleasedClusterIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.2.0", "0.3.0", "0.4.0"})
+  @MethodSource("releases")
   void newCluster_hasAllKeysAndRequestIds_withTheBackupOfARelease(String release) throws Exception {
     Path data = cluster.file("data");
     Restore.restore(RELEASED.resolve("kv-backup-" + release), data.resolve("n1"));

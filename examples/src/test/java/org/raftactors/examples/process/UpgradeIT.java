@@ -46,7 +46,7 @@ class UpgradeIT {
 
   private static final Path NEW = Path.of("bin", "kv-node");
   private static final int NEW_LEVEL = 6;
-  private static final boolean ALL_ORDERS = "all".equals(System.getProperty("upgrade.orders"));
+  static final boolean ALL_ORDERS = "all".equals(System.getProperty("upgrade.orders"));
 
   /** A node goes back before the last upgrade, because the level may rise after that. */
   private static final List<Integer> BACK_BEFORE_THE_LAST = List.of(1, 2, 1, 3, 1);

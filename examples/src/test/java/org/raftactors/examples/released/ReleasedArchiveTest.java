@@ -32,7 +32,7 @@ class ReleasedArchiveTest {
   @TempDir private Path directory = Path.of("");
 
   @ParameterizedTest
-  @CsvSource({"0.4.0, false", "0.4.0, true"})
+  @CsvSource({"0.4.0, false", "0.4.0, true", "0.5.0, false", "0.5.0, true"})
   void node_deliversTheWaitingMessagesOfARelease(String release, boolean rebuildsRows)
       throws Exception {
     unpack(release);
@@ -46,7 +46,7 @@ class ReleasedArchiveTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = "0.4.0")
+  @ValueSource(strings = {"0.4.0", "0.5.0"})
   void newCluster_deliversTheWaitingMessagesInTheBackupOfARelease(String release) throws Exception {
     unpack(release);
     try (LetterNode node = restored(directory.resolve("backup"))) {
@@ -55,7 +55,7 @@ class ReleasedArchiveTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.4.0, true, abc", "0.4.0, false, abcd"})
+  @CsvSource({"0.4.0, true, abc", "0.4.0, false, abcd", "0.5.0, true, abc", "0.5.0, false, abcd"})
   void newCluster_continuesFromARestorePointOfARelease(
       String release, boolean early, String letters) throws Exception {
     unpack(release);
@@ -68,7 +68,7 @@ class ReleasedArchiveTest {
 
   @Tag("long")
   @ParameterizedTest
-  @ValueSource(strings = "0.4.0")
+  @ValueSource(strings = {"0.4.0", "0.5.0"})
   void node_continuesTheArchiveOfARelease_acrossARiseOfTheLevel(String release) throws Exception {
     unpack(release);
     try (LetterNode node = new LetterNode(directory.resolve("n1"), archive())) {

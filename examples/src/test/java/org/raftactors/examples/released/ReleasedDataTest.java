@@ -22,7 +22,7 @@ class ReleasedDataTest {
   @TempDir private Path directory = Path.of("");
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"})
   void node_startsWithTheDataOfARelease(String release) throws Exception {
     try (InputStream data = open("data-" + release + ".zip")) {
       Zip.unpack(data, directory);
@@ -31,7 +31,7 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"})
   void newCluster_startsWithTheBackupOfARelease(String release) throws Exception {
     Path backup = directory.resolve("backup");
     try (InputStream data = open("backup-" + release)) {
