@@ -151,7 +151,9 @@ public final class RaftRemote implements Extension {
         "all Raft clients of this process have stopped: {}. Restart the process to use the other"
             + " cluster{}",
         reason,
-        settings.clusterId().isEmpty() ? "" : ", after changing raft-actors.remote.cluster-id");
+        settings.clusterId().isEmpty()
+            ? ""
+            : ", after changing raft-actors.remote.cluster-id if that cluster has another id");
     if (settings.shutDownAtOtherCluster() && !Internals.isTerminating(system)) {
       var unused = CoordinatedShutdown.get(system).runAll(new OtherCluster(reason));
     }
@@ -315,7 +317,11 @@ public final class RaftRemote implements Extension {
    * {@code raft-actors.remote.cluster-id} still names the old cluster. Unlike a node, it does not
    * accept the earlier ids of a recovered cluster.
    *
-   * @return completes with a sentence that names both clusters; never fails
+   * <p>A client of the replicated journal also stops if it was in the Pekko cluster of the nodes,
+   * and they have formed a new Pekko cluster without it. Its requests wait while no node confirms
+   * that they still share a Pekko cluster. Any other client only logs a warning.
+   *
+   * @return completes with a sentence that gives the reason; never fails
    */
   public CompletionStage<String> whenReplaced() {
     return cluster.replaced().thenApplyAsync(reason -> reason, system.executionContext());

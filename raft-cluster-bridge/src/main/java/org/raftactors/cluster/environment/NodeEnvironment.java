@@ -101,6 +101,12 @@ public final class NodeEnvironment extends Setup {
     return archives.apply(location);
   }
 
+  /** Tells whether an actor system has Pekko Cluster, or a model of it. */
+  public static boolean hasMembership(ActorSystem<?> system) {
+    return system.classicSystem().settings().HasCluster()
+        || !of(system).membership.equals(REAL.membership);
+  }
+
   /** Returns the membership of an actor system in its Pekko cluster. */
   public static Membership membership(ActorSystem<?> system) {
     return of(system).membership.apply(system);

@@ -264,6 +264,11 @@ enum Code {
    * forms a Pekko cluster, too.
    */
   OWN_PEKKO_CLUSTER,
+  /**
+   * A client without a replica has the role {@code raft-node}, so the split brain resolver counts
+   * it as a node, and may keep the wrong side of a network cut.
+   */
+  CLIENT_HAS_NODE_ROLE,
   /** The nodes have different values of {@code preferred-zone}. */
   PREFERRED_ZONE_DIFFERS,
   /** No node is in the zone that {@code preferred-zone} names. */

@@ -277,6 +277,10 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
                   + Words.all(formation.signs()))
           .remedy(HostCluster.REMEDY);
     }
+    if (formation.clientWithNodeRole().isPresent()) {
+      String text = "The client " + formation.clientWithNodeRole().get() + HostCluster.WRONG_ROLE;
+      findings.warning(Code.CLIENT_HAS_NODE_ROLE, text).remedy(HostCluster.REMOVE_ROLE);
+    }
   }
 
   /** A clock is suspect unless most clocks agree with it: of two that differ, both are. */

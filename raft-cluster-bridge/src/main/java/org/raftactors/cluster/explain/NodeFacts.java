@@ -90,8 +90,10 @@ public record NodeFacts(
    *
    * @param signs suggest that the application has another Pekko cluster than the nodes form
    * @param apart the nodes that are in another Pekko cluster than this node
+   * @param clientWithNodeRole the address of one such member; empty from releases before 0.6.0
    */
-  public record Formation(List<String> signs, List<NodeId> apart) {}
+  public record Formation(
+      List<String> signs, List<NodeId> apart, Optional<String> clientWithNodeRole) {}
 
   /**
    * The cluster of the node, and the nodes that it does not listen to.

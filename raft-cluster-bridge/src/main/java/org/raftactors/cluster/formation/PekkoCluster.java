@@ -3,17 +3,23 @@ package org.raftactors.cluster.formation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
 import org.raftactors.cluster.NodeStatus;
+import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.settings.RosterNode;
 
 /** The part of Pekko's cluster extension that the formation needs. */
 public final class PekkoCluster {
+
+  /** A member of this cluster. The uid tells its process from others at the same address. */
+  public record Listed(Address address, long uid, boolean hasNodeRole) {}
 
   private final Membership cluster;
   private boolean wasMember;
@@ -47,6 +53,24 @@ public final class PekkoCluster {
   /** Joins the cluster that the node at an address is in; its own address forms a new one. */
   public void join(Address address) {
     cluster.join(address);
+  }
+
+  /** Returns the first member at an address. */
+  public Optional<Listed> memberAt(Address address) {
+    return StreamSupport.stream(cluster.members().spliterator(), false)
+        .filter(member -> member.address().equals(address))
+        .map(it -> new Listed(address, it.uniqueAddress().longUid(), it.hasRole(HostCluster.ROLE)))
+        .findFirst();
+  }
+
+  /** Returns the uid of this process. */
+  public long uid() {
+    return cluster.selfMember().uniqueAddress().longUid();
+  }
+
+  /** Tells whether this process has joined a cluster, and has not begun to leave. */
+  public boolean isActive() {
+    return stays(cluster.selfMember()) && !cluster.isTerminated();
   }
 
   private static boolean stays(Member member) {

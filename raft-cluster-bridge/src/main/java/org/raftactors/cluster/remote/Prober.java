@@ -17,11 +17,15 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.discovery.ContactPoints;
+import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.formation.NameWatch;
+import org.raftactors.cluster.formation.PekkoCluster;
 import org.raftactors.cluster.remote.Contacts.Place;
+import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.settings.RemoteSettings;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.MapCourier;
@@ -83,6 +87,10 @@ final class Prober extends AbstractBehavior<Object> {
   private static final String NODE = "/system/" + Addresses.NODE;
   private static final String COURIER = NODE + "/" + MapCourier.NAME;
 
+  private static final String LEFT_BEHIND =
+      "the nodes have formed a new Pekko cluster, and have left this client behind in the old"
+          + " Pekko cluster, where singletons, shards and projections would run a second time";
+
   /** The least time between early probes. */
   private static final Duration REST = Duration.ofMillis(25);
 
@@ -99,6 +107,7 @@ final class Prober extends AbstractBehavior<Object> {
   private final Contacts contacts;
   private final ContactPoints discovery;
   private final MapTransfer transfer;
+  private final @Nullable SharedCluster shared;
   private boolean hurried;
   private boolean fetching;
   private long sampledAt;
@@ -121,9 +130,19 @@ final class Prober extends AbstractBehavior<Object> {
     this.discovery = new ContactPoints(context.getSystem(), process::nanoTime);
     this.transfer = new MapTransfer(self, 2);
     this.sampledAt = process.nanoTime();
+    this.shared = NodeEnvironment.hasMembership(context.getSystem()) ? watchPekkoCluster() : null;
     context.spawn(NameWatch.create(routes::addresses), "names");
     timers.startTimerWithFixedDelay(Signal.ROUND, settings.probeInterval());
     context.getSelf().tell(Signal.ROUND);
+  }
+
+  private SharedCluster watchPekkoCluster() {
+    var cluster = new PekkoCluster(NodeEnvironment.membership(getContext().getSystem()));
+    var watch = new SharedCluster(cluster, settings.probeInterval());
+    if (settings.usesJournal()) {
+      routes.openOnlyIf(() -> watch.isConfirmed(process.nanoTime()));
+    }
+    return watch;
   }
 
   /** A failure must not restart the actor, which would forget its cluster. */
@@ -181,6 +200,7 @@ final class Prober extends AbstractBehavior<Object> {
 
   private void nextRound() {
     contacts.replacement().ifPresent(listener::replaced);
+    checkPekkoCluster();
     logProblems();
     reportLoad();
     fetching = transfer.tick(cluster(), version());
@@ -194,6 +214,21 @@ final class Prober extends AbstractBehavior<Object> {
     if (contacts.answering().isEmpty()) {
       ActorRef<Object> prober = getContext().getSelf();
       discovery.refresh(() -> prober.tell(Signal.DISCOVERED));
+    }
+  }
+
+  /** Only a client of the journal stops, because other clients may use no singleton or shard. */
+  private void checkPekkoCluster() {
+    if (shared == null || shared.isConfirmed(process.nanoTime())) {
+      return;
+    }
+    boolean isLeftBehind = shared.isLeftBehind(process.nanoTime());
+    if (isLeftBehind && settings.usesJournal()) {
+      listener.replaced(LEFT_BEHIND);
+    } else if (isLeftBehind) {
+      log.warn("{}. Restart this process", LEFT_BEHIND);
+    } else if (settings.usesJournal() && !contacts.answering().isEmpty()) {
+      log.warn("requests of this client wait until a node is in its Pekko cluster again");
     }
   }
 
@@ -230,7 +265,8 @@ final class Prober extends AbstractBehavior<Object> {
   }
 
   private void onIntroduction(Introduction node) {
-    Place place = placeOf(node.courier().path().address());
+    Address address = node.courier().path().address();
+    Place place = placeOf(address);
     var heard =
         new Contacts.Heard(
             new NodeId(node.node()),
@@ -243,6 +279,9 @@ final class Prober extends AbstractBehavior<Object> {
     if (!contacts.heard(place, heard)) {
       contacts.replacement().ifPresent(listener::replaced);
       return;
+    }
+    if (shared != null && shared.heard(node.node(), address, node.member(), process.nanoTime())) {
+      HostCluster.warningsOfClient(getContext().getSystem().settings().config()).forEach(LOG::warn);
     }
     listener.allNodesRead(node.reachableLevel());
     if (node.restored()) {

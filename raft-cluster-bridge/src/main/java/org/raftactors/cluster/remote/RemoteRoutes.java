@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
@@ -60,6 +61,7 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
   private final Roster configured;
   private final Map<String, String> namedTypes = new ConcurrentHashMap<>();
   private volatile View view;
+  private volatile BooleanSupplier isOpen = () -> true;
   private volatile Optional<RejectCause> refusalOfParts = Optional.empty();
 
   /** Begins without routes. */
@@ -95,6 +97,11 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
   /** Returns the named application whose commands have a class that the main one does not use. */
   @Nullable String applicationOf(String commandType) {
     return namedTypes.get(commandType);
+  }
+
+  /** Withholds all routes while a condition is false, so that requests wait. */
+  void openOnlyIf(BooleanSupplier condition) {
+    isOpen = condition;
   }
 
   void refuseParts(Optional<RejectCause> cause) {
@@ -180,7 +187,7 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
       PartitionId partition, ReplicaId replica) {
     View now = view;
     MappedPartition mapped = now.map().partition(partition);
-    if (now.map().version() == PROVISIONAL || mapped == null) {
+    if (now.map().version() == PROVISIONAL || mapped == null || !isOpen.getAsBoolean()) {
       return Optional.empty();
     }
     var known = now.references().get(partition);
@@ -198,7 +205,11 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
     MappedReplica target = partition == null ? null : partition.replica(replica);
     NodeId relay = target == null ? null : now.relays().get(target.node());
     Way way = relay == null || now.map().version() == PROVISIONAL ? null : now.ways().get(relay);
-    if (partition == null || target == null || relay == null || way == null) {
+    if (partition == null
+        || target == null
+        || relay == null
+        || way == null
+        || !isOpen.getAsBoolean()) {
       return replica(id, replica);
     }
     String name = nameOf(now, partition, replica);

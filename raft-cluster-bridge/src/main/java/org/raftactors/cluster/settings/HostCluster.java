@@ -31,6 +31,14 @@ public final class HostCluster {
           + " If the nodes are meant to form it, set raft-actors.node.form-cluster = on in your own"
           + " configuration.";
 
+  /** What is wrong with a client that has the role of a node, as the end of a sentence. */
+  public static final String WRONG_ROLE =
+      " has the role raft-node, so the split brain resolver counts it as a node";
+
+  /** The advice for such a client. */
+  public static final String REMOVE_ROLE =
+      "Set pekko.cluster.roles without that role after the includes of all clients.";
+
   private static final String FORM = "form-cluster";
   private static final String SEEDS = "pekko.cluster.seed-nodes";
   private static final String ROLES = "pekko.cluster.roles";
@@ -140,6 +148,21 @@ public final class HostCluster {
           "%s.%s = on has no effect, because %s is set: the node joins the application's Pekko cluster. Include raft-guest.conf instead of raft-node.conf, which shortens the time that shards and singletons have to move at a shutdown."
               .formatted(NodeSettings.PATH, FORM, SEEDS));
     }
+    checkResolver(config, warnings);
+    return warnings;
+  }
+
+  /** Lists what a client should say when it finds itself in the Pekko cluster of the nodes. */
+  public static List<String> warningsOfClient(Config config) {
+    List<String> warnings = new ArrayList<>();
+    if (hasRole(config)) {
+      warnings.add("This client" + WRONG_ROLE + ". " + REMOVE_ROLE);
+    }
+    checkResolver(config, warnings);
+    return warnings;
+  }
+
+  private static void checkResolver(Config config, List<String> warnings) {
     String provider = config.getString(DOWNING);
     boolean countsNodes =
         provider.equals(PEKKOS_RESOLVER) && namesTheRole(config, activeRoleKey(config));
@@ -149,7 +172,6 @@ public final class HostCluster {
               .formatted(
                   provider.equals(PEKKOS_RESOLVER) ? strategy(config) : provider, ROLE, RESOLVER));
     }
-    return warnings;
   }
 
   private static boolean asksToForm(Config config) {

@@ -13,6 +13,7 @@ import org.raftactors.settings.SettingsReader;
  * @param clusterId the only cluster that may be used; empty for the first cluster that answers
  * @param probeInterval time between two probes of a node
  * @param shutDownAtOtherCluster true if the actor system ends when the cluster has been replaced
+ * @param usesJournal true for a client of the replicated journal
  * @param maxEntryBytes the largest command or query that is sent
  * @param client the settings that clients on nodes have, too
  */
@@ -21,10 +22,12 @@ public record RemoteSettings(
     String clusterId,
     Duration probeInterval,
     boolean shutDownAtOtherCluster,
+    boolean usesJournal,
     int maxEntryBytes,
     ClientSettings client) {
 
   private static final String PATH = "raft-actors.remote";
+  private static final String JOURNAL_MODE = "raft-actors.persistence.replicated.mode";
 
   /** Refuses to make a node of a process that is not configured as one. */
   public static void requireNode(Config config) {
@@ -53,6 +56,7 @@ public record RemoteSettings(
             reader.text("cluster-id"),
             reader.duration("probe-interval", Duration.ofMillis(50), Duration.ofSeconds(10)),
             reader.flag("shut-down-at-other-cluster"),
+            config.hasPath(JOURNAL_MODE) && config.getString(JOURNAL_MODE).equals("client"),
             SettingsReader.of(config, "raft-actors.partition")
                 .size("max-entry-bytes", 1, Integer.MAX_VALUE),
             ClientSettings.read(config));

@@ -11,9 +11,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.client.once.HostedGate;
+import org.raftactors.cluster.environment.NodeEnvironment;
+import org.raftactors.cluster.formation.PekkoCluster;
+import org.raftactors.cluster.formation.PekkoCluster.Listed;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.MapMessage.Detour;
 import org.raftactors.cluster.state.MapMessage.Introduction;
+import org.raftactors.cluster.state.MapMessage.PekkoMember;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
@@ -40,6 +44,7 @@ final class ClientDesk {
   private final Addresses addresses;
   private final ActorRef<MapMessage> courier;
   private final KeyTraffic traffic;
+  private final PekkoCluster cluster;
   private final long maxEntryBytes;
 
   ClientDesk(
@@ -49,13 +54,14 @@ final class ClientDesk {
     this.addresses = addresses;
     this.courier = courier;
     this.traffic = KeyTraffic.get(system);
+    this.cluster = new PekkoCluster(NodeEnvironment.membership(system));
     this.maxEntryBytes =
         system.settings().config().getBytes("raft-actors.partition.max-entry-bytes");
   }
 
   /** Answers a probe. */
   void introduceTo(ActorRef<MapMessage> client) {
-    client.tell(introduction());
+    client.tell(introduction(client));
     probedAt.remove(client);
     probedAt.put(client, process.nanoTime());
     forgetOldClients();
@@ -65,8 +71,7 @@ final class ClientDesk {
   void announceStop() {
     forgetOldClients();
     if (state.isStopping() && !probedAt.isEmpty()) {
-      Introduction unwell = introduction();
-      probedAt.keySet().forEach(client -> client.tell(unwell));
+      probedAt.keySet().forEach(client -> client.tell(introduction(client)));
       probedAt.clear();
     }
   }
@@ -80,7 +85,7 @@ final class ClientDesk {
   }
 
   /** Names the cluster only after the start, since the node's first map may be a guess before. */
-  private Introduction introduction() {
+  private Introduction introduction(ActorRef<MapMessage> client) {
     boolean serves =
         state.started().isDone()
             && !state.started().isCompletedExceptionally()
@@ -104,7 +109,15 @@ final class ClientDesk {
             || presence.conditions().isStopping(presence.self()),
         Optional.of(presence.connections().own()),
         Optional.of(guesses(map)).filter(guesses -> !guesses.isEmpty()),
-        serves && state.mayBeUneven());
+        serves && state.mayBeUneven(),
+        Optional.of(meet(client)));
+  }
+
+  /** Looks for a client in this node's Pekko cluster, and notes it if it has the role of a node. */
+  private PekkoMember meet(ActorRef<MapMessage> client) {
+    Optional<Listed> listed = cluster.memberAt(client.path().address());
+    listed.filter(Listed::hasNodeRole).ifPresent(state::showClientWithNodeRole);
+    return new PekkoMember(cluster.uid(), cluster.isActive(), listed.isPresent());
   }
 
   /** A node that is cut off from a moved node may not have the map with the new address. */

@@ -56,6 +56,7 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    * @param guesses where this node looks for the nodes that it does not hear, if its map has other
    *     addresses; a client only probes there. Release 0.3.0 leaves it out.
    * @param restored true if a restore or a recovery has made the cluster; false from release 0.4.0
+   * @param member the node in its Pekko cluster; releases up to 0.5.0 leave it out
    */
   record Introduction(
       String node,
@@ -71,8 +72,18 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean unwell,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> connected,
       @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<Detour>> guesses,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restored)
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restored,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PekkoMember> member)
       implements MapMessage {}
+
+  /**
+   * A node's process as a member of a Pekko cluster.
+   *
+   * @param uid tells the process from others at its address
+   * @param active true if it has joined a Pekko cluster, and has not begun to leave
+   * @param listsClient true if that cluster has a member at the client's address
+   */
+  record PekkoMember(long uid, boolean active, boolean listsClient) {}
 
   /**
    * A node that was heard just now at another address than the map has, or that runs an earlier

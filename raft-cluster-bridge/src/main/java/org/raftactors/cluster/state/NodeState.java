@@ -24,6 +24,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.formation.PekkoCluster.Listed;
 import org.raftactors.cluster.rollback.StoredReplica;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.system.ClusterMap;
@@ -101,6 +102,7 @@ public final class NodeState {
   private volatile String waitsFor = "";
   private volatile List<NodeId> apart = List.of();
   private volatile boolean outnumbered;
+  private volatile Optional<Listed> clientWithNodeRole = Optional.empty();
   private final Map<String, String> lost = new ConcurrentHashMap<>();
   private volatile Map<PartitionId, ActorRef<RaftPartition.Command>> partitions = Map.of();
 
@@ -375,6 +377,15 @@ public final class NodeState {
   /** Tells whether the nodes that are apart have a larger Pekko cluster than this node. */
   public boolean isOutnumbered() {
     return outnumbered;
+  }
+
+  /** Returns the latest client that has had the role of a node. It may have left since. */
+  public Optional<Listed> clientWithNodeRole() {
+    return clientWithNodeRole;
+  }
+
+  void showClientWithNodeRole(Listed client) {
+    clientWithNodeRole = Optional.of(client);
   }
 
   public void showApart(List<NodeId> nodes, boolean areMore) {

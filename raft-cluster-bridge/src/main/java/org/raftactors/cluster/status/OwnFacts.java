@@ -24,6 +24,7 @@ import org.raftactors.cluster.archive.ArchiveWatch;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.disk.NodeCondition;
+import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.explain.Diagnosis;
 import org.raftactors.cluster.explain.NodeFacts;
 import org.raftactors.cluster.explain.PlacementFacts;
@@ -31,6 +32,8 @@ import org.raftactors.cluster.explain.ReplicaFacts;
 import org.raftactors.cluster.explain.ServiceFacts;
 import org.raftactors.cluster.explain.ServiceFacts.Period;
 import org.raftactors.cluster.explain.SettingFacts;
+import org.raftactors.cluster.formation.PekkoCluster;
+import org.raftactors.cluster.formation.PekkoCluster.Listed;
 import org.raftactors.cluster.settings.HostCluster;
 import org.raftactors.cluster.state.NodeRefusal;
 import org.raftactors.cluster.state.NodeState;
@@ -111,10 +114,7 @@ record OwnFacts(
                     Optional.of(
                         new NodeFacts.Belonging(
                             state.clusterId(), state.presence().ignored().recent())),
-                    Optional.of(
-                        new NodeFacts.Formation(
-                            HostCluster.signsOfAnotherCluster(system.settings().config()),
-                            state.apart())),
+                    Optional.of(formation()),
                     state.steering().own(),
                     Health.troubledStateStore(system)
                         .map(
@@ -127,6 +127,18 @@ record OwnFacts(
                     ArchiveWatch.get(system).facts(),
                     Monitor.get(system).backupFailure(),
                     service));
+  }
+
+  private NodeFacts.Formation formation() {
+    return new NodeFacts.Formation(
+        HostCluster.signsOfAnotherCluster(system.settings().config()),
+        state.apart(),
+        state.clientWithNodeRole().filter(this::isMember).map(it -> it.address().hostPort()));
+  }
+
+  private boolean isMember(Listed member) {
+    var cluster = new PekkoCluster(NodeEnvironment.membership(system));
+    return cluster.memberAt(member.address()).equals(Optional.of(member));
   }
 
   /** A look at the system partition alone serves checks that need none of this. */

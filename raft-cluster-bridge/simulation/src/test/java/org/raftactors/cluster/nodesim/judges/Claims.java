@@ -50,7 +50,7 @@ final class Claims {
     // No schedule has the causes of these findings.
     refute("certificate connection-refused plain-text older-release", (claims, finding) -> true);
     refute("timers-unreadable outbox-on-disk", (claims, finding) -> true);
-    refute("own-pekko-cluster backups-fail", (claims, finding) -> true);
+    refute("own-pekko-cluster client-has-node-role backups-fail", (claims, finding) -> true);
 
     refute("states-differ", (claims, finding) -> !claims.site.anyHas(Mark.DIVERGED));
     refute("other-cluster", (claims, finding) -> claims.isTheOnlyCluster());

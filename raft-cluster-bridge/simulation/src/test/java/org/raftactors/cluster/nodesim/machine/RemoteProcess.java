@@ -15,14 +15,19 @@ import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftRemote;
+import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.cluster.nodesim.network.Endpoint;
 import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.process.MachineClock;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.SimulatedSystems;
 
-/** A process without replicas: an actor system with only remoting, and a real client. */
+/**
+ * A process without replicas: an actor system with a real client. It is a member of a Pekko cluster
+ * if its settings name roles.
+ */
 public final class RemoteProcess implements Caller {
 
   private static final NamedApplication<String, String, String> SECOND =
@@ -64,10 +69,19 @@ public final class RemoteProcess implements Caller {
   }
 
   private void main(Map<String, Object> settings) {
+    if (NodeConfiguration.isGuest(settings)) {
+      SimulatedMembership membership = SimulatedMembership.of(endpoint);
+      process.shared(
+          NodeEnvironment.class, () -> NodeEnvironment.real().withMembership(membership));
+    }
     system =
         SimulatedSystems.start(
             process, Machine.SYSTEM_NAME, NodeConfiguration.with(settings), endpoint);
     endpoint.serve(system);
+    if (NodeConfiguration.isGuest(settings)) {
+      SimulatedMembership.of(endpoint).leaveAtShutdown();
+      SimulatedMembership.of(endpoint).follow(system.settings().config());
+    }
     var unused = system.getWhenTerminated().thenRunAsync(process::kill, process);
     client = remote().client(Ledger.CODECS);
   }
