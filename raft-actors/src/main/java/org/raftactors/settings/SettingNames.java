@@ -88,6 +88,7 @@ public final class SettingNames {
     List<String> warnings = new ArrayList<>();
     if (config.isResolved()) {
       warnings.addAll(SettingValues.doubts(config, reference));
+      warnings.addAll(LostSettings.in(config));
     }
     for (String problem : problems(config, reference)) {
       warnings.add(problem + "; it has no effect, unless the application reads it");
