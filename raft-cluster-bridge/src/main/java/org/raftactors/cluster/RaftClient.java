@@ -179,7 +179,18 @@ public final class RaftClient<C, Q, R> {
    * @param id names the request among those for its key
    */
   public CompletionStage<ProposalResult<R>> proposeOnce(C command, RequestId id) {
-    return propose(keys().ofCommand(command), command, id);
+    return proposeOnce(command, id, hosted.deadline());
+  }
+
+  /**
+   * {@return the outcome of a command that is applied once for its id, under the codecs' key}
+   *
+   * @param command the command, encoded on the calling thread
+   * @param id names the request among those for its key
+   * @param within until when there must be an outcome: more than zero; a day at most counts
+   */
+  public CompletionStage<ProposalResult<R>> proposeOnce(C command, RequestId id, Duration within) {
+    return proposeOnce(keys().ofCommand(command), command, id, within);
   }
 
   /**
@@ -191,8 +202,8 @@ public final class RaftClient<C, Q, R> {
    * @param id names the request among those for this key
    * @return the outcome; fails with {@link RequestIdReusedException} if the id has other content
    */
-  public CompletionStage<ProposalResult<R>> propose(String key, C command, RequestId id) {
-    return propose(key, command, id, hosted.deadline());
+  public CompletionStage<ProposalResult<R>> proposeOnce(String key, C command, RequestId id) {
+    return proposeOnce(key, command, id, hosted.deadline());
   }
 
   /**
@@ -212,9 +223,35 @@ public final class RaftClient<C, Q, R> {
    * @param within until when there must be an outcome: more than zero; a day at most counts
    * @return the outcome; fails with {@link RequestIdReusedException} if the id has other content
    */
-  public CompletionStage<ProposalResult<R>> propose(
+  public CompletionStage<ProposalResult<R>> proposeOnce(
       String key, C command, RequestId id, Duration within) {
     return hosted.propose(key, command, id, within);
+  }
+
+  /**
+   * Does what {@link #proposeOnce(String, Object, RequestId)} does.
+   *
+   * @param key decides about the partition
+   * @param command the command
+   * @param id names the request among those for this key
+   * @return the outcome
+   */
+  public CompletionStage<ProposalResult<R>> propose(String key, C command, RequestId id) {
+    return proposeOnce(key, command, id);
+  }
+
+  /**
+   * Does what {@link #proposeOnce(String, Object, RequestId, Duration)} does.
+   *
+   * @param key decides about the partition
+   * @param command the command
+   * @param id names the request among those for this key
+   * @param within until when there must be an outcome
+   * @return the outcome
+   */
+  public CompletionStage<ProposalResult<R>> propose(
+      String key, C command, RequestId id, Duration within) {
+    return proposeOnce(key, command, id, within);
   }
 
   /**

@@ -1,6 +1,7 @@
 package org.raftactors.cluster;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.Body;
@@ -22,8 +23,9 @@ import org.raftactors.util.Hashes;
  * live much longer. The same holds for sessions and the outcomes of tickets.
  *
  * <p>With {@code StateStore.recording}, an id and its result are a row on disk, and a command that
- * throws leaves its id free for a retry. Other state machines keep a bounded number of ids on the
- * heap.
+ * throws leaves its id free for a retry. The leader's {@code id-time-to-live} is then the minimum
+ * for all callers. Other state machines keep a bounded number of ids on the heap, for the caller's
+ * time.
  *
  * <p>An id belongs to its key, with one exception. A log entry identifies its key by the key's
  * 64-bit hash and by a digest of 128 bits. The entry lacks the digest while the cluster is below
@@ -85,7 +87,8 @@ public final class RequestId {
   /**
    * Makes an id whose repetitions fail with {@link RequestIdReusedException} if their content
    * differs. <b>Only the content is compared, and not the command</b>, so the content must include
-   * everything that distinguishes two requests. {@link #forCommand} needs no content.
+   * everything that distinguishes two requests. A retry therefore succeeds even after a deployment
+   * that encodes the command differently.
    *
    * @param id any text that is not empty
    * @param content the request as it came from outside, such as method, path and body; not the
@@ -94,6 +97,18 @@ public final class RequestId {
    */
   public static RequestId of(String id, byte[] content) {
     return new RequestId(id, sha256(content).getLong());
+  }
+
+  /**
+   * Makes an id as {@link #of(String, byte[])} does, from the UTF-8 bytes of a text.
+   *
+   * @param id any text that is not empty
+   * @param content the request as it came from outside, such as {@code "deposit 100"}; not the
+   *     command's {@code toString()}, which changes when its class gains a field
+   * @return the id
+   */
+  public static RequestId of(String id, String content) {
+    return of(id, content.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Part of the stored format. Hashes UTF-16, since UTF-8 makes all lone surrogates the same. */
