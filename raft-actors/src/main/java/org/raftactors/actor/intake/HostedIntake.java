@@ -26,6 +26,7 @@ import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
 import org.raftactors.format.Feature;
 import org.raftactors.monitoring.ReplicaMonitor;
+import org.raftactors.post.IdLifetime;
 
 /**
  * Takes hosted requests in. A leader looks at each first: what no replica could apply, or what
@@ -41,6 +42,7 @@ final class HostedIntake {
   private final TableAdmission admission;
   private final CommandCheck check;
   private final RecordingMode recording;
+  private final IdLifetime lifetime;
 
   /** Null while no session writes here. */
   private @Nullable TakenNumbers numbers;
@@ -56,7 +58,9 @@ final class HostedIntake {
       ProposalIntake plain,
       TicketCommits commits,
       TableAdmission admission,
-      RecordingMode recording) {
+      RecordingMode recording,
+      IdLifetime lifetime) {
+    this.lifetime = lifetime;
     this.recording = recording;
     this.blueprint = incarnation.blueprint();
     this.monitor = incarnation.monitor();
@@ -180,7 +184,7 @@ final class HostedIntake {
         refuse(place, Refusal.TOO_LARGE);
       } else if (refusesAll || core.refuses(request.length(), proposals.size(), bytes, now)) {
         refusesAll = true;
-        add(place, null); // the core tells why
+        add(place, request, null); // the core tells why
       } else {
         lookAt(place, request);
       }
@@ -223,7 +227,8 @@ final class HostedIntake {
           taken.took(numbered, core.lastProposedIndex() + proposals.size());
         }
       } else if (core.evaluatesProposals() && StoredIds.covers(entry)) {
-        add(place, null); // A retry gets its answer even from a build that cannot read its command.
+        // A retry gets its answer even from a build that cannot read its command.
+        add(place, withLifetime(place, entry), null);
       } else {
         addIfReadable(place, entry);
       }
@@ -241,14 +246,22 @@ final class HostedIntake {
       } else if (!check.fitsTargets(entry.body(), commands)) {
         refuse(place, RejectCause.WRONG_KEY, Duration.ZERO);
       } else {
-        add(place, commands);
+        add(place, withLifetime(place, entry), commands);
         return true;
       }
       return false;
     }
 
-    private void add(int place, @Nullable List<Object> commands) {
+    private Payload withLifetime(int place, HostedEntry entry) {
       Payload request = batch.requests().get(place);
+      if (recording.keepsIdsInRows() && StoredIds.covers(entry)) {
+        return lifetime.prolong(request, (HostedEntry.Once) entry);
+      }
+      lifetime.noteOnHeap(entry);
+      return request;
+    }
+
+    private void add(int place, Payload request, @Nullable List<Object> commands) {
       proposals.add(
           new Proposal(
               request,

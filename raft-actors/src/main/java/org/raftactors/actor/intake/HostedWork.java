@@ -17,6 +17,7 @@ import org.raftactors.core.Refusal;
 import org.raftactors.core.Role;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.TableBudget;
+import org.raftactors.post.IdLifetime;
 import org.raftactors.post.Recordings;
 
 /**
@@ -59,7 +60,15 @@ public final class HostedWork {
     this.persistenceId = incarnation.blueprint().spec().persistenceId();
     this.recording = new RecordingMode(incarnation.blueprint().environment().lookup(), core, peers);
     this.intake =
-        new HostedIntake(incarnation, core, answers, plain, commits, admission, recording);
+        new HostedIntake(
+            incarnation,
+            core,
+            answers,
+            plain,
+            commits,
+            admission,
+            recording,
+            IdLifetime.get(context.getSystem()));
     this.quiet = new QuietTime(context, incarnation.blueprint(), core, admission, plain);
     this.timers = new TimerFiring(context, incarnation, core, plain);
   }

@@ -22,6 +22,7 @@ public record SettingFacts(
   private static final List<String> TIMES =
       List.of(
           "node.hello-interval",
+          "node.client.exactly-once.id-time-to-live",
           "node.repair-after",
           "node.split-grace",
           "partition.election-timeout-min",
