@@ -63,10 +63,12 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
             - {name: POD_DOMAIN, value: app-nodes.$(POD_NAMESPACE).svc.cluster.local}
             # Every start of java reads this. Half of the memory is left to RocksDB, buffers and the JVM.
+            # The second line and the next variable repeat deploy/jvm.options and deploy/jvm.env.
             - name: JDK_JAVA_OPTIONS
               value: >-
-                -Dconfig.file=/etc/raft/settings/$(POD_NAME).conf -Dsun.net.inetaddr.ttl=5
-                -XX:MaxRAMPercentage=50 -XX:+ExitOnOutOfMemoryError
+                -Dconfig.file=/etc/raft/settings/$(POD_NAME).conf -XX:MaxRAMPercentage=50
+                -XX:+ExitOnOutOfMemoryError -Dsun.net.inetaddr.ttl=5
+            - {name: MALLOC_ARENA_MAX, value: "2"}
             # RocksDB unpacks its library under a fixed name then, so killed containers leave no copies.
             - {name: ROCKSDB_SHAREDLIB_DIR, value: /tmp}
             # Yours: the jars in the image. This and the next variables are for commands within the pod.

@@ -11,6 +11,8 @@ build_options=()
 builder=kv-cluster # the script that builds them
 more_jars=
 java_found=
+# The JVM options that every node needs, as a list of words.
+required_options="$(grep '^-' "$project/deploy/jvm.options" | tr -s '\r\n' ' ')"
 
 fail() {
   echo "$(basename "$0"): $*" >&2
@@ -107,10 +109,19 @@ translate_log_level() {
   export KV_LOG_LEVEL="$level"
 }
 
+# Exports the variables that every node needs, except those that the caller has set.
+use_required_environment() {
+  local name value
+  while IFS== read -r name value; do
+    [[ $name != [A-Z]* ]] || export "$name=${!name:-$value}"
+  done <"$project/deploy/jvm.env"
+}
+
 # Replaces this process by a program of the examples. With $with_ca, the program can make certificates.
 # With $with_tools, it can be one of examples/tools. Their jars and $more_jars come last, because the JVM uses the
 # archive of classes only if the class path begins like that of a node.
 run_program() {
+  use_required_environment
   use_utf8
   [ -z "${KV_LOG_LEVEL+set}" ] || translate_log_level
   find_java

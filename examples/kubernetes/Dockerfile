@@ -5,6 +5,7 @@ FROM eclipse-temurin:17-jre
 COPY examples/target/lib /opt/kv/examples/target/lib
 COPY examples/target/raft-actors-examples-*.jar /opt/kv/examples/target/
 COPY examples/bin examples/kubernetes/kv-pod /opt/kv/examples/bin/
+COPY deploy/jvm.options deploy/jvm.env /opt/kv/deploy/
 RUN install -d -o 10001 -g 10001 /var/lib/kv
 ENV PATH=/opt/kv/examples/bin:$PATH
 USER 10001:10001

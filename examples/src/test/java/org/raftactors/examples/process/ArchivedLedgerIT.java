@@ -271,7 +271,7 @@ class ArchivedLedgerIT {
   private void startAll() throws IOException {
     for (int node = 0; node < 3; node++) {
       Path own = Files.createDirectories(directory.resolve("process-" + node));
-      List<String> line = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
+      List<String> line = new ArrayList<>();
       line.addAll(List.of(NodeProcess.SHORT_LIVED.split(" ", -1)));
       line.add("-Dconfig.file=" + Files.writeString(own.resolve("node.conf"), settings(node)));
       line.addAll(List.of("-Xmx256m", "-Dsun.net.httpserver.nodelay=true"));
@@ -279,7 +279,7 @@ class ArchivedLedgerIT {
       line.addAll(List.of(LedgerMember.class.getName(), ports.get(3 + node).toString()));
       Path log = Files.createDirectories(LOGS).resolve("n" + node + ".log");
       ProcessBuilder builder =
-          new ProcessBuilder(line)
+          ShippedJvm.java(line)
               .redirectErrorStream(true)
               .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
       server.configure(builder.environment());

@@ -178,7 +178,7 @@ class HangingNodesIT {
     assertThat(compiled.status()).as(compiled.output()).isZero();
     for (int node = 0; node < 3; node++) {
       Path own = Files.createDirectories(directory.resolve("process-" + node));
-      List<String> line = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
+      List<String> line = new ArrayList<>();
       line.addAll(List.of(NodeProcess.SHORT_LIVED.split(" ", -1)));
       line.add("-Dconfig.file=" + Files.writeString(own.resolve("node.conf"), settings(node, own)));
       line.addAll(List.of("-Xmx256m", "-Dsun.net.httpserver.nodelay=true"));
@@ -186,7 +186,7 @@ class HangingNodesIT {
       line.addAll(List.of(HangingMember.class.getName(), ports.get(3 + node).toString()));
       Path log = Files.createDirectories(LOGS).resolve("n" + node + ".log");
       ProcessBuilder builder =
-          new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log.toFile());
+          ShippedJvm.java(line).redirectErrorStream(true).redirectOutput(log.toFile());
       builder.environment().put("LD_PRELOAD", library);
       builder.environment().put("HANG_MARK", hangMark(node).toString());
       // A killed process would leave RocksDB's library among the temporary files.

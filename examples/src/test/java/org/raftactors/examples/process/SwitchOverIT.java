@@ -298,7 +298,7 @@ class SwitchOverIT {
                 "target/classes")
             : System.getProperty("java.class.path");
     Path own = Files.createDirectories(directory.resolve("process-" + node));
-    List<String> line = new ArrayList<>(List.of(System.getProperty("java.home") + "/bin/java"));
+    List<String> line = new ArrayList<>();
     line.addAll(List.of(NodeProcess.SHORT_LIVED.split(" ", -1)));
     line.add("-Dconfig.file=" + Files.writeString(own.resolve("node.conf"), settings(node)));
     line.addAll(List.of("-Xmx256m", "-Dsun.net.httpserver.nodelay=true", "-cp", classPath));
@@ -306,7 +306,7 @@ class SwitchOverIT {
     line.add(String.valueOf(build == Build.RECORDING));
     Path log = Files.createDirectories(LOGS).resolve("n" + node + ".log");
     ProcessBuilder builder =
-        new ProcessBuilder(line)
+        ShippedJvm.java(line)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     // A killed process would leave RocksDB's library among the temporary files.

@@ -3,8 +3,6 @@ package org.raftactors.examples.benchmark;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.sun.management.HotSpotDiagnosticMXBean;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +18,6 @@ final class StateScenario {
   private static final int LARGE_PARTITIONS = 16;
   private static final int BUSY_WINDOW = 256;
   private static final int TRANSFER_WINDOW = 1_024;
-  private static final String TRIMMING = "TrimNativeHeapInterval";
 
   /** The rows, two snapshots, and the log back to the older snapshot. */
   private static final int DISK_FACTOR = 4;
@@ -192,24 +189,12 @@ final class StateScenario {
     line.put("groups", options.partitions()).setAll(nodes.ask("heap"));
   }
 
-  /** Also returns freed memory to the system as the manual recommends, if this JVM can do that. */
-  private static String[] memoryOptions(long heapMib) {
-    String heap = "-Xmx" + heapMib + "m";
-    try {
-      ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class).getVMOption(TRIMMING);
-      return new String[] {heap, "-XX:" + TRIMMING + "=5000"};
-    } catch (IllegalArgumentException unknown) {
-      System.err.println("benchmark: this JVM lacks -XX:" + TRIMMING + ", so it keeps more memory");
-      return new String[] {heap};
-    }
-  }
-
   /** The heap could not hold all the data, so that service stops at a tenth. */
   private void large(boolean onDisk, ObjectNode line) throws Exception {
     StateOptions sizes = options.state();
     int keys = Math.toIntExact(((long) sizes.largeMebibytes() << 20) / sizes.valueBytes());
     long heapMib = onDisk ? 256 : 256 + keys / 10 * (3L * sizes.valueBytes() + 512) / (1 << 20);
-    nodes.create(onDisk, 1, LARGE_PARTITIONS, memoryOptions(heapMib));
+    nodes.create(onDisk, 1, LARGE_PARTITIONS, "-Xmx" + heapMib + "m");
     nodes.ask("answer");
     line.put("max_heap_mb", heapMib).put("empty_ready_ms", ready());
     line.set("tenth", grow(0, keys / 10));
