@@ -191,6 +191,10 @@ class KeyMessagesTest {
     assertThat(admin(0, "rows", odd))
         .contains("row $'\\u001b]0;x' = \"<b>\\u202e\\n\"")
         .doesNotContain("\u001b");
+    for (String key : List.of("--help", "-h", "@ann", "a/b/../c", "${HOME}", "山田")) {
+      run(key + " put Müller 12345");
+      assertThat(admin(0, "rows", "--", key)).contains("row $'M\\u00fcller' (Müller) = \"12345\"");
+    }
     assertThat(admin(1, "rows", A, "--partition", "9")).contains("p9");
 
     admin(0, "create", "other", "--watch");

@@ -75,7 +75,7 @@ class RoutesPageTest {
       HEADER
       GET /cluster/explain | | Returns the [findings](explain.md) about the whole cluster. | 200 whatever it finds; 503 if the node cannot answer
       GET /raft/partitions/{id}/explain | | Returns the findings about one partition. | 200 whatever it finds; 404 for an unknown partition; 503 if the node cannot answer
-      GET /raft/rows | `key`, [`partition`], [`page`] | Returns a page of the command [`rows`](commands.md#raft-admin-rows), with the key's `partition` and its `items`. An item has `kind`, and `name` and `value` as the command prints them, and may have `number` and `time`. Pass `next` as `page` until it is empty. | 200; 409 without a `DiskMachine`, for an unknown partition, or if a node runs an earlier release; 503
+      GET /raft/rows | `key`, [`partition`], [`page`] | Returns a page of the command [`rows`](commands.md#raft-admin-rows), with the key's `partition` and its `items`. An item has `kind`, and `name` and `value` as the command prints them, and may have `number` and `time`. A printable name is also in `plainName`, without quotes and escapes. Pass `next` as `page` until it is empty. | 200; 409 without a `DiskMachine`, for an unknown partition, or if a node runs an earlier release; 503
       GET /cluster/nodes | | Lists all [nodes](nodes.md) and the state of their replicas. | 200; 503 before the node has started
       GET /cluster/members | | Shows the Pekko cluster as this node sees it. | 200
       GET /cluster/partitions | [`key`], [`status`] | Lists the partitions with their key ranges, replicas and plans. With `key`, it lists only the partition of that key. `status=true` adds leader, size and load. | 200, with `confirmed` false if the list may be outdated

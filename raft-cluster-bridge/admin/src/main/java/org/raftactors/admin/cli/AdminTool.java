@@ -1,5 +1,6 @@
 package org.raftactors.admin.cli;
 
+import java.util.stream.IntStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.Method;
@@ -183,7 +184,7 @@ public final class AdminTool {
       command = Objects.requireNonNull(command.getSubcommands().get(rest.remove(0)));
     }
     try {
-      if (arguments.contains("--help")) {
+      if (asksForHelp(arguments)) {
         out.print(
             CommandLines.help(command)
                 .replace("{variable}", variable)
@@ -201,6 +202,13 @@ public final class AdminTool {
     } finally {
       out.flush();
     }
+  }
+
+  /** The argument after {@code --} is an operand, such as a key. */
+  private static boolean asksForHelp(List<String> arguments) {
+    return IntStream.range(0, arguments.size())
+        .filter(i -> i == 0 || !arguments.get(i - 1).equals("--"))
+        .anyMatch(i -> arguments.get(i).equals("--help"));
   }
 
   private static boolean run(CommandLine command, List<String> arguments, TextOutput output)

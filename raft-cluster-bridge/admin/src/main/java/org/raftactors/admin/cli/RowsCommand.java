@@ -39,6 +39,8 @@ final class RowsCommand {
         String line = item.path("kind").asText() + " ";
         line += item.has("number") ? item.path("number") + " to " : "";
         line += item.path("name").asText();
+        String plainName = item.path("plainName").asText();
+        line += line.contains(plainName) ? "" : " (" + plainName + ")";
         line += item.has("time") ? " at " + item.path("time").asText() : "";
         cluster.remark(line + " = " + item.path("value").asText());
       }

@@ -1,5 +1,8 @@
 package org.raftactors.admin.http;
 
+import com.fasterxml.jackson.core.JsonToken;
+import java.util.UUID;
+import java.nio.ByteBuffer;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -25,6 +28,10 @@ final class RowsJson {
     List<Letter> all = page.resultOrThrow();
     for (Letter each : all.subList(0, all.size() - 1)) {
       ObjectNode item = items.addObject().put("kind", each.from()).put("name", name(each));
+      String text = new String(each.to().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+      if (!text.contains("\uFFFD") && LogText.escape(text).equals(text)) {
+        item.put("plainName", text);
+      }
       if (each.number() > 0) {
         item.put("number", each.number());
       }
@@ -51,9 +58,21 @@ final class RowsJson {
     String cbor = asCbor(value);
     String text = new String(value, StandardCharsets.UTF_8);
     if (text.matches("(?s)\\p{Cc}|.*[\uFFFD\\p{Cc}&&[^\t\n\r]].*")) {
-      return cbor.isEmpty() ? "0x" + HexFormat.of().formatHex(value) : cbor;
+      return cbor.isEmpty() ? binary(value) : cbor;
     }
     return new TextNode(text) + (cbor.isEmpty() ? "" : " as text, or " + cbor + " as CBOR");
+  }
+
+  /** CBOR stores a UUID as 16 bytes. If they lack a UUID's marks, they may be anything else. */
+  private static String binary(byte[] bytes) {
+    String hex = "0x" + HexFormat.of().formatHex(bytes);
+    if (bytes.length != 16) {
+      return hex;
+    }
+    ByteBuffer halves = ByteBuffer.wrap(bytes);
+    UUID id = new UUID(halves.getLong(), halves.getLong());
+    boolean hasMarks = id.variant() == 2 && id.version() >= 1 && id.version() <= 8;
+    return hasMarks ? id.toString() : hex + " or " + id;
   }
 
   /** Returns an empty text unless the bytes are exactly one item of CBOR. */
@@ -61,8 +80,13 @@ final class RowsJson {
     StringWriter json = new StringWriter();
     try (var in = new CBORFactory().createParser(value);
         var out = new JsonFactory().createGenerator(json)) {
-      in.nextToken();
-      out.copyCurrentStructure(in);
+      do {
+        if (in.nextToken() == JsonToken.VALUE_EMBEDDED_OBJECT) {
+          out.writeString(binary(in.getBinaryValue()));
+        } else {
+          out.copyCurrentEvent(in);
+        }
+      } while (!in.getParsingContext().inRoot());
       out.flush();
       return in.currentLocation().getByteOffset() == value.length ? json.toString() : "";
     } catch (IOException | RuntimeException | StackOverflowError notCbor) {

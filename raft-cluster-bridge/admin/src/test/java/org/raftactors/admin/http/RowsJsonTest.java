@@ -1,5 +1,9 @@
 package org.raftactors.admin.http;
 
+import java.time.Instant;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigDecimal;
@@ -49,5 +53,23 @@ class RowsJsonTest {
     String hex = unit.repeat(30_000) + "ff";
 
     assertThat(RowsJson.shown(HexFormat.of().parseHex(hex))).isEqualTo("0x" + hex);
+  }
+
+  @SuppressWarnings("ArrayRecordComponent")
+  record Payment(UUID order, List<UUID> parts, byte[] photo, BigInteger wei, Instant at) {}
+
+  @Test
+  void fields_lookAsTheApplicationPrintsThem() {
+    var payment =
+        new Payment(
+            UUID.fromString("7b0c1d5e-3f4a-4b6c-8d9e-0a1b2c3d4e5f"),
+            List.of(new UUID(0, 1)),
+            new byte[] {-1, -40},
+            BigInteger.TEN.pow(21).negate(),
+            Instant.parse("2027-01-02T03:04:05Z"));
+    assertThat(RowsJson.shown(CborCodec.evolving(Payment.class).encode(payment)))
+        .contains("\"order\":\"" + payment.order() + "\"", "\"photo\":\"0xffd8\"")
+        .contains("0x" + "0".repeat(31) + "1 or " + new UUID(0, 1))
+        .contains(payment.wei().toString(), payment.at().toString());
   }
 }
