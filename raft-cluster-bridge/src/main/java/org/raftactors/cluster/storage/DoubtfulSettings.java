@@ -1,5 +1,6 @@
 package org.raftactors.cluster.storage;
 
+import org.raftactors.backup.DoubtfulPlaces;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.nio.file.Path;
@@ -97,11 +98,20 @@ public final class DoubtfulSettings {
       }
       others.add(copies);
     }
+    others.add(BACKUPS + "work-directory");
+    others.forEach(this::spelling);
     for (String place : own) {
       check(
           place,
           any -> isIn(place, data, "state") || isIn(place, data, "restored"),
           "lies in a folder of the data directory that the node itself may delete");
+    }
+  }
+
+  private void spelling(String path) {
+    boolean isNamed = doubts.stream().anyMatch(doubt -> doubt.startsWith(path + " = "));
+    if (!isNamed && config.hasPath(path) && config.getAnyRef(path) instanceof String place) {
+      DoubtfulPlaces.doubt(place).ifPresent(doubt -> check(path, any -> true, doubt));
     }
   }
 

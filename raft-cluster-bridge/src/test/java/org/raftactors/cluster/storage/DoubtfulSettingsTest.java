@@ -34,6 +34,18 @@ class DoubtfulSettingsTest {
           persistence.rocksdb.store.sync = off | power cut
           partition.snapshot-directory = "/data/n1/state/s" | may delete
           log-archive.directory = "/data/x/../n1/archive" | overlaps
+          log-archive.directory = "s3://bank/log&kms-key=x" | has an option in its prefix
+          log-archive.directory = "s3://bank/log/kms-key=x" | has an option in its prefix
+          log-archive.directory = "s3://bank/log&secret=x" | secret=*** has an option
+          log-archive.directory = "s3://bank/${STAGE}/log" | not expanded
+          log-archive.directory = "s3://bank/log ?region=r" | stray blank
+          log-archive.directory = "s3:/bank/log" | names a local directory
+          periodic-backups.directory = "/mnt/$(POD_NAME)" | not expanded
+          periodic-backups.directory = "/mnt/ backups" | stray blank
+          periodic-backups.work-directory = "%TEMP%/work" | not expanded
+          partition.snapshot-directory = "~/snapshots" | this very character
+          persistence.rocksdb.store.directory = "/data/$NODE" | not expanded
+          persistence.rocksdb.store.directory = "/data/n1 " | stray blank
           periodic-backups.directory = "/data" | overlaps
           log-archive.directory = "s3://b/a/?region=r", periodic-backups.directory = "s3://b/a/b" | overlaps
           """)
@@ -46,6 +58,8 @@ class DoubtfulSettingsTest {
       strings = {
         "",
         "log-archive.keep = 90d",
+        "log-archive.directory = \"s3://bank/R&D/stage=live?region=r&kms-key=x\"",
+        "log-archive.directory = \"/mnt/My Share/backups$/log\"",
         "log-archive.keep = 3mo",
         "log-archive.directory = \"/data/n1-archive\"",
         "partition.snapshot-directory = \"/data/n1/snapshots\"",

@@ -1,5 +1,8 @@
 package org.raftactors.admin.cli;
 
+import org.raftactors.admin.commandline.CommandLines;
+import org.raftactors.backup.StoreProvider;
+import org.raftactors.backup.DoubtfulPlaces;
 import java.io.File;
 import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.monitoring.LogText;
@@ -15,6 +18,10 @@ final class DoubtfulArguments {
   static ParseResult check(ParseResult parsed, TextOutput output) {
     for (ArgSpec argument : parsed.matchedArgs()) {
       for (String value : argument.originalStringValues()) {
+        if (argument.paramLabel().matches("ARCHIVE|DIR|FILE.*")) {
+          String shown = LogText.key(StoreProvider.withoutSecrets(value));
+          DoubtfulPlaces.doubt(CommandLines.withoutLineEnd(value)).ifPresent(doubt -> output.complain(shown + " " + doubt));
+        }
         if (argument.paramLabel().matches("KEY|NAME|ID")) {
           key(value, output);
         } else if (argument instanceof OptionSpec option

@@ -1,5 +1,6 @@
 package org.raftactors.admin.cli;
 
+import java.util.Locale;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -9,7 +10,7 @@ import org.raftactors.admin.commandline.BadArgumentException;
 /** Addresses of nodes as a user types them. */
 public final class NodeAddresses {
 
-  private static final String ORIGIN = "https?://[^/?#\\s]+";
+  private static final String ORIGIN = "(?i:https?)://[^/?#\\s]+";
 
   private NodeAddresses() {}
 
@@ -50,7 +51,8 @@ public final class NodeAddresses {
       } catch (URISyntaxException e) {
         throw new BadArgumentException(name + " has '" + text + "': " + e.getReason());
       }
-      nodes.add(node);
+      int colon = node.indexOf(':');
+      nodes.add(node.substring(0, colon).toLowerCase(Locale.ROOT) + node.substring(colon));
     }
     return List.copyOf(nodes);
   }

@@ -86,6 +86,20 @@ class AdminToolTest {
   }
 
   @Test
+  void doubtfulPlace_getsAWarning() throws Exception {
+    admin("verify", directory + "/${STAGE}.backup");
+    assertThat(err()).contains("${STAGE}.backup' has a variable");
+  }
+
+  @Test
+  void node_isReached_withItsAddressInCapitals() throws Exception {
+    int usual = admin("status");
+    String printed = out();
+    assertThat(admin("status", "--nodes", node.replace("http", "HTTP"))).isEqualTo(usual);
+    assertThat(out()).isNotEmpty().isEqualTo(printed);
+  }
+
+  @Test
   void badLines_areRefused() throws Exception {
     assertThat(admin("--help")).isZero();
     assertThat(out()).startsWith("Usage: raft-admin COMMAND").contains("  status ");
