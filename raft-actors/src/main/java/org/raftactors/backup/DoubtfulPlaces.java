@@ -18,7 +18,8 @@ public final class DoubtfulPlaces {
       List.of(
           new Slip(
               "^[^?]*://[^?]*([&;#,][\\w-]+|\\b(kms-key|encryption|endpoint|path-style))=",
-              "has an option in its prefix, where it has no effect. The first option follows a '?'"),
+              "has an option in its prefix, where it has no effect. The first option follows a"
+                  + " '?'"),
           new Slip(
               "\\$[{(A-Za-z_]|%[A-Za-z_]\\w{2,}%|\\{\\{|<[\\w-]+>|^~",
               "has a variable or a '~' that was not expanded, and so is part of the name"),

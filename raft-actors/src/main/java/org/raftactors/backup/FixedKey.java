@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A line of text under a name that a reader knows without a listing. A store need not overwrite, so
- * the object is deleted and stored again. A crash leaves it missing, or without its line's end.
+ * A line of text under a name that a reader knows without a listing. Only a {@link VersionedStore}
+ * overwrites, so elsewhere the object is deleted and stored again. A crash leaves it missing, or
+ * without its line's end.
  */
 @InternalApi
 public record FixedKey(BackupStore store, String name) {
@@ -23,7 +24,9 @@ public record FixedKey(BackupStore store, String name) {
   /** Replaces the text. */
   public void write(String text) throws IOException {
     byte[] bytes = (text + "\n").getBytes(UTF_8);
-    store.delete(name);
+    if (!(store instanceof VersionedStore)) {
+      store.delete(name);
+    }
     store.put(name, new ByteArrayInputStream(bytes), bytes.length);
   }
 

@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
-import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.SizedListing;
+import org.raftactors.backup.VersionedStore;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -19,7 +19,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * The objects directly below a prefix of a bucket. Objects below a longer prefix belong to another
  * store, like the files of a subdirectory.
  */
-final class S3Store implements BackupStore, SizedListing {
+final class S3Store implements VersionedStore, SizedListing {
 
   private final Bucket bucket;
   private final Location location;

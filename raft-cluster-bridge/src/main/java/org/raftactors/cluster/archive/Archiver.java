@@ -76,6 +76,7 @@ final class Archiver implements LogCopy.Sink {
   private final ArchiveSettings settings;
   private final Monitor monitor;
   private final Archive archive;
+  private final PointerWriter pointers;
   private final Tenure tenure;
   private final HeapShare names;
   private final HeapShare.Holding held;
@@ -107,6 +108,7 @@ final class Archiver implements LogCopy.Sink {
     this.settings = node.settings();
     this.monitor = Monitor.get(node.system());
     this.archive = archive;
+    this.pointers = new PointerWriter(archive);
     this.tenure = tenure;
     this.upkeep = new Upkeep(node, archive, tenure);
     this.names = MemoryPlan.share(node.system(), HeapUse.ARCHIVE_NAMES);
@@ -326,7 +328,7 @@ final class Archiver implements LogCopy.Sink {
           fullAt = isFull ? OptionalLong.of(process.nanoTime()) : fullAt;
         });
     if (stored != null && !tenure.isOver()) {
-      pointAt(stored.name());
+      pointAt(stored.name(), stored.gapMillis());
     }
     pages.clear();
     pageBytes = 0;
@@ -334,9 +336,10 @@ final class Archiver implements LogCopy.Sink {
   }
 
   /** A store that refuses the pointer, such as one that allows no deletion, still gets points. */
-  private void pointAt(SegmentName name) {
+  private void pointAt(SegmentName name, long gapMillis) {
     try {
-      new Pointer(name, name.isPoint() ? name.millis() : pointMillis).write(archive);
+      var pointer = new Pointer(name, name.isPoint() ? name.millis() : pointMillis);
+      pointers.offer(pointer, gapMillis, demands.isUrgent());
     } catch (IOException | RuntimeException e) {
       log.warn("the log archive cannot note its newest segment: {}", Problems.describe(e));
     }

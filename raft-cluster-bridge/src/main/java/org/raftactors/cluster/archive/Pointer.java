@@ -14,7 +14,8 @@ import org.raftactors.backup.StoreProvider;
 /**
  * Names the newest segment that was read back, so that a listing that ends too early is noticed.
  * The objects {@code CLUSTER.newest.0} and {@code .1} take turns, so one of them survives a crash.
- * The archive may be ahead of its pointer, because release 0.4.0 writes none.
+ * The archive may be ahead of its pointer, because release 0.4.0 writes none, and {@link
+ * PointerWriter} skips some.
  *
  * @param pointMillis the time of the newest restore point, or 0
  */

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.storage;
 
-import org.raftactors.backup.DoubtfulPlaces;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.nio.file.Path;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.raftactors.backup.DoubtfulPlaces;
 import org.raftactors.backup.StoreProvider;
 import org.raftactors.cluster.settings.NodePlugins;
 import org.raftactors.process.ProcessEnvironment;

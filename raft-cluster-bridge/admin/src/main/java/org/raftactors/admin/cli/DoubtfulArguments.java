@@ -1,10 +1,10 @@
 package org.raftactors.admin.cli;
 
-import org.raftactors.admin.commandline.CommandLines;
-import org.raftactors.backup.StoreProvider;
-import org.raftactors.backup.DoubtfulPlaces;
 import java.io.File;
 import org.raftactors.admin.commandline.BadArgumentException;
+import org.raftactors.admin.commandline.CommandLines;
+import org.raftactors.backup.DoubtfulPlaces;
+import org.raftactors.backup.StoreProvider;
 import org.raftactors.monitoring.LogText;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -20,7 +20,8 @@ final class DoubtfulArguments {
       for (String value : argument.originalStringValues()) {
         if (argument.paramLabel().matches("ARCHIVE|DIR|FILE.*")) {
           String shown = LogText.key(StoreProvider.withoutSecrets(value));
-          DoubtfulPlaces.doubt(CommandLines.withoutLineEnd(value)).ifPresent(doubt -> output.complain(shown + " " + doubt));
+          DoubtfulPlaces.doubt(CommandLines.withoutLineEnd(value))
+              .ifPresent(doubt -> output.complain(shown + " " + doubt));
         }
         if (argument.paramLabel().matches("KEY|NAME|ID")) {
           key(value, output);

@@ -1,10 +1,10 @@
 package org.raftactors.admin.cli;
 
-import java.util.Locale;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.raftactors.admin.commandline.BadArgumentException;
 
 /** Addresses of nodes as a user types them. */

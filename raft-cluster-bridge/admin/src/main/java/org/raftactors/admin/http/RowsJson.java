@@ -1,18 +1,18 @@
 package org.raftactors.admin.http;
 
-import com.fasterxml.jackson.core.JsonToken;
-import java.util.UUID;
-import java.nio.ByteBuffer;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.UUID;
 import org.raftactors.ReadResult;
 import org.raftactors.core.post.Letter;
 import org.raftactors.monitoring.LogText;
@@ -28,7 +28,8 @@ final class RowsJson {
     List<Letter> all = page.resultOrThrow();
     for (Letter each : all.subList(0, all.size() - 1)) {
       ObjectNode item = items.addObject().put("kind", each.from()).put("name", name(each));
-      String text = new String(each.to().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+      String text =
+          new String(each.to().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
       if (!text.contains("\uFFFD") && LogText.escape(text).equals(text)) {
         item.put("plainName", text);
       }

@@ -1,13 +1,13 @@
 package org.raftactors.admin.http;
 
-import java.time.Instant;
-import java.math.BigInteger;
-import java.util.List;
-import java.util.UUID;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
