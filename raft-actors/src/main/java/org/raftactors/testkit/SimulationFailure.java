@@ -1,10 +1,13 @@
 package org.raftactors.testkit;
 
 import java.util.List;
+import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.testkit.actors.Races;
 
 /**
  * A check that a simulation violated, in the smallest run that was found to violate it. Its message
- * ends with the last lines of the trace of that run.
+ * lists the commands of that run with their results. Unless the simulation records, it ends with
+ * the last lines of the trace.
  */
 public final class SimulationFailure extends AssertionError {
 
@@ -32,6 +35,32 @@ public final class SimulationFailure extends AssertionError {
   public SimulationFailure(
       long seed, String check, String what, String smaller, List<String> trace) {
     super(text(seed, check, what, smaller, trace));
+    this.seed = seed;
+    this.check = check;
+    this.trace = List.copyOf(trace);
+  }
+
+  /**
+   * Made by a simulation that records.
+   *
+   * @param seed which repeats it
+   * @param commands that have led to the failure, with their results
+   * @param check name of the violated check
+   * @param what was seen
+   * @param smaller calls that repeat the run, besides the one for the seed, and remarks on it
+   * @param trace of the run up to there
+   */
+  @InternalApi
+  public SimulationFailure(
+      long seed,
+      List<String> commands,
+      String check,
+      String what,
+      String smaller,
+      List<String> trace) {
+    super(
+        "seed %d fails after these commands:%n%s%n%s"
+            .formatted(seed, Races.list(commands), text(seed, check, what, smaller, List.of())));
     this.seed = seed;
     this.check = check;
     this.trace = List.copyOf(trace);

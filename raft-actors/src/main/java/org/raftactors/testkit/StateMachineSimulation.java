@@ -12,6 +12,7 @@ import org.raftactors.Codecs;
 import org.raftactors.StateMachine;
 import org.raftactors.testkit.actors.OfflineStorage;
 import org.raftactors.testkit.actors.Plan;
+import org.raftactors.testkit.actors.Races;
 import org.raftactors.testkit.actors.Run;
 import org.raftactors.testkit.actors.SimulatedSystem;
 import org.raftactors.testkit.linearizability.SequentialModel;
@@ -50,6 +51,8 @@ import org.raftactors.testkit.linearizability.SequentialModel;
  * <p>Before it reports a failure, the simulation tries up to sixty smaller runs of the same seed,
  * with fewer operations and faults. If a second run of the seed does not fail, the message says so.
  * The state machine then depends on something outside the simulation, such as identity hash codes.
+ *
+ * <p>{@code DiskSimulation.recording} describes how a simulation that records differs from this.
  *
  * @param <C> commands
  * @param <Q> queries
@@ -161,7 +164,7 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
       LongFunction<? extends SimulatedStorage<C, Q, R>> storages,
       LoadGenerator<C, Q> load) {
     StateMachineSimulation<C, Q, R, StateMachine<C, Q, R>> simulation =
-        of(codecs, () -> new OfflineStorage<>(storages.apply(0), codecs.command()).create(), load);
+        of(codecs, () -> new OfflineStorage<>(storages.apply(0), codecs).create(), load);
     simulation.storages = storages;
     return simulation;
   }
@@ -463,6 +466,7 @@ public final class StateMachineSimulation<C, Q, R, M extends StateMachine<C, Q, 
             keys,
             storages,
             atRest);
+    Races.search(plan, firstSeed, seeds);
     SimulationReport sum = SimulationReport.EMPTY;
     try (SimulatedSystem system = SimulatedSystem.start()) {
       Run.RunResult last = null;

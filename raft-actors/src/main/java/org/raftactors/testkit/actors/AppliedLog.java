@@ -3,8 +3,11 @@ package org.raftactors.testkit.actors;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,7 @@ final class AppliedLog {
    * A command, where it stands, and what came out of it; as bytes, which is what leaves a replica.
    *
    * @param message the keys and the command, if another key has sent it
+   * @param changes what the leader has recorded; null if each replica runs the command
    */
   @SuppressWarnings("ArrayRecordComponent") // compared by hand
   record Entry(
@@ -31,7 +35,13 @@ final class AppliedLog {
       byte[] result,
       Progress progress,
       String by,
-      @Nullable Letter message) {}
+      @Nullable Letter message,
+      byte @Nullable [] changes) {
+
+    String text() {
+      return Races.line(message, ReadableBytes.text(command), ReadableBytes.text(result));
+    }
+  }
 
   /** A state was restored as that of an index, and the last command in it has a lower one. */
   private record Gap(String who, long from, long to) {
@@ -48,6 +58,12 @@ final class AppliedLog {
   private final boolean compareResults;
   private final LongConsumer firsts;
   boolean hasSchedules;
+
+  /** What recording leaders have run, by term and index. Not all of it gets committed. */
+  final Map<List<Long>, ObservedRecorder.Evaluated> evaluated = new HashMap<>();
+
+  /** The names of the commands that have thrown at a recording leader. */
+  final Set<String> thrown = new HashSet<>();
 
   /**
    * An empty one.
@@ -191,7 +207,13 @@ final class AppliedLog {
   }
 
   /** A replica has applied a command; its progress includes that. */
-  void applied(String who, Progress progress, ApplyContext context, byte[] command, byte[] result) {
+  void applied(
+      String who,
+      Progress progress,
+      ApplyContext context,
+      byte[] command,
+      byte[] result,
+      byte @Nullable [] changes) {
     Entry entry =
         new Entry(
             context.index(),
@@ -206,7 +228,8 @@ final class AppliedLog {
                 .map(
                     from ->
                         Letter.none(from, context.target().orElseThrow()).followedBy(0, command))
-                .orElse(null));
+                .orElse(null),
+            changes);
     Entry known = entries.putIfAbsent(entry.index(), entry);
     if (known == null) {
       firsts.accept(entry.index());

@@ -20,6 +20,7 @@ final class Checks {
   static final String ONE_STATE_MACHINE = "oneStateMachine";
   static final String LIVENESS = "liveness";
   static final String REPEATABLE = "repeatable";
+  static final String RULES = "rules";
   static final String STORAGE = "storage";
   static final String REPLICAS_AGREE = "replicasAgree";
   static final String DETERMINISTIC_APPLY = "deterministicApply";

@@ -343,10 +343,9 @@ final class Client<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
   }
 
-  private void settled(
-      History.Recorded<C, Q> record, ProposalResult.@Nullable Committed<byte[]> committed) {
-    if (committed == null) {
-      finish(record, History.Outcome.REFUSED, null);
+  private void settled(History.Recorded<C, Q> record, @Nullable ProposalResult<byte[]> result) {
+    if (!(result instanceof ProposalResult.Committed<byte[]> committed)) {
+      finish(record, result == null ? History.Outcome.REFUSED : History.Outcome.UNKNOWN, null);
     } else {
       finish(record, History.Outcome.DONE, history.answered(record, committed, true));
     }

@@ -80,7 +80,7 @@ final class Cluster<C, Q, R, M extends StateMachine<C, Q, R>> {
               staleness.applied(index, system.loop().now());
               appliedAt.put(index, system.loop().now());
             });
-    this.states = new States<>(plan, load.questions(), log, findings);
+    this.states = new States<>(plan, load.questionsToCompare(plan), log, findings);
     this.sleepWatches = new SleepWatches(this, randoms.of("sleep"));
     List<ReplicaId> ids =
         LongStream.rangeClosed(1, plan.replicas()).mapToObj(ReplicaId::new).toList();

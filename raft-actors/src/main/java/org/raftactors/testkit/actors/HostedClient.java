@@ -7,6 +7,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ProposalResult;
+import org.raftactors.UnknownReason;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -27,8 +28,9 @@ import org.raftactors.testkit.Feature;
 
 /**
  * One client's commands by session, request id, ticket or timer, with the rules of the real client.
- * It never gives up, so each command is applied once or certainly not at all. A command's type name
- * is the number of its operation, by which {@link AppliedLog} knows it.
+ * It gives up only on a recorded command that throws, so any other is applied once or certainly not
+ * at all. A command's type name is the number of its operation, by which {@link AppliedLog} knows
+ * it.
  */
 final class HostedClient<C, Q> {
 
@@ -40,10 +42,13 @@ final class HostedClient<C, Q> {
   /** Longer than a run, with all the leaps of its clocks. */
   private static final long KEEP_MILLIS = Duration.ofDays(30).toMillis();
 
+  /** Stands for the answer to a request that was given up after its command has thrown. */
+  private static final Outcome GIVEN_UP = Outcome.of(Kind.EARLY);
+
   /** Told of the end of each command. */
   interface Caller<C, Q> {
-    /** The command is committed, or with null, never applied. */
-    void settled(History.Recorded<C, Q> record, ProposalResult.@Nullable Committed<byte[]> result);
+    /** The command is committed or unknown, or with null, never applied. */
+    void settled(History.Recorded<C, Q> record, @Nullable ProposalResult<byte[]> result);
   }
 
   private final Cluster<?, ?, ?, ?> cluster;
@@ -76,6 +81,10 @@ final class HostedClient<C, Q> {
 
           @Override
           public void ended(Consumer<Outcome> next, Ending ending) {
+            if (cluster.plan().records()) {
+              answered(next, ending == Ending.IN_DOUBT ? GIVEN_UP : Outcome.of(Kind.ROLLED_BACK));
+              return;
+            }
             cluster
                 .findings()
                 .violated(Checks.EXACTLY_ONCE, "a request of " + name + " is " + ending);
@@ -124,7 +133,7 @@ final class HostedClient<C, Q> {
     session.submit(
         outcome -> {
           applied(record, outcome);
-          if (before != null && indexOf(before) > indexOf(record)) {
+          if (before != null && !hasFailed(before) && indexOf(before) > indexOf(record)) {
             cluster.findings().violated(Checks.EXACTLY_ONCE, record + " has overtaken " + before);
           }
         },
@@ -176,7 +185,9 @@ final class HostedClient<C, Q> {
   }
 
   private void awaitFiring(History.Recorded<C, Q> record) {
-    if (cluster.log().named(nameOf(record)) == null) {
+    if (hasFailed(record)) {
+      applied(record, GIVEN_UP); // The timer stays pending.
+    } else if (cluster.log().named(nameOf(record)) == null) {
       cluster.system().loop().after(20 * MILLI, () -> awaitFiring(record));
     } else {
       takeResultFromLog(record);
@@ -193,7 +204,12 @@ final class HostedClient<C, Q> {
 
   private void applied(History.Recorded<C, Q> record, Outcome outcome) {
     byte[] result = outcome.result();
-    if (result == null) {
+    boolean hasThrown = cluster.log().thrown.contains(nameOf(record));
+    if (hasThrown && outcome.kind() == Kind.ROLLED_BACK) {
+      caller.settled(record, null);
+    } else if (hasThrown && outcome.equals(GIVEN_UP)) {
+      caller.settled(record, new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST));
+    } else if (result == null) {
       expect(cluster.mayLoseResults() ? Kind.LOST : Kind.RESULT, record, outcome);
       takeResultFromLog(record);
     } else {
@@ -218,6 +234,10 @@ final class HostedClient<C, Q> {
     if (outcome.kind() != kind) {
       cluster.findings().violated(Checks.TRUE_ANSWERS, record + " is answered " + outcome);
     }
+  }
+
+  private boolean hasFailed(History.Recorded<C, Q> record) {
+    return cluster.log().thrown.contains(nameOf(record)) && indexOf(record) == Long.MAX_VALUE;
   }
 
   private long indexOf(History.Recorded<C, Q> record) {

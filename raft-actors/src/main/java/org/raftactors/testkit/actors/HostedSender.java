@@ -10,10 +10,12 @@ import org.raftactors.HostedResult;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
+import org.raftactors.RejectReason;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.client.Channel;
 import org.raftactors.core.hosted.client.Copy;
+import org.raftactors.core.hosted.client.Repeater;
 import org.raftactors.core.log.Payload;
 
 /**
@@ -106,6 +108,13 @@ final class HostedSender<T> {
     cluster.trace().add(name, copy.entry() + " <- " + result);
     if (result instanceof ProposalResult.Rejected<byte[]> no) {
       channel.refused(copy, false);
+      // A session learns the failure from its next copy. Any other copy would run the command
+      // again.
+      if (cluster.plan().records()
+          && no.reason() == RejectReason.TOO_LARGE
+          && channel instanceof Repeater) {
+        channel.giveUp(copy.request());
+      }
       no.leader()
           .ifPresent(leader -> retryAfter(random.nextLong(100 * MILLI), (int) leader.value() - 1));
     }

@@ -25,6 +25,11 @@ record Load<C, Q>(
     int largestCommand,
     @Nullable String unreadable) {
 
+  /** Recorded rows are compared directly, so a query may throw, or read the time of day. */
+  Collection<Q> questionsToCompare(Plan<C, Q, ?, ?> plan) {
+    return plan.records() ? List.of() : questions;
+  }
+
   static <C, Q> Load<C, Q> draw(Plan<C, Q, ?, ?> plan, RandomGenerator random) {
     List<Operation<C, Q>> operations = new ArrayList<>();
     Map<Bytes, Q> questions = new LinkedHashMap<>();

@@ -189,7 +189,7 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
         settings,
         spec,
         new Codecs<>(command, plan.codecs().query(), plan.codecs().result()),
-        factory(own, made -> observe(name, made, command, own, ownCalls)),
+        factory(own, command, made -> observe(name, made, command, own, ownCalls)),
         failure -> false,
         new ReplicaEnvironment(
             clock,
@@ -203,7 +203,9 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
 
   @SuppressWarnings("unchecked") // With a storage, M is StateMachine.
   private StateMachineFactory<C, Q, R> factory(
-      BlockingThreads own, Function<M, StateMachine<C, Q, R>> observer) {
+      BlockingThreads own,
+      KeepingCodec<C> command,
+      Function<M, ObservedMachine<C, Q, R>> observer) {
     if (storage == null) {
       return partition -> observer.apply(machines.get());
     }
@@ -216,10 +218,14 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
 
       @Override
       public StateMachine<C, Q, R> create(ReplicaContext replica) {
-        return observer.apply(
-            (M)
-                stored.create(
-                    new ObservedContext((Post.Context) replica, cluster::storageKeepsResults)));
+        var recorder = new ObservedRecorder<>(cluster, command);
+        var context =
+            new ObservedContext<>(
+                (Post.Context) replica,
+                cluster.plan().codecs(),
+                cluster::storageKeepsResults,
+                recorder::around);
+        return recorder.reportTo(observer.apply((M) stored.create(context)));
       }
 
       @Override

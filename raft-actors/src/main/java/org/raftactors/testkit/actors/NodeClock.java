@@ -10,7 +10,7 @@ final class NodeClock implements ReplicaClock {
 
   static final long YEAR_MILLIS = 366 * 86_400_000L;
   private static final long MONOTONIC_START = 1_000_000_000L;
-  private static final long EPOCH_MILLIS = 1_700_000_000_000L;
+  static final long EPOCH_MILLIS = 1_700_000_000_000L;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final EventLoop loop;

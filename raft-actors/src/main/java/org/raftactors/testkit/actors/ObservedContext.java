@@ -1,28 +1,38 @@
 package org.raftactors.testkit.actors;
 
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.raftactors.Codec;
+import org.raftactors.Codecs;
 import org.raftactors.KeySpace;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.ResultStore;
 import org.raftactors.post.Post;
 
-/** The context of a replica, which tells when the storage offers to keep results. */
-record ObservedContext(Post.Context real, Runnable keepsResults) implements Post.Context {
+/**
+ * The context of a replica, which tells when the storage offers to keep results.
+ *
+ * @param codecs as the application has given them, with their keys
+ * @param observer may wrap the post of the state machine
+ */
+record ObservedContext<C>(
+    Post.Context real, Codecs<C, ?, ?> codecs, Runnable keepsResults, UnaryOperator<Post> observer)
+    implements Post.Context {
 
   @Override
   public Codec<?> commands() {
-    return real.commands();
+    return codecs.command();
   }
 
   @Override
+  @SuppressWarnings("unchecked") // The key function throws at a command of another type.
   public Optional<String> keyOf(Object command) {
-    return real.keyOf(command);
+    return codecs.keyOfCommand((C) command);
   }
 
   @Override
   public void attach(Post post) {
-    real.attach(post);
+    real.attach(observer.apply(post));
   }
 
   @Override

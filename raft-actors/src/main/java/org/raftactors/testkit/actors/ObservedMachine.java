@@ -169,11 +169,8 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
 
   @Override
   public R apply(ApplyContext context, C decoded) {
-    check("apply");
     byte[] bytes = command.bytesOf(decoded);
-    use.used();
-    log.applying(who, progress, context, bytes);
-    progress = progress.after(context, bytes);
+    applying(context, bytes);
     R result;
     byte[] encoded;
     try {
@@ -183,16 +180,32 @@ final class ObservedMachine<C, Q, R> implements StateMachine<C, Q, R> {
       failed(e, "threw " + e + " at index " + context.index());
       throw e;
     }
-    trace.add(who, new Applied(context.index(), bytes, encoded));
-    log.applied(who, progress, context, bytes, encoded);
+    applied(context, bytes, encoded, null);
     return result;
+  }
+
+  void applying(ApplyContext context, byte[] bytes) {
+    check("apply");
+    use.used();
+    log.applying(who, progress, context, bytes);
+    progress = progress.after(context, bytes);
+  }
+
+  void applied(ApplyContext context, byte[] bytes, byte[] result, byte @Nullable [] changes) {
+    trace.add(who, new Applied(context.index(), bytes, result));
+    log.applied(who, progress, context, bytes, result, changes);
   }
 
   @Override
   public R query(Q query) {
     check("query");
     use.used();
-    return machine.query(query);
+    try {
+      return machine.query(query);
+    } catch (Mistake e) {
+      findings.violated(Checks.RULES, e.toString());
+      throw e;
+    }
   }
 
   @Override

@@ -5,10 +5,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
-import org.raftactors.Codec;
+import org.raftactors.Codecs;
 import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
-import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
@@ -16,6 +15,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.post.OfflinePost;
+import org.raftactors.post.Post;
 import org.raftactors.testkit.SimulatedStorage;
 
 /**
@@ -31,7 +31,7 @@ public final class OfflineStorage<C, Q, R> {
   private static final byte[] NO_DIGEST = new byte[0];
 
   private final SimulatedStorage<C, Q, R> storage;
-  private final Codec<C> commands;
+  private final Codecs<C, Q, R> codecs;
   private StateMachineFactory<C, Q, R> factory;
   private long partitions;
 
@@ -39,10 +39,10 @@ public final class OfflineStorage<C, Q, R> {
    * Starts a process over empty storage.
    *
    * @param storage that nothing else uses
-   * @param commands encodes the messages that the instances send, which nobody delivers
+   * @param codecs encode the messages that the instances send
    */
-  public OfflineStorage(SimulatedStorage<C, Q, R> storage, Codec<C> commands) {
-    this.commands = commands;
+  public OfflineStorage(SimulatedStorage<C, Q, R> storage, Codecs<C, Q, R> codecs) {
+    this.codecs = codecs;
     this.storage = storage;
     this.factory = storage.start(() -> 0);
   }
@@ -55,11 +55,17 @@ public final class OfflineStorage<C, Q, R> {
   public StateMachine<C, Q, R> create() {
     ReplicaId self = new ReplicaId(1);
     var spec = new ReplicaSpec("simulation", new PartitionId(++partitions), self, List.of(self));
-    return open(new OfflinePost(spec, States.ALL_KEYS::space, commands));
+    return open(new OfflinePost(spec, States.ALL_KEYS::space, codecs.command()));
   }
 
-  private StateMachine<C, Q, R> open(ReplicaContext context) {
-    return new Instance(factory.create(context), context);
+  private StateMachine<C, Q, R> open(OfflinePost context) {
+    var withKeys = new ObservedContext<>(context, codecs, () -> {}, post -> post);
+    return new Instance(factory.create(withKeys), context);
+  }
+
+  /** Returns the post of an instance that {@link #create} has made of a state machine on disk. */
+  static Post postOf(StateMachine<?, ?, ?> machine) {
+    return Objects.requireNonNull(((OfflineStorage<?, ?, ?>.Instance) machine).post);
   }
 
   /** Makes the instance that restores the source of a merge. */
@@ -88,19 +94,21 @@ public final class OfflineStorage<C, Q, R> {
     return open(contextOf(closed));
   }
 
-  private ReplicaContext contextOf(StateMachine<C, Q, R> machine) {
-    return Objects.requireNonNull(((Instance) machine).context);
+  private static OfflinePost contextOf(StateMachine<?, ?, ?> machine) {
+    return Objects.requireNonNull(((OfflineStorage<?, ?, ?>.Instance) machine).context);
   }
 
   /** Ends the open batch before a query or a snapshot, as a replica does. */
   private final class Instance implements StateMachine<C, Q, R> {
     private final StateMachine<C, Q, R> machine;
-    private final @Nullable ReplicaContext context;
+    private final @Nullable OfflinePost context;
+    private final @Nullable Post post;
     private long openBatchUpTo;
 
-    Instance(StateMachine<C, Q, R> machine, @Nullable ReplicaContext context) {
+    Instance(StateMachine<C, Q, R> machine, @Nullable OfflinePost context) {
       this.machine = machine;
       this.context = context;
+      this.post = context == null ? null : context.post(); // A merge later attaches another.
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.StateMachine;
+import org.raftactors.post.Recorder;
 import org.raftactors.testkit.Fault;
 import org.raftactors.testkit.Feature;
 import org.raftactors.testkit.LoadGenerator;
@@ -171,6 +172,11 @@ public record Plan<C, Q, R, M extends StateMachine<C, Q, R>>(
         keys,
         storages,
         atRest);
+  }
+
+  /** Tells whether only the leader runs commands, and replicates their outcomes. */
+  boolean records() {
+    return storages instanceof Recorder.Factory factory && factory.records();
   }
 
   boolean uses(Feature feature) {

@@ -148,9 +148,10 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
    *
    * @param check name of the violated check
    * @param what was seen
+   * @param commands that were applied, with their results
    * @param trace of the run up to there
    */
-  record Violation(String check, String what, List<String> trace) {}
+  record Violation(String check, String what, List<String> commands, List<String> trace) {}
 
   /**
    * The outcome of an attempt: either a result or a violation.
@@ -164,7 +165,9 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
       @Nullable RunResult result, @Nullable Violation violation, long faults, long steps) {}
 
   private Violation violation() {
-    return new Violation(Objects.requireNonNull(findings.check()), findings.what(), trace.lines());
+    List<String> commands = cluster.log().entries().stream().map(AppliedLog.Entry::text).toList();
+    return new Violation(
+        Objects.requireNonNull(findings.check()), findings.what(), commands, trace.lines());
   }
 
   private RunResult execute() {
@@ -199,7 +202,7 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
     Plan.Keys<C, Q> keys = plan.keys();
     if (keys != null) {
       Shares<C, Q, R, M> shares =
-          new Shares<>(plan, keys, load.questions(), cluster.states(), findings);
+          new Shares<>(plan, keys, load.questionsToCompare(plan), cluster.states(), findings);
       new Reshapes<>(shares, new Randoms(seed).of("reshapes"), trace, findings)
           .replay(cluster.log().entries());
       failIfViolated();
@@ -242,7 +245,7 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
         findings.violated(
             Checks.LIVENESS,
             "messages between keys still wait although all is healed. Keys answer each other"
-                + " without end, or the codec cannot read a command: "
+                + " without end, or a command throws or cannot be decoded: "
                 + posts.backlog());
       }
       applied = cluster.log().entries().size();

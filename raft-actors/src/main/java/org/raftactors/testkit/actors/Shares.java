@@ -84,7 +84,7 @@ final class Shares<C, Q, R, M extends StateMachine<C, Q, R>> {
     var storages = plan.storages();
     return storages == null
         ? null
-        : new OfflineStorage<>(storages.apply(random.nextLong()), plan.codecs().command());
+        : new OfflineStorage<>(storages.apply(random.nextLong()), plan.codecs());
   }
 
   String keyOf(AppliedLog.Entry entry) {

@@ -55,7 +55,12 @@ final class Shrinker<C, Q, R, M extends StateMachine<C, Q, R>> {
     }
     Run.Tried last = smallest == null ? first : smallest;
     Run.Violation shown = violationOf(last);
-    return new SimulationFailure(seed, shown.check(), shown.what(), call(again), shown.trace());
+    if (whole.records()) {
+      return new SimulationFailure(
+          seed, shown.commands(), shown.check(), shown.what(), call(again), shown.trace());
+    }
+    String what = shown.what() + "\nThe applied commands were:\n" + Races.list(shown.commands());
+    return new SimulationFailure(seed, shown.check(), what, call(again), shown.trace());
   }
 
   private static Run.Violation violationOf(Run.Tried tried) {

@@ -142,15 +142,21 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
     C command = plan.codecs().command().decode(bytes, 0, bytes.length);
     EntryContext context = new EntryContext(PARTITION, Fence.INITIAL.generation(), owned, logEntry);
     Letter message = entry.message();
-    R result =
-        machine.apply(
-            new ObservedMachine.Unnamed(
-                message == null
-                    ? context
-                    : context.of(Body.carrying(Packet.Kind.DELIVER, List.of(message)), 0),
-                log),
-            command);
-    return plan.codecs().result().encode(result);
+    var shown =
+        new ObservedMachine.Unnamed(
+            message == null
+                ? context
+                : context.of(Body.carrying(Packet.Kind.DELIVER, List.of(message)), 0),
+            log);
+    if (entry.changes() == null) {
+      return plan.codecs().result().encode(machine.apply(shown, command));
+    } else if (plan.deterministicApply()) {
+      R result = machine.apply(ObservedRecorder.repeatable(shown), command);
+      return LocalPartition.encode(plan.codecs().result(), result, shown);
+    }
+    OfflineStorage.postOf(machine).recorder().redo(shown, entry.changes());
+    machine.endBatch(entry.index());
+    return entry.result();
   }
 
   /** Applies an entry, whose result must be what it was. */

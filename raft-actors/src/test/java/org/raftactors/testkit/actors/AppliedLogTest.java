@@ -25,7 +25,7 @@ class AppliedLogTest {
     ApplyContext context = new EntryContext(new PartitionId(1), entry);
     log.applying(who, before, context, bytes);
     Progress after = before.after(context, bytes);
-    log.applied(who, after, context, bytes, RESULT);
+    log.applied(who, after, context, bytes, RESULT, null);
     return after;
   }
 

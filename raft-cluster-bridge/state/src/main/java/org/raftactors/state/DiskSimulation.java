@@ -3,6 +3,7 @@ package org.raftactors.state;
 import org.raftactors.Codecs;
 import org.raftactors.StateMachine;
 import org.raftactors.state.simulation.Inspected;
+import org.raftactors.state.simulation.RuleCheck;
 import org.raftactors.state.simulation.SimulatedStore;
 import org.raftactors.testkit.LoadGenerator;
 import org.raftactors.testkit.StateMachineSimulation;
@@ -10,17 +11,57 @@ import org.raftactors.testkit.StateMachineSimulation;
 /**
  * Tests a {@link DiskMachine} in a {@link StateMachineSimulation}.
  *
- * <p>Every replica runs each command, as with {@link StateStore#factory}, and an exception fails
- * the run. So the machine must be deterministic here, even if it runs with {@link
- * StateStore#recording} in production. Take the time and random numbers from the {@link
- * org.raftactors.ApplyContext}, or test with {@code TestCluster} instead.
+ * <p>Simulate the mode that you deploy: {@link #recording} for {@link StateStore#recording}, and
+ * {@link #of} for {@link StateStore#factory}.
  */
 public final class DiskSimulation {
 
   private DiskSimulation() {}
 
   /**
-   * Makes a simulation of three replicas with all faults. Each simulated node has a state store in
+   * Makes a simulation in which only the leader runs a command, as with {@link
+   * StateStore#recording}. A command may use random values. It may also throw an exception, and is
+   * then rejected without effect. Take the time from the {@link org.raftactors.ApplyContext},
+   * because the simulation has its own.
+   *
+   * <p>The load of each seed is first played three times without Raft. Messages then arrive late
+   * and in any order that a cluster allows. With {@link org.raftactors.testkit.Fault#CLOCKS}, time
+   * also leaps by up to 30 days, so that callers race with scheduled commands. {@link
+   * StateMachineSimulation#atRest} judges each play, and a failure shrinks to the commands that it
+   * needs. Each load then runs on three replicas, with the stores, faults and checks that {@link
+   * #of} describes. The report counts only these runs.
+   *
+   * <p>The check {@code rules} fails if a request touches a second key that it has not listed, if
+   * it throws an {@link AssertionError}, if {@link Rows} refuses one of its calls, or if a result
+   * does not come back from its codec. The check {@code liveness} fails if a message or a scheduled
+   * command still throws at the end.
+   *
+   * <p>The checks of snapshots, splits and merges write the recorded changes. Only {@link
+   * StateMachineSimulation#deterministicApply()} runs the commands again, and so demands more than
+   * recording does. A command that has thrown can end as unknown even with a request id, because
+   * another copy of it may still succeed.
+   *
+   * @param codecs of the state machine
+   * @param machine serves all replicas and all seeds
+   * @param load makes what the clients do
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @return a simulation to be refined and run
+   */
+  public static <C, Q, R> StateMachineSimulation<C, Q, R, StateMachine<C, Q, R>> recording(
+      Codecs<C, Q, R> codecs, DiskMachine<C, Q, R> machine, LoadGenerator<C, Q> load) {
+    Inspected<C, Q, R> inspected = new Inspected<>(new RuleCheck<>(codecs, machine, true));
+    return StateMachineSimulation.withNodeStorage(
+            codecs, new SimulatedStore.Recording<>(inspected), load)
+        .replicasAgree(inspected::rowsOf);
+  }
+
+  /**
+   * Makes a simulation in which every replica runs each command, as with {@link
+   * StateStore#factory}. The machine must be deterministic, and an exception fails the run.
+   *
+   * <p>The simulation has three replicas and all faults. Each simulated node has a state store in
    * memory, which runs the same code as {@link StateStore} above RocksDB. The store forgets its
    * newest batches in a crash, and may be full or damaged, or fail single reads and writes.
    *

@@ -26,6 +26,9 @@ import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.StuckReplicas;
 import org.raftactors.persistence.rocksdb.internal.FullCompaction;
 import org.raftactors.snapshot.StateStorePurges;
+import org.raftactors.testkit.actors.LocalPartition;
+import org.raftactors.testkit.actors.Mistake;
+import org.raftactors.testkit.actors.OfflineStorage;
 
 @AnalyzeClasses(
     packages = "org.raftactors.state",
@@ -42,7 +45,10 @@ class ArchitectureTest {
     static final Set<String> FILES = publicFiles();
   }
 
-  /** The internal types that exist for storage adapters, besides the packages post and memory. */
+  /**
+   * The internal types that exist for storage adapters and their test kits, besides the packages
+   * post and memory.
+   */
   private static final Set<String> HOOKS =
       Set.of(
           BatchContext.class.getName(),
@@ -52,6 +58,9 @@ class ArchitectureTest {
           EndedIds.class.getName(),
           FullCompaction.class.getName(),
           InvariantViolation.class.getName(),
+          LocalPartition.class.getName(),
+          Mistake.class.getName(),
+          OfflineStorage.class.getName(),
           StateStorePurges.class.getName(),
           StepBound.class.getName(),
           StuckReplicas.class.getName(),

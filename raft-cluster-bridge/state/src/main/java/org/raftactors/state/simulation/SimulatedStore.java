@@ -2,11 +2,13 @@ package org.raftactors.state.simulation;
 
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.memory.HeapShare;
+import org.raftactors.post.Recorder;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.rows.DiskMachineFactory;
 import org.raftactors.state.storage.MemoryDisk;
@@ -32,12 +34,38 @@ public final class SimulatedStore<C, Q, R> implements SimulatedStorage<C, Q, R> 
   private final DiskMachine<C, Q, R> machine;
   private final SplittableRandom random;
   private final MemoryDisk disk;
+  private final boolean records;
   private @Nullable Running running;
 
   private record Running(MemoryStorage storage, SharedDatabase database, Neighbour neighbour) {}
 
+  /**
+   * Makes an empty store from a seed, and tells the simulation that its state machines record.
+   *
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   */
+  public record Recording<C, Q, R>(DiskMachine<C, Q, R> machine)
+      implements LongFunction<SimulatedStore<C, Q, R>>, Recorder.Factory {
+    @Override
+    public SimulatedStore<C, Q, R> apply(long seed) {
+      return new SimulatedStore<>(machine, seed, true);
+    }
+
+    @Override
+    public boolean records() {
+      return true;
+    }
+  }
+
   /** Makes an empty store. */
   public SimulatedStore(DiskMachine<C, Q, R> machine, long seed) {
+    this(machine, seed, false);
+  }
+
+  private SimulatedStore(DiskMachine<C, Q, R> machine, long seed, boolean records) {
+    this.records = records;
     this.machine = machine;
     this.random = new SplittableRandom(seed);
     this.disk = new MemoryDisk(random.nextLong());
@@ -59,7 +87,7 @@ public final class SimulatedStore<C, Q, R> implements SimulatedStorage<C, Q, R> 
             random.split(),
             () -> Rebuilding.DONE);
     running = new Running(storage, database, new Neighbour(database, random.split()));
-    return new DiskMachineFactory<>(database, machine);
+    return new DiskMachineFactory<>(database, machine, records);
   }
 
   @Override

@@ -228,7 +228,8 @@ public final class MemoryDisk {
     unflushed.add(change);
   }
 
-  void flush() {
+  /** Makes all writes durable, which frees the memory of their batches. */
+  public synchronized void flush() {
     unflushed.forEach(change -> change.effect().accept(durable));
     unflushed.clear();
   }

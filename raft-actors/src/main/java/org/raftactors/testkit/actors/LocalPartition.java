@@ -1,0 +1,179 @@
+package org.raftactors.testkit.actors;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.raftactors.ApplyContext;
+import org.raftactors.Codec;
+import org.raftactors.Codecs;
+import org.raftactors.ReadBack;
+import org.raftactors.StateMachine;
+import org.raftactors.actor.machine.BatchContext;
+import org.raftactors.actor.machine.EntryContext;
+import org.raftactors.core.hosted.Body;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
+import org.raftactors.memory.HeapShare;
+import org.raftactors.post.Changes;
+import org.raftactors.post.Post;
+import org.raftactors.post.Recorder;
+
+/**
+ * Drives a recording state machine on disk as a leader does, but without Raft, actors or a log. Its
+ * caller decides when messages arrive and when time passes. One thread uses it, and nothing is
+ * durable.
+ *
+ * @param <C> commands
+ * @param <Q> queries
+ * @param <R> results
+ */
+public final class LocalPartition<C, Q, R> {
+
+  private static final int MOST_MESSAGES = 100_000;
+
+  private final Codecs<C, Q, R> codecs;
+  private final StateMachine<C, Q, R> machine;
+  private final Post post;
+  private final HeapShare memory = HeapShare.of(4 << 20);
+  private long millis;
+  private long index;
+
+  /**
+   * Counts the deliveries since a caller's command or a step in time, to notice an endless
+   * exchange.
+   */
+  private int delivered;
+
+  /** Drives an empty instance that an {@link OfflineStorage} has made, from a log time on. */
+  public LocalPartition(Codecs<C, Q, R> codecs, StateMachine<C, Q, R> machine, long millis) {
+    this.codecs = codecs;
+    this.machine = machine;
+    this.post = OfflineStorage.postOf(machine);
+    this.millis = millis;
+    machine.onKeyRange(States.ALL_KEYS);
+  }
+
+  public long millis() {
+    return millis;
+  }
+
+  public void advanceTo(long later) {
+    delivered = later > millis ? 0 : delivered;
+    millis = Math.max(millis, later);
+  }
+
+  /** Returns a time before which no scheduled command is due. */
+  public long nextDue() {
+    return post.timetable().nextMillis();
+  }
+
+  /** Runs the command of a caller, which changes nothing if it throws. */
+  public R run(C command) {
+    delivered = 0;
+    R result = evaluate(nextEntry(), ReadBack.encodeExactly(codecs.command(), command));
+    endBatch();
+    return copy(codecs.result(), result);
+  }
+
+  public R query(Q query) {
+    return copy(codecs.result(), machine.query(copy(codecs.query(), query)));
+  }
+
+  /** Returns the waiting messages. Those of one pair of keys are in their order. */
+  public List<Letter> waiting() {
+    List<Letter> letters = new ArrayList<>();
+    Letter after = null;
+    do {
+      Post.Page page = post.scan(States.ALL_KEYS, after, Integer.MAX_VALUE, Long.MAX_VALUE);
+      letters.addAll(page.letters());
+      after = page.last();
+    } while (after != null);
+    return letters;
+  }
+
+  /** Tells whether all earlier messages of the same pair of keys have arrived. */
+  public boolean isNext(Letter letter) {
+    return post.admits(nextEntry(), new Packet(Packet.Kind.DELIVER, List.of(letter)));
+  }
+
+  /** Runs a message that {@link #isNext}. It goes on waiting if it throws. */
+  public R deliver(Letter letter) {
+    if (++delivered > MOST_MESSAGES) {
+      throw new Mistake(
+          "keys send or schedule commands without end: "
+              + MOST_MESSAGES
+              + " have arrived at one instant, and the next is "
+              + commandOf(letter),
+          null);
+    }
+    EntryContext entry = nextEntry();
+    Body body = Body.carrying(Packet.Kind.DELIVER, List.of(letter));
+    R result = evaluate((BatchContext) entry.of(body, 0), letter.body());
+    post.apply(entry, new Packet(Packet.Kind.DELIVER, List.of(letter.mark())));
+    post.apply(entry, new Packet(Packet.Kind.SETTLE, List.of(letter.mark())));
+    endBatch();
+    return result;
+  }
+
+  /** Turns the scheduled commands that are due into waiting messages. */
+  public void sendDue() {
+    while (nextDue() <= millis) {
+      for (Letter key : post.timetable().findDue(millis, memory)) {
+        post.apply(nextEntry(), new Packet(Packet.Kind.DUE, List.of(key)));
+        endBatch();
+      }
+    }
+  }
+
+  C commandOf(Letter letter) {
+    return decode(codecs.command(), letter.body());
+  }
+
+  @SuppressWarnings("unchecked") // The draft runs the state machine of these types.
+  private R evaluate(BatchContext context, byte[] bytes) {
+    C command = decode(codecs.command(), bytes);
+    Changes changes = new Changes();
+    Recorder.Draft draft = post.recorder().draft();
+    draft.beginEntry();
+    boolean hasCaller = context.sender().isEmpty();
+    R result = (R) draft.run(ObservedRecorder.repeatable(context), command, hasCaller, changes);
+    encode(codecs.result(), result, context);
+    post.recorder().redo(context, changes.endCommand());
+    return result;
+  }
+
+  private EntryContext nextEntry() {
+    var entry = new LogEntry(index + 1, 1, millis, EntryKind.COMMAND, Payload.of(new byte[0]));
+    return new EntryContext(States.PARTITION, entry);
+  }
+
+  private void endBatch() {
+    machine.endBatch(++index);
+    post.takeDue(); // This makes the letters of the batch count as waiting.
+  }
+
+  /** Encodes the result of a command. Nobody gets the result of a message, so that may be null. */
+  static <R> byte[] encode(Codec<R> codec, R result, ApplyContext context) {
+    return result == null && context.sender().isPresent() ? new byte[0] : encode(codec, result);
+  }
+
+  private static <T> byte[] encode(Codec<T> codec, T value) {
+    try {
+      byte[] bytes = codec.encode(value);
+      decode(codec, bytes);
+      return bytes;
+    } catch (RuntimeException e) {
+      throw new Mistake(value + " does not come back from its codec: " + e.getMessage(), e);
+    }
+  }
+
+  private static <T> T copy(Codec<T> codec, T value) {
+    return decode(codec, encode(codec, value));
+  }
+
+  private static <T> T decode(Codec<T> codec, byte[] bytes) {
+    return codec.decode(bytes, 0, bytes.length);
+  }
+}
