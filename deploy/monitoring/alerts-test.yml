@@ -413,6 +413,28 @@ tests:
         eval_time: 58m
         exp_samples: [{labels: '{alertname="RaftTwoPekkoClusters"}', value: 1}]
 
+  # One working runner is enough.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_projection_delay_seconds{node="n1", projection="p"}', values: 100x60}
+      - {series: 'raft_projection_delay_seconds{node="n2", projection="p"}', values: 0x20 100x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftProjectionBehind"}', value: 1}]
+
+  # One runner stops, and later the other.
+  - interval: 1m
+    input_series:
+      - {series: 'raft_projection_delay_seconds{node="n1", projection="p"}', values: 0x5 stale}
+      - {series: 'raft_projection_delay_seconds{node="n2", projection="p"}', values: 0x20 stale}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftProjectionMissing"}', value: 1}]
+
   # Only the scrape of the leader fails.
   - interval: 1m
     input_series:

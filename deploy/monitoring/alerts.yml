@@ -327,6 +327,26 @@ groups:
             A periodic backup of {{ $labels.job }} has been due for an hour, so look for "A periodic backup has
             failed" in the logs.
 
+      - alert: RaftProjectionBehind
+        expr: min by (job, projection) (raft_projection_delay_seconds) > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The projection {{ $labels.projection }} is {{ $value | humanizeDuration }} behind, so run explain to find
+            its process and the cause.
+
+      - alert: RaftProjectionMissing
+        expr: >-
+          count by (job, projection) (count_over_time(raft_projection_delay_seconds[6h]))
+          unless count by (job, projection) (raft_projection_delay_seconds)
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            No process runs the projection {{ $labels.projection }} any more, so start it again, unless you have
+            retired it.
+
       - alert: RaftMovesLast
         expr: min by (job) (raft_moving_partitions) > 0
         for: 30m

@@ -32,6 +32,8 @@ final class OwnMessages {
           "actor.machine.StagedSource",
           "cluster.ProjectionTarget",
           "cluster.RaftProjection",
+          "cluster.projection.ClusterMarks",
+          "cluster.projection.Offset",
           "cluster.projection.Runner",
           "cluster.work.OutboxFormat",
           "journal.machine.Answer",

@@ -66,6 +66,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
   private final Function<FollowedCommand, C> decoder;
   private final boolean outcomes;
   private final Emits emits;
+  private volatile boolean lacksReplica;
 
   /**
    * A stage that can be run many times.
@@ -100,6 +101,13 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
   @Override
   public GraphStageLogic createLogic(Attributes attributes) {
     return new Logic();
+  }
+
+  /**
+   * Tells whether the stream finds no replica that serves it. Use it for a stage that runs once.
+   */
+  public boolean lacksReplica() {
+    return lacksReplica;
   }
 
   private LogEvent<C> decode(FollowedEntry entry) {
@@ -253,6 +261,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
         LOG.info("a stream of {} waits for a replica that can serve it", partition);
       }
       stalled = cursor.isStalled();
+      lacksReplica = stalled;
       // A deadline that moved away is left to the old timer: cheaper than a timer for each page.
       if (!isTimerActive(TIMER) || cursor.deadline() - timerAt < 0) {
         timerAt = cursor.deadline();

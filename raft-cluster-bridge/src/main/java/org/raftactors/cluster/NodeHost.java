@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
@@ -90,6 +91,11 @@ final class NodeHost implements ClientHost {
   @Override
   public Optional<String> restoredCluster() {
     return Optional.of(node.clusterId()).filter(id -> !id.isEmpty() && node.mayBeUneven());
+  }
+
+  @Override
+  public List<String> clusterIds() {
+    return Stream.concat(node.earlierClusters().stream(), Stream.of(node.clusterId())).toList();
   }
 
   @Override

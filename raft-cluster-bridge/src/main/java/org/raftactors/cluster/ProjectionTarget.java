@@ -7,12 +7,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.Applied;
+import org.raftactors.Codecs;
 import org.raftactors.Committed;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.projection.Target;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.stream.FollowedCommand;
 
 /** Connects a runner, which knows only bytes and offsets, to the application's types. */
@@ -86,10 +90,26 @@ record ProjectionTarget<C, E, Q, R, T>(
     if (entries.isEmpty()) {
       return commitOf(transaction -> {});
     }
-    return (expected, next) -> {
-      List<Committed<E>> decoded = entries.stream().map(this::decoded).toList();
-      return store.commit(name, expected, next, within -> handler.handle(within, decoded));
-    };
+    return commitOf(
+        within -> {
+          try {
+            handler.handle(within, entries.stream().map(this::decoded).toList());
+          } catch (Exception e) {
+            if (entries.size() == 1) {
+              LogText.traceKeys(name, entries.get(0).commands().stream().flatMap(this::keysOf));
+            }
+            throw e;
+          }
+        });
+  }
+
+  /** The changed rows name the key even of a command that this build cannot decode. */
+  private Stream<String> keysOf(FollowedCommand command) {
+    Codecs<C, Q, R> codecs = client.plain().codecs();
+    Applied<C, R> applied = command.withOutcome(codecs.command(), codecs.result());
+    return applied.hasOutcome() && !applied.changes().isEmpty()
+        ? applied.changes().stream().map(Applied.Change::key)
+        : codecs.keyOfCommand(applied.command()).stream();
   }
 
   private Commit commitOf(OffsetStore.Work<T> work) {

@@ -46,6 +46,15 @@ import org.raftactors.stream.FollowedCommand;
  * retries as warnings, without the messages of your exceptions, because those may quote commands.
  * It has no timeout for your code.
  *
+ * <p><b>Health.</b> Every runner reports its delay to the metric {@code
+ * raft_projection_delay_seconds} and to {@code explain}, also from a client without a replica.
+ * After a failure, it handles single entries at first, so that it stops at the entry that fails.
+ *
+ * <p><b>Other clusters.</b> The offset has a fingerprint of its cluster. A restore or a recovery of
+ * that cluster counts as a gap. In any other cluster, the runner changes nothing, and ends with an
+ * {@link IllegalArgumentException}. A {@link RaftGroup} has no id, so all groups count as one
+ * cluster.
+ *
  * <p><b>Holds.</b> A runner makes every replica keep its log from the stored offset on, even while
  * the handler fails. This includes the logs of partitions whose split the projection has not
  * reached yet. Until a runner has loaded its offset, it holds all logs of its application. The
@@ -89,7 +98,7 @@ public final class RaftProjection<C, Q, R, T> {
      *
      * @param transaction the transaction in which the offset is stored
      * @param entries at least one entry, from any partitions, in the order in which to handle them
-     * @throws Exception to get these entries again later, perhaps in a larger batch
+     * @throws Exception to get these entries again later, perhaps in other batches
      */
     void handle(T transaction, List<Committed<C>> entries) throws Exception;
   }
@@ -159,7 +168,7 @@ public final class RaftProjection<C, Q, R, T> {
       return ended.copy();
     }
 
-    /** {@return the last failure that the runner has retried since the offset last advanced} */
+    /** {@return the failure that has ended the runner, or its last since the offset advanced} */
     public Optional<Throwable> lastFailure() {
       return Optional.ofNullable(trouble.get());
     }

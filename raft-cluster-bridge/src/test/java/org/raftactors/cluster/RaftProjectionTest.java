@@ -253,7 +253,9 @@ class RaftProjectionTest {
     Tally.committed(main.propose("k", "k=main", LONG));
     write("job", 2);
     // P1 or P2 has only the entry of its election. Its token must pass that entry, too.
-    await().atMost(LONG).until(() -> ofMain.offset().matches("v1 \\d+( \\d\\.1\\.[1-9]\\S+){2}"));
+    await()
+        .atMost(LONG)
+        .until(() -> ofMain.offset().matches("v1 \\d+ \\S+( \\d\\.1\\.[1-9]\\S+){2}"));
 
     awaitAllInOrder();
     await().atMost(LONG).until(() -> !ofMain.data().isEmpty());

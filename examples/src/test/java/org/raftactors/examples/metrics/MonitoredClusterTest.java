@@ -45,6 +45,7 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.NodeConfig;
 import org.raftactors.examples.process.FreePorts;
+import org.raftactors.monitoring.ProjectionDelays;
 
 /** Three nodes in this JVM, scraped by a real Prometheus while they work and while they break. */
 @Tag("long")
@@ -117,6 +118,9 @@ class MonitoredClusterTest {
       RaftClient<String, String, String> client =
           RaftNode.get(systems.get(0)).client(application("n1"));
       checkFigures(prometheus, client);
+      ProjectionDelays.get(systems.get(0))
+          .note(new ProjectionDelays.Report("orders", "", 1_500, "", false), true);
+      awaitSeries(prometheus, "raft_projection_delay_seconds{projection='orders'} == 1.5");
       checkScrape();
       checkDashboard(prometheus);
       for (String alert : prometheus.alerts().values()) {

@@ -22,6 +22,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.Counters;
 import org.raftactors.metrics.RaftMetrics;
+import org.raftactors.monitoring.ProjectionDelays;
 
 /**
  * Generates the reference of metrics from the meters that a leader registers. It takes a cluster,
@@ -106,6 +107,7 @@ class MetricsPageTest {
       state_machines A state machine is `installing` a snapshot, `missing` its state, `stalled` in a call, or `blocked` by a command that it cannot read.
       sleeping_partitions See [Sleep](partitions.md#sleep).
       moving_partitions This covers the whole cluster.
+      projection_delay_seconds Take the minimum of all nodes. See [Projections](projections.md#health).
       splits_total Add up all nodes.
       merges_total Add up all nodes.
       moves_total Add up all nodes.
@@ -127,7 +129,8 @@ class MetricsPageTest {
       """;
 
   /** Labels whose values depend on the cluster. */
-  private static final Set<String> OPEN_LABELS = Set.of("partition", "follower", "peer");
+  private static final Set<String> OPEN_LABELS =
+      Set.of("partition", "follower", "peer", "projection");
 
   @Test
   void page_describesEveryMeter() throws IOException {
@@ -195,8 +198,10 @@ class MetricsPageTest {
 
   private static String scrape(TestCluster cluster) {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    try (RaftMetrics metrics =
-        RaftMetrics.of(cluster.system(cluster.leaderOf(new PartitionId(1))))) {
+    var system = cluster.system(cluster.leaderOf(new PartitionId(1)));
+    ProjectionDelays.get(system)
+        .note(new ProjectionDelays.Report("orders", "", 0, "", false), true);
+    try (RaftMetrics metrics = RaftMetrics.of(system)) {
       metrics.bindTo(registry);
       return registry.scrape();
     }

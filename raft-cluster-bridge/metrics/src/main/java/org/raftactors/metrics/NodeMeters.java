@@ -31,6 +31,7 @@ final class NodeMeters {
   private final ReplicaMeters replicas;
   private final StateStoreMeters stateStore;
   private final MeterFamily<Duration> peers;
+  private final ProjectionMeters projections;
 
   /** Null until the node has a store: asking for it earlier would create one. */
   private @Nullable StoreMeters store;
@@ -43,6 +44,7 @@ final class NodeMeters {
     this.replicas = new ReplicaMeters(meters, node::nodeOf);
     this.stateStore = new StateStoreMeters(meters, Monitor.get(system));
     this.peers = new MeterFamily<>(meters, NodeMeters::registerPeer);
+    this.projections = new ProjectionMeters(meters, system);
     this.durations = ClientMeters.durations(meters, Monitor.get(system));
     registerOfAnyProcess(meters, system);
     TableMeters.register(meters, system);
@@ -129,6 +131,7 @@ final class NodeMeters {
   void refresh() {
     durations.run();
     protocol.refresh();
+    projections.refresh();
     stateStore.refresh();
     replicas.update(Monitor.get(system), node.partitionIds().size());
     Map<Tags, Duration> silences = new HashMap<>();
@@ -148,6 +151,7 @@ final class NodeMeters {
   void remove() {
     replicas.remove();
     peers.remove();
+    projections.remove();
     meters.remove();
   }
 }

@@ -35,7 +35,13 @@ final class Scraper implements Supplier<String> {
       String name = self.getHost().orElse("") + ":" + self.getPort().orElse(0);
       Meters meters = new Meters(registry, Tags.of("node", name));
       NodeMeters.registerOfAnyProcess(meters, system);
-      refresh = ClientMeters.durations(meters, Monitor.get(system));
+      Runnable durations = ClientMeters.durations(meters, Monitor.get(system));
+      ProjectionMeters projections = new ProjectionMeters(meters, system);
+      refresh =
+          () -> {
+            durations.run();
+            projections.refresh();
+          };
       bound = meters;
     } else {
       RaftMetrics metrics = RaftMetrics.of(system);

@@ -204,6 +204,15 @@ public final class NodeRestoration implements Restoration {
   }
 
   @Override
+  public String family() {
+    return label
+        .map(BackupLabel::clusterId)
+        .map(ClusterKind::familyOf)
+        .filter(digits -> digits.matches("[0-9a-f]{12}"))
+        .orElse("");
+  }
+
+  @Override
   public String problem() {
     return problem;
   }

@@ -26,6 +26,11 @@ public interface Restoration {
     return Optional.empty();
   }
 
+  /** The digits with which the new cluster's id ends; empty if there is no backup. */
+  default String family() {
+    return "";
+  }
+
   /** The reason why it cannot be read, and what to do; empty if it can, or if there is none. */
   String problem();
 

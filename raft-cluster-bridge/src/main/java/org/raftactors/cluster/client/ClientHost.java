@@ -53,6 +53,14 @@ public interface ClientHost {
     return Optional.empty();
   }
 
+  /**
+   * Returns the ids of the clusters that recoveries have replaced, and last the cluster's own id.
+   * Ask the process's own host, once it has started. A group has no id.
+   */
+  default List<String> clusterIds() {
+    return List.of();
+  }
+
   /** Returns the deadline of a request that is made now, if its caller names none. */
   Duration deadline();
 

@@ -111,6 +111,11 @@ enum Code {
    */
   MESSAGES_STALLED,
   /**
+   * A {@code RaftProjection} on a node or in a client has ended with a failure, or is at least 30 s
+   * behind. The finding names the process and the cause.
+   */
+  PROJECTION_BEHIND,
+  /**
    * Messages between keys wait to be delivered. The finding gives their number and the age of the
    * oldest, and is a warning from an age of 10 s on.
    */

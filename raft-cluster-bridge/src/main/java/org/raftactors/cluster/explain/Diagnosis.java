@@ -68,6 +68,7 @@ public final class Diagnosis {
     new SteeringRules(survey, counted, findings).apply();
     new AgreementRules(survey, findings).apply();
     if (only.isEmpty()) {
+      ProjectionRules.apply(survey, findings);
       new ArchiveRules(findings)
           .apply(nodes.stream().map(node -> survey.facts(node.id())).toList());
     }

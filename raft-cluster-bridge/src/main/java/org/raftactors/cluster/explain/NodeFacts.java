@@ -6,6 +6,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.disk.NodeCondition;
+import org.raftactors.monitoring.ProjectionDelays;
 import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.post.Forwarding;
 
@@ -31,6 +32,7 @@ import org.raftactors.post.Forwarding;
  * @param archive empty if the node neither has a log archive nor hears of one
  * @param backupFailure empty unless its periodic backups keep failing; release 0.3.0 leaves it out
  * @param service empty from releases before 0.5.0, and in a look at the system partition alone
+ * @param projections those of the node and of its clients; empty from releases before 0.6.0
  */
 public record NodeFacts(
     NodeId node,
@@ -50,7 +52,8 @@ public record NodeFacts(
     Optional<Messages> messages,
     Optional<Archive> archive,
     Optional<String> backupFailure,
-    Optional<ServiceFacts> service) {
+    Optional<ServiceFacts> service,
+    Optional<List<ProjectionDelays.Report>> projections) {
 
   /**
    * The log archive as the node sees it. Each text is the reason for an alarm, or is empty.
@@ -327,6 +330,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -345,6 +349,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         belonging,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.raftactors.cluster.JoinRefusal;
 import org.raftactors.cluster.backup.Restoration;
@@ -116,7 +117,7 @@ final class Entering {
         new BootstrapProtocol(
             identity,
             presence,
-            () -> kind.endOf(ProcessEnvironment.of(context.getSystem()).randomUuid().toString()),
+            () -> kind.endOf(randomId(context.getSystem(), setup.restoration().family())),
             () -> objection.isDone() ? Optional.of(objection.join()) : Optional.empty());
     ActorRef<NodeCommand> self = context.getSelf();
     this.record =
@@ -129,6 +130,11 @@ final class Entering {
                 failure -> recordIsWrong = !PassingFailure.isIn(failure)),
             "record");
     context.watch(record);
+  }
+
+  private static String randomId(ActorSystem<?> system, String ending) {
+    String id = ProcessEnvironment.of(system).randomUuid().toString();
+    return id.substring(0, id.length() - ending.length()) + ending;
   }
 
   NodeIdentity identity() {

@@ -1,10 +1,12 @@
 package org.raftactors.cluster.projection;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -41,8 +43,31 @@ final class Backlog {
 
   private long bytes;
 
+  /** The size of the next batch. It is 1 after a failure, and doubles with each success. */
+  private int limit;
+
   Backlog(int batchSize) {
     this.batchSize = batchSize;
+    this.limit = batchSize;
+  }
+
+  /** Makes the next batches small, so that an entry which always fails ends up alone. */
+  void narrow() {
+    limit = 1;
+  }
+
+  /** Returns the time of the oldest waiting command. */
+  Optional<Instant> oldest() {
+    return entriesOf(events).stream().map(Committed::timestamp).min(Instant::compareTo);
+  }
+
+  /** Selects the entries that have commands. */
+  static List<Committed<FollowedCommand>> entriesOf(List<LogEvent<FollowedCommand>> events) {
+    return events.stream()
+        .filter(event -> event instanceof Committed<FollowedCommand>)
+        .map(event -> (Committed<FollowedCommand>) event)
+        .filter(entry -> !entry.commands().isEmpty())
+        .toList();
   }
 
   /**
@@ -74,7 +99,7 @@ final class Backlog {
     }
     SortedMap<PartitionId, Token> tokens = new TreeMap<>(offset.tokens());
     List<LogEvent<FollowedCommand>> chosen = new ArrayList<>();
-    for (int i = 0; i < events.size() && chosen.size() < batchSize; i++) {
+    for (int i = 0; i < events.size() && chosen.size() < limit; i++) {
       LogEvent<FollowedCommand> event = events.get(i);
       if (!(event instanceof LogEvent.RangeChanged<FollowedCommand> changed)
           || passes(changed.change(), tokens)) {
@@ -100,6 +125,7 @@ final class Backlog {
 
   /** Forgets the elements of a batch that was committed. */
   void remove(Batch batch) {
+    limit = Math.min(batchSize, 2 * limit);
     Set<Token> done = new HashSet<>();
     for (LogEvent<FollowedCommand> event : batch.events()) {
       done.add(event.token());

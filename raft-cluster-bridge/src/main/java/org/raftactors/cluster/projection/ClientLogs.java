@@ -58,6 +58,11 @@ public final class ClientLogs implements ProjectedLogs {
   }
 
   @Override
+  public ClusterMarks marks() {
+    return new ClusterMarks(cluster.clusterIds(), cluster.restoredCluster().isPresent());
+  }
+
+  @Override
   public Runnable watch(Runnable listener) {
     return engine.watchMap(listener);
   }

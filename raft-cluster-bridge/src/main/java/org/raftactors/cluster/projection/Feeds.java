@@ -33,8 +33,11 @@ final class Feeds {
     final PartitionId partition;
     final SharedKillSwitch end = KillSwitches.shared("projection");
 
-    Feed(PartitionId partition) {
-      this.partition = partition;
+    final LogSource<FollowedCommand> source;
+
+    Feed(Token after) {
+      this.partition = after.partition();
+      this.source = eventsAfter(after);
     }
 
     boolean isCurrent() {
@@ -79,10 +82,10 @@ final class Feeds {
   }
 
   private Feed open(Token after) {
-    Feed feed = new Feed(after.partition());
+    Feed feed = new Feed(after);
     var unused =
         Stages.plain(
-                eventsAfter(after)
+                Source.fromGraph(feed.source)
                     .mapAsync(1, event -> deliver(feed, event))
                     .via(feed.end.flow())
                     .runWith(Sink.ignore(), system),
@@ -95,15 +98,14 @@ final class Feeds {
    * The offset must also pass entries without commands. Otherwise a quiet partition whose replicas
    * have moved would seem to have a gap, because a new replica's log begins after those entries.
    */
-  private Source<LogEvent<FollowedCommand>, ?> eventsAfter(Token after) {
-    return Source.fromGraph(
-        new LogSource<>(
-            after.partition(),
-            Optional.of(after),
-            () -> logs.replicas(after.partition()),
-            command -> command,
-            outcomes,
-            LogSource.Emits.POSITIONS));
+  private LogSource<FollowedCommand> eventsAfter(Token after) {
+    return new LogSource<>(
+        after.partition(),
+        Optional.of(after),
+        () -> logs.replicas(after.partition()),
+        command -> command,
+        outcomes,
+        LogSource.Emits.POSITIONS);
   }
 
   /** Runs on the stream's thread. */
@@ -142,6 +144,14 @@ final class Feeds {
         .filter(each -> !backlog.has(each.getKey()))
         .map(each -> Map.entry(each.getKey(), each.getValue()))
         .toList();
+  }
+
+  /** Returns a partition whose stream finds no replica, if there is one. */
+  Optional<PartitionId> unreachable() {
+    return feeds.values().stream()
+        .filter(feed -> feed.source.lacksReplica())
+        .map(feed -> feed.partition)
+        .findFirst();
   }
 
   /** Accepts the failure of a stream as its proper end, so that it is not opened again. */

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.projection;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -40,7 +41,7 @@ public record Lineage(ClusterMap map, Predicate<MappedPartition> covers, boolean
     Stream.concat(present, isMain ? formerRoots(offset) : Stream.empty())
         .filter(id -> id.value() > offset.lastPartition())
         .forEach(id -> tokens.putIfAbsent(id, LogFeed.start(id)));
-    return new Offset(map.lastPartition(), tokens, offset.unread());
+    return new Offset(map.lastPartition(), tokens, offset.unread(), offset.clusters());
   }
 
   /** A partition that was removed before the projection's first run is not owed to it. */
@@ -57,7 +58,7 @@ public record Lineage(ClusterMap map, Predicate<MappedPartition> covers, boolean
   Offset beforeRebuild() {
     SortedMap<PartitionId, Long> unread = new TreeMap<>();
     covered().forEach(each -> unread.put(each.id(), each.generation()));
-    return new Offset(map.lastPartition(), new TreeMap<>(), unread);
+    return new Offset(map.lastPartition(), new TreeMap<>(), unread, List.of());
   }
 
   /** Tells whether an offset comes from a later map, or else from before a restore. */

@@ -1,8 +1,12 @@
 package org.raftactors.cluster.projection;
 
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.raftactors.PartitionId;
 import org.raftactors.Token;
 
@@ -10,17 +14,27 @@ import org.raftactors.Token;
  * The progress of a whole projection. It is stored as one text, so that a split or a merge changes
  * all its partitions atomically. Users' databases keep that text, so later releases must read it.
  *
+ * <p>The text is {@code v1}, the last partition, the marks, the tokens, and {@code ID?GENERATION}
+ * for each unread partition. A mark is written as a word for the first partition, with an
+ * impossible generation: {@code ID.0.0.MARK}, or {@code ID?-MARK} if all partitions are unread.
+ * Release 0.5.0 keeps only the last word of each partition, and so ignores the marks.
+ *
  * @param lastPartition the highest partition id that the projection has taken into account
  * @param tokens the last handled entry of each partition that is followed
  * @param unread the generation of each partition whose state a rebuild has yet to read
+ * @param clusters the {@linkplain ClusterMarks marks} of its cluster and of the cluster before
  */
 record Offset(
-    long lastPartition, SortedMap<PartitionId, Token> tokens, SortedMap<PartitionId, Long> unread) {
+    long lastPartition,
+    SortedMap<PartitionId, Token> tokens,
+    SortedMap<PartitionId, Long> unread,
+    List<Long> clusters) {
 
   /** The offset of a projection that has never run. Its text is empty. */
-  static final Offset NONE = new Offset(0, new TreeMap<>(), new TreeMap<>());
+  static final Offset NONE = new Offset(0, new TreeMap<>(), new TreeMap<>(), List.of());
 
   private static final String VERSION = "v1";
+  private static final Pattern MARK = Pattern.compile("\\d+(?:\\.0\\.0\\.|\\?-)(\\d+)");
 
   Offset {
     tokens = Collections.unmodifiableSortedMap(new TreeMap<>(tokens));
@@ -28,7 +42,11 @@ record Offset(
   }
 
   Offset with(SortedMap<PartitionId, Token> other) {
-    return new Offset(lastPartition, other, unread);
+    return new Offset(lastPartition, other, unread, clusters);
+  }
+
+  Offset in(List<Long> marks) {
+    return new Offset(lastPartition, tokens, unread, marks);
   }
 
   /** Returns the offset after a rebuild has read the state that a token names. */
@@ -37,12 +55,19 @@ record Offset(
     SortedMap<PartitionId, Long> rest = new TreeMap<>(unread);
     read.put(token.partition(), token);
     rest.remove(token.partition());
-    return new Offset(lastPartition, read, rest);
+    return new Offset(lastPartition, read, rest, clusters);
   }
 
   /** Returns a text such as {@code v1 3 1.2.4.90 3?2}, in which p3 is unread. */
   String asText() {
     StringBuilder text = new StringBuilder(VERSION).append(' ').append(lastPartition);
+    for (long mark : clusters) {
+      if (!tokens.isEmpty()) {
+        text.append(' ').append(new Token(tokens.firstKey(), 0, 0, mark).asText());
+      } else if (!unread.isEmpty()) {
+        text.append(' ').append(unread.firstKey().value() + "?-" + mark);
+      }
+    }
     tokens.values().forEach(token -> text.append(' ').append(token.asText()));
     unread.forEach((id, generation) -> text.append(' ').append(id.value() + "?" + generation));
     return text.toString();
@@ -58,17 +83,21 @@ record Offset(
     }
     SortedMap<PartitionId, Token> tokens = new TreeMap<>();
     SortedMap<PartitionId, Long> unread = new TreeMap<>();
+    List<Long> clusters = new ArrayList<>();
     try {
       for (int i = 2; i < words.length; i++) {
         String[] parts = words[i].split("\\?", 2);
-        if (parts.length == 2) {
+        Matcher mark = MARK.matcher(words[i]);
+        if (mark.matches()) {
+          clusters.add(Long.parseLong(mark.group(1)));
+        } else if (parts.length == 2) {
           unread.put(new PartitionId(Long.parseLong(parts[0])), Long.parseLong(parts[1]));
         } else {
           Token token = Token.parse(words[i]);
           tokens.put(token.partition(), token);
         }
       }
-      return new Offset(Long.parseLong(words[1]), tokens, unread);
+      return new Offset(Long.parseLong(words[1]), tokens, unread, clusters);
     } catch (IllegalArgumentException e) {
       IllegalArgumentException failure = malformed(text);
       failure.addSuppressed(e);

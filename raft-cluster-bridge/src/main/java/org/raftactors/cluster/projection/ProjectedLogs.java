@@ -13,6 +13,9 @@ public interface ProjectedLogs {
   /** Returns the present map, or nothing while the client does not know its cluster. */
   Optional<Lineage> lineage();
 
+  /** Identifies the cluster, once {@link #lineage} is known. */
+  ClusterMarks marks();
+
   /**
    * Returns the replicas that serve streams of a partition.
    *

@@ -37,6 +37,7 @@ import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.Stages;
 import org.raftactors.stream.FollowedCommand;
 import org.raftactors.stream.FollowedPage;
+import org.raftactors.stream.LogFeed;
 import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -78,6 +79,7 @@ public final class Runner {
   private final Backlog backlog;
   private final Feeds feeds;
   private final Holds holds;
+  private final Delay delay;
   private final Runnable unwatch;
   private final ThrottledLog throttled = new ThrottledLog(LOG);
   private BackOff backOff = BackOff.of(Duration.ofMillis(100), Duration.ofSeconds(10));
@@ -91,6 +93,9 @@ public final class Runner {
   /** True if the offset was loaded again after a gap was found: another runner may be past it. */
   private boolean gapChecked;
 
+  /** Names the first log entry of the present call, if it has entries. */
+  private String subject = "";
+
   private boolean calling;
   private boolean pausing;
   private boolean stopping;
@@ -102,6 +107,7 @@ public final class Runner {
     this.timers = timers;
     this.actor = self::tell;
     this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    this.delay = new Delay(setup.name(), context.getSystem());
     this.backlog = new Backlog(setup.batchSize());
     this.feeds = new Feeds(context.getSystem(), setup.logs(), backlog, actor, setup.outcomes());
     this.holds =
@@ -143,6 +149,7 @@ public final class Runner {
       LOG.error(
           "projection {} has failed, and its offset is unchanged", setup.name(), LogText.redact(e));
       fatal = e;
+      setup.trouble().accept(e);
       stopping = true;
     }
     return stopping && !calling ? Behaviors.stopped() : Behaviors.same();
@@ -150,6 +157,7 @@ public final class Runner {
 
   private Behavior<Runnable> stopped() {
     unwatch.run();
+    delay.ended(fatal);
     feeds.clear();
     if (fatal == null) {
       setup.ended().complete(Done.getInstance());
@@ -160,6 +168,13 @@ public final class Runner {
   }
 
   private void tick() {
+    if (setup.logs().lineage().isEmpty()) {
+      delay.hindered("its client has not found the cluster or the application");
+    } else if (!offset.unread().isEmpty()) {
+      delay.hindered("it is being rebuilt");
+    }
+    feeds.unreachable().ifPresent(id -> delay.hindered("it reaches no replica of " + id));
+    delay.tick(backlog.oldest());
     setup.logs().lineage().ifPresent(lineage -> holds.tick(lineage, offset));
     resumeFeeds(); // This opens the streams again that have failed.
   }
@@ -176,35 +191,48 @@ public final class Runner {
       return;
     } else if (mustLoad) {
       call(setup.target()::load, this::loaded);
+    } else if (isOfAnotherCluster()) {
+      Token at =
+          offset.tokens().values().stream()
+              .findFirst()
+              .orElseGet(() -> LogFeed.start(offset.unread().firstKey()));
+      gapFound(lineage, setup.gap().apply(at, new ForeignTokenException(at)));
     } else if (!offset.unread().isEmpty()) {
       continueRebuild(lineage, rebuilder.orElseThrow(Runner::unfinishedRebuild));
     } else if (stored.isEmpty() && rebuilder.isPresent()) {
       beginRebuild(lineage, rebuilder.get());
     } else if (!actsOnFailedStream(lineage)) {
-      Backlog.Batch batch = backlog.next(lineage.withNewRoots(offset));
-      if (!batch.events().isEmpty() || batch.after().lastPartition() != offset.lastPartition()) {
-        commit(setup.target().handle(entriesOf(batch)), batch.after(), () -> backlog.remove(batch));
-      }
+      handleBacklog(lineage);
     }
   }
 
-  private static List<Committed<FollowedCommand>> entriesOf(Backlog.Batch batch) {
-    return batch.events().stream()
-        .filter(event -> event instanceof Committed<FollowedCommand>)
-        .map(event -> (Committed<FollowedCommand>) event)
-        .filter(entry -> !entry.commands().isEmpty())
-        .toList();
+  private boolean isOfAnotherCluster() {
+    return setup.logs().marks().isForeign(offset.clusters());
+  }
+
+  private void handleBacklog(Lineage lineage) {
+    Backlog.Batch batch = backlog.next(lineage.withNewRoots(offset));
+    List<Committed<FollowedCommand>> entries = Backlog.entriesOf(batch.events());
+    if (batch.events().isEmpty() && batch.after().lastPartition() == offset.lastPartition()) {
+      delay.caughtUp();
+    } else {
+      commit(setup.target().handle(entries), batch.after(), () -> backlog.remove(batch));
+      subject = entries.isEmpty() ? "" : " at entry " + entries.get(0).token().asText();
+    }
   }
 
   private void loaded(String text) {
     mustLoad = false;
     if (!text.equals(stored)) {
+      Offset found = Offset.parse(text);
+      setup.logs().marks().check(found.clusters());
       feeds.clear();
-      moved(Offset.parse(text), text);
+      moved(found, text);
     }
   }
 
-  private void commit(Target.Commit commit, Offset next, Runnable done) {
+  private void commit(Target.Commit commit, Offset reached, Runnable done) {
+    Offset next = reached.in(setup.logs().marks().after(offset.clusters()));
     String expected = stored;
     String text = next.asText();
     call(
@@ -227,6 +255,9 @@ public final class Runner {
   }
 
   private void moved(Offset next, String text) {
+    if (!stored.isEmpty()) {
+      delay.advanced();
+    }
     offset = next;
     stored = text;
     gapChecked = false;
@@ -236,7 +267,7 @@ public final class Runner {
   }
 
   private void resumeFeeds() {
-    if (offset.unread().isEmpty() && !stopping) {
+    if (offset.unread().isEmpty() && !stopping && !isOfAnotherCluster()) {
       feeds.follow(offset);
     }
   }
@@ -262,6 +293,7 @@ public final class Runner {
         throw stopped;
       } else {
         feeds.close(at.partition());
+        delay.hindered("it cannot read " + at.partition() + ": " + LogText.rootClass(failure));
         throttled.warn(
             "projection {} cannot read {}", setup.name(), at.partition(), LogText.redact(failure));
         setup.trouble().accept(failure);
@@ -342,6 +374,7 @@ public final class Runner {
   /** The exceptions of the application's code may quote commands, so the log redacts them. */
   private <V> void await(CompletionStage<V> stage, Consumer<V> then, boolean redact) {
     calling = true;
+    subject = "";
     var unused =
         stage.whenComplete(
             (value, thrown) ->
@@ -359,6 +392,8 @@ public final class Runner {
 
   private void failed(Throwable failure, Throwable logged) {
     throttled.warn("projection {} makes no progress, and tries again", setup.name(), logged);
+    delay.failed("it fails" + subject + " with " + LogText.redact(failure).getMessage());
+    backlog.narrow();
     setup.trouble().accept(failure);
     pause();
   }

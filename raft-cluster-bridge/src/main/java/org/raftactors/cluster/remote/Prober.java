@@ -34,6 +34,7 @@ import org.raftactors.cluster.state.MapMessage.Introduction;
 import org.raftactors.cluster.state.MapTransfer;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.monitoring.KeyTraffic;
+import org.raftactors.monitoring.ProjectionDelays;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
@@ -203,6 +204,7 @@ final class Prober extends AbstractBehavior<Object> {
     checkPekkoCluster();
     logProblems();
     reportLoad();
+    reportProjections();
     fetching = transfer.tick(cluster(), version());
     for (Place place : contacts.nextRound(routes.map())) {
       if (contacts.isSilent(place)) {
@@ -283,6 +285,7 @@ final class Prober extends AbstractBehavior<Object> {
     if (shared != null && shared.heard(node.node(), address, node.member(), process.nanoTime())) {
       HostCluster.warningsOfClient(getContext().getSystem().settings().config()).forEach(LOG::warn);
     }
+    routes.clusterIds = node.lineage();
     listener.allNodesRead(node.reachableLevel());
     if (node.restored()) {
       listener.wasRestored(cluster());
@@ -343,7 +346,15 @@ final class Prober extends AbstractBehavior<Object> {
     if (count > 0) {
       List<Long> some =
           IntStream.range(0, count).mapToObj(i -> all.get(i * all.size() / count)).toList();
-      tellOneNode(new MapMessage.Load(cluster(), requests, some));
+      tellOneNode(new MapMessage.Load(cluster(), requests, some, Optional.empty()));
+    }
+  }
+
+  /** Lets the metrics and findings of the nodes cover the projections of this process. */
+  private void reportProjections() {
+    for (var report : ProjectionDelays.get(getContext().getSystem()).all()) {
+      var message = new MapMessage.Load(cluster(), 0, List.of(), Optional.of(report));
+      contacts.answering().forEach(at -> routes.<MapMessage>resolve(at, COURIER).tell(message));
     }
   }
 

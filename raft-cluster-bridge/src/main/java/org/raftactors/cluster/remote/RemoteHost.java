@@ -156,6 +156,11 @@ public final class RemoteHost implements ClientHost, Routes {
   }
 
   @Override
+  public List<String> clusterIds() {
+    return routes.clusterIds;
+  }
+
+  @Override
   public boolean askForLevel(int level) {
     return cluster.askFor(level);
   }

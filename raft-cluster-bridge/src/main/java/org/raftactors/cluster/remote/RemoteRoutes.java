@@ -62,6 +62,7 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
   private final Map<String, String> namedTypes = new ConcurrentHashMap<>();
   private volatile View view;
   private volatile BooleanSupplier isOpen = () -> true;
+  volatile List<String> clusterIds = List.of();
   private volatile Optional<RejectCause> refusalOfParts = Optional.empty();
 
   /** Begins without routes. */

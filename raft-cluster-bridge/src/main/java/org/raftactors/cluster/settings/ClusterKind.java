@@ -37,6 +37,15 @@ public record ClusterKind(String setting) {
     return at < 0 ? NONE : new ClusterKind(clusterId.substring(at + SEPARATOR.length()));
   }
 
+  /**
+   * Returns the last twelve digits of an id before its kind. A restored cluster inherits them from
+   * the cluster of its backup, so that a projection can tell it from an unrelated cluster.
+   */
+  public static String familyOf(String clusterId) {
+    int end = clusterId.length() - of(clusterId).endOf("").length();
+    return clusterId.substring(Math.max(0, end - 12), end);
+  }
+
   /** Reads the kind that a message names. */
   public static ClusterKind from(Optional<String> sent) {
     return new ClusterKind(sent.orElse(""));

@@ -22,6 +22,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.monitoring.KeyTraffic;
+import org.raftactors.monitoring.ProjectionDelays;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -45,6 +46,7 @@ final class ClientDesk {
   private final ActorRef<MapMessage> courier;
   private final KeyTraffic traffic;
   private final PekkoCluster cluster;
+  private final ProjectionDelays projections;
   private final long maxEntryBytes;
 
   ClientDesk(
@@ -55,6 +57,7 @@ final class ClientDesk {
     this.courier = courier;
     this.traffic = KeyTraffic.get(system);
     this.cluster = new PekkoCluster(NodeEnvironment.membership(system));
+    this.projections = ProjectionDelays.get(system);
     this.maxEntryBytes =
         system.settings().config().getBytes("raft-actors.partition.max-entry-bytes");
   }
@@ -170,6 +173,7 @@ final class ClientDesk {
   void count(MapMessage.Load load) {
     if (load.cluster().equals(state.clusterId())) {
       traffic.sawElsewhere(load.requests(), load.positions());
+      load.projection().ifPresent(report -> projections.note(report, false));
     }
   }
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.monitoring.ProjectionDelays;
 
 /**
  * Messages by which a node, or a client without a replica, fetches the cluster's map from a node, a
@@ -121,6 +122,13 @@ public sealed interface MapMessage extends MapCourier.Command, DeadLetterSuppres
    *
    * @param requests the number of requests since the last sample
    * @param positions the positions of the keys of some of them
+   * @param projection the report of one of the client's projections, which comes without a sample;
+   *     release 0.5.0 ignores it
    */
-  record Load(String cluster, long requests, List<Long> positions) implements MapMessage {}
+  record Load(
+      String cluster,
+      long requests,
+      List<Long> positions,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<ProjectionDelays.Report> projection)
+      implements MapMessage {}
 }

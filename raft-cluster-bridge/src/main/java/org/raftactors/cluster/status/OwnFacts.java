@@ -47,6 +47,7 @@ import org.raftactors.core.hosted.TableUsage;
 import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
+import org.raftactors.monitoring.ProjectionDelays;
 import org.raftactors.monitoring.ReplicaSample;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.monitoring.WriteAlarms;
@@ -126,7 +127,8 @@ record OwnFacts(
                     Optional.of(messages()),
                     ArchiveWatch.get(system).facts(),
                     Monitor.get(system).backupFailure(),
-                    service));
+                    service,
+                    Optional.of(ProjectionDelays.get(system).all())));
   }
 
   private NodeFacts.Formation formation() {

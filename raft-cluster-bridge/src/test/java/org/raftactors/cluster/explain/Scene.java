@@ -145,6 +145,7 @@ final class Scene {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         node.clockAheadMillis);
   }

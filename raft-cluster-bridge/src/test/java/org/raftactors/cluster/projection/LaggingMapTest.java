@@ -125,6 +125,11 @@ class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
   }
 
   @Override
+  public ClusterMarks marks() {
+    return new ClusterMarks(List.of("cluster"), false);
+  }
+
+  @Override
   public Runnable watch(Runnable listener) {
     return () -> {};
   }

@@ -64,6 +64,36 @@ class ProjectionRulesTest {
     }
   }
 
+  /** Release 0.5.0 puts the words into two maps by their partitions, so later words win. */
+  @Test
+  void marks_standBeforeAWordOfTheSamePartitionAndKind() {
+    List<Long> marks = List.of(11L, 12L);
+    Offset following = Offset.parse("v1 7 2.2.3.40 1?2").in(marks);
+    Offset rebuilding = Offset.parse("v1 7 7?2").in(marks);
+    assertThat(following.asText()).isEqualTo("v1 7 2.0.0.11 2.0.0.12 2.2.3.40 1?2");
+    assertThat(rebuilding.asText()).isEqualTo("v1 7 7?-11 7?-12 7?2");
+    assertThat(Offset.parse(following.asText())).isEqualTo(following);
+    assertThat(Offset.parse(rebuilding.asText())).isEqualTo(rebuilding);
+  }
+
+  @Test
+  void offset_passesOnlyToASuccessorAndNeverBack() {
+    var first = new ClusterMarks(List.of("a-0123456789ab--kv"), true);
+    var restored = new ClusterMarks(List.of("b-0123456789ab--kv"), true);
+    var recovered = new ClusterMarks(List.of("a-0123456789ab--kv", "recovered-1--kv"), true);
+    var unrelated = new ClusterMarks(List.of("c-ba9876543210--kv"), true);
+    List<Long> stored = first.after(List.of());
+    assertThat(stored).containsExactly(2143120677313241309L);
+    for (ClusterMarks successor : List.of(restored, recovered)) {
+      successor.check(stored);
+      assertThat(successor.isForeign(stored)).isTrue();
+      List<Long> later = successor.after(successor.after(stored));
+      assertThat(successor.isForeign(later)).isFalse();
+      assertThatThrownBy(() -> first.check(later)).hasMessageContaining("a restored copy");
+    }
+    assertThatThrownBy(() -> unrelated.check(stored)).hasMessageContaining("another cluster");
+  }
+
   @Test
   void absorption_waitsForTheLastSeal_whenItsSourceIsAnUnknownChild() {
     arrives("2.2.1.5", Kind.ABSORBED, 3, 5);

@@ -83,7 +83,7 @@ class ApplicationScenariosTest {
     }
   }
 
-  private static void recover(ApplicationCluster cluster, Machine... survivors) throws IOException {
+  static void recover(ApplicationCluster cluster, Machine... survivors) throws IOException {
     cluster.site.machines().forEach(Machine::kill);
     cluster.site.machines().stream()
         .filter(each -> !List.of(survivors).contains(each))
@@ -165,8 +165,8 @@ class ApplicationScenariosTest {
     }
   }
 
-  private static List<Machine> replaceByRestored(
-      ApplicationCluster cluster, byte[] backup, int nodes) throws IOException {
+  static List<Machine> replaceByRestored(ApplicationCluster cluster, byte[] backup, int nodes)
+      throws IOException {
     List<Machine> old = List.copyOf(cluster.site.machines());
     old.forEach(Machine::kill);
     old.forEach(Machine::retire);

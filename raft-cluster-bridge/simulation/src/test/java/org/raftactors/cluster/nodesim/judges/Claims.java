@@ -101,6 +101,7 @@ final class Claims {
     refute("level-not-raised", (claims, finding) -> claims.isAllWell());
     refuteAt("commands-failing", Claims::hasFailedNoCommand);
     refute("unstable-leader", Claims::hasFewerTerms);
+    refute("projection-behind", (claims, finding) -> claims.isAllWell());
     refute("overloaded", (claims, finding) -> claims.isAllWell());
 
     refuteAt(

@@ -1,0 +1,35 @@
+package org.raftactors.cluster.explain;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.raftactors.monitoring.ProjectionDelays;
+import org.raftactors.monitoring.ProjectionDelays.Report;
+
+/** Reports the projections that have ended with a failure, or that are far behind. */
+final class ProjectionRules {
+  private static final Duration LONG_DELAY = Duration.ofSeconds(30);
+
+  private ProjectionRules() {}
+
+  static void apply(Survey survey, Findings findings) {
+    Stream<Report> all =
+        survey.nodes().stream()
+            .flatMap(node -> survey.facts(node.id()).projections().orElse(List.of()).stream());
+    for (Report each : ProjectionDelays.best(all)) {
+      if (each.ended() || each.millis() >= LONG_DELAY.toMillis()) {
+        String state = each.ended() ? "has ended" : "is " + Words.time(each.millis()) + " behind";
+        String text = "The projection '%s' at %s %s: %s";
+        findings
+            .warning(
+                Code.PROJECTION_BEHIND,
+                text.formatted(each.name(), each.process(), state, each.reason()))
+            .figure("delayMillis", each.millis())
+            .remedy(
+                "Read the log of that process. If the handler fails, set its logger"
+                    + " org.raftactors.payloads to TRACE to see the key and the exception's"
+                    + " message, and look at that key with the command `rows`.");
+      }
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package org.raftactors.cluster.projection;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.raftactors.cluster.settings.ClusterKind;
+
+/**
+ * Compares the cluster of a runner with the cluster that has written an offset. A mark is a
+ * positive number whose upper half is a hash of the cluster's {@linkplain ClusterKind#familyOf
+ * family}, and whose lower half is a hash of its id. Offsets store marks, so this never changes.
+ *
+ * @param ids the clusters that recoveries have replaced, and last the runner's cluster; empty for a
+ *     group
+ * @param isRestored true if a restore or a recovery has made the runner's cluster
+ */
+public record ClusterMarks(List<String> ids, boolean isRestored) {
+
+  private static long markOf(String id) {
+    long family = Math.max(1, ClusterKind.familyOf(id).hashCode() & Integer.MAX_VALUE);
+    return (family << 32) | Integer.toUnsignedLong(id.hashCode());
+  }
+
+  private String id() {
+    return ids.isEmpty() ? "" : ids.get(ids.size() - 1);
+  }
+
+  /** Returns false also for an offset of release 0.5.0, which has no mark. */
+  boolean isForeign(List<Long> stored) {
+    return !stored.isEmpty() && stored.get(0) != markOf(id());
+  }
+
+  /** Returns the marks for the next offset: this cluster, and the cluster that it has replaced. */
+  List<Long> after(List<Long> stored) {
+    return Stream.concat(Stream.of(markOf(id())), stored.stream()).distinct().limit(2).toList();
+  }
+
+  /**
+   * Throws unless an offset belongs to this cluster, or to one whose place it may take. A replaced
+   * cluster is refused, because its runner and the new runner would clear the data in turns.
+   */
+  void check(List<Long> stored) {
+    if (!isForeign(stored)) {
+      return;
+    }
+    boolean isReplaced = stored.contains(markOf(id()));
+    boolean isRelated = ids.stream().anyMatch(id -> markOf(id) >> 32 == stored.get(0) >> 32);
+    if (isReplaced || !isRelated || !isRestored) {
+      throw new IllegalArgumentException(
+          ("the runner has reached cluster %s, but the stored offset belongs to %s. Nothing was"
+                  + " changed. Check the addresses of the cluster and of the offset store. To fill"
+                  + " the projection from this cluster, delete its stored offset")
+              .formatted(id(), isReplaced ? "a restored copy of it" : "another cluster"));
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package org.raftactors.cluster.projection;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ProjectionDelays;
+import org.raftactors.monitoring.ProjectionDelays.Report;
+import org.raftactors.process.ProcessEnvironment;
+
+/**
+ * Measures and reports how far a runner is behind. That is the time since it last made progress or
+ * had nothing to do, or the age of its oldest waiting command if that is greater. Owned by the
+ * runner's actor.
+ */
+final class Delay {
+  private static final String SLOW = "its handler or its offset store is slow, or does not return";
+
+  private final String name;
+  private final String address;
+  private final ProcessEnvironment process;
+  private final ProjectionDelays reports;
+  private long since;
+  private String reason = SLOW;
+
+  // These three say what has happened since the last tick.
+  private boolean advanced;
+  private boolean caughtUp;
+  private boolean hindered;
+
+  Delay(String name, ActorSystem<?> system) {
+    this.name = name;
+    this.address = system.address().hostPort();
+    this.process = ProcessEnvironment.of(system);
+    this.reports = ProjectionDelays.get(system);
+    // A runner that is restarted after each failure must not hide how long that has gone on.
+    Stream<Report> earlier = reports.all().stream().filter(each -> each.name().equals(name));
+    this.since = process.nanoTime() - 1_000_000 * earlier.mapToLong(Report::millis).sum();
+  }
+
+  void advanced() {
+    advanced = true;
+  }
+
+  void caughtUp() {
+    caughtUp = true;
+  }
+
+  /** Notes a failure, whose delay ends with the next progress. */
+  void failed(String why) {
+    reason = why;
+  }
+
+  /** Notes that a part of the data is missing, so that progress with the rest does not count. */
+  void hindered(String why) {
+    reason = advanced || caughtUp || reason.equals(SLOW) ? why : reason;
+    hindered = true;
+  }
+
+  void tick(Optional<Instant> oldestCommand) {
+    if ((advanced || caughtUp) && !hindered) {
+      since = process.nanoTime();
+      reason = SLOW;
+    }
+    // The age compares two wall clocks, so it is used only while there is a lasting backlog.
+    Instant oldest = oldestCommand.filter(any -> !caughtUp).orElseGet(process::now);
+    report(Duration.between(oldest, process.now()).toMillis(), reason, false);
+    advanced = false;
+    caughtUp = false;
+    hindered = false;
+  }
+
+  void ended(@Nullable Throwable failure) {
+    if (failure == null) {
+      reports.forget(name);
+    } else {
+      report(0, String.valueOf(LogText.redact(failure).getMessage()), true);
+    }
+  }
+
+  private void report(long ageMillis, String why, boolean ended) {
+    long millis = Math.max(ageMillis, (process.nanoTime() - since) / 1_000_000);
+    reports.note(new Report(name, address, millis, why, ended), true);
+  }
+}
