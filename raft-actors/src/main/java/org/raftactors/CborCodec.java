@@ -11,18 +11,22 @@ import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.codec.CodecException;
 import org.raftactors.codec.cbor.CborErasedTypes;
 import org.raftactors.codec.cbor.CborLanguage;
 import org.raftactors.codec.cbor.CborMappers;
 import org.raftactors.codec.cbor.CborMissingFields;
 import org.raftactors.codec.cbor.CborRemedies;
+import org.raftactors.codec.cbor.CborSealedTypes;
 import org.raftactors.codec.cbor.CborText;
 import org.raftactors.codec.cbor.CborVersion;
 import org.raftactors.pekko.Versions;
 
 /**
- * A codec for records, and for anything else that Jackson can handle, as CBOR. Sealed interfaces
- * need Jackson's {@code @JsonTypeInfo} and {@code @JsonSubTypes}.
+ * A codec for records, and for anything else that Jackson can handle, as CBOR. Most programs get
+ * theirs from {@link Codecs#of} and {@link Codec#of}, which use {@link #forJava(Class)}. With the
+ * other factories, sealed interfaces need Jackson's {@code @JsonTypeInfo} and
+ * {@code @JsonSubTypes}.
  *
  * <p>Derived values, such as that of a method {@code isEmpty()}, are left out where reading would
  * refuse them. A class whose constructor takes a value that nothing gives back, such as a field
@@ -41,9 +45,8 @@ import org.raftactors.pekko.Versions;
  * a part of a command that a newer one applies as a whole. So is text that is not UTF-8: half a
  * surrogate pair can neither be written nor read.
  *
- * <p>New logs are best begun with {@link #evolving(Class)}, whose commands can change later, and
- * whose dates keep their offset. {@link #of} writes an {@code OffsetDateTime} or {@code
- * ZonedDateTime} as the instant that it is, and reads it in UTC.
+ * <p>{@link #of} writes an {@code OffsetDateTime} or {@code ZonedDateTime} as the instant that it
+ * is, and reads it in UTC.
  *
  * <h2>Switching to the codecs for Scala and Kotlin</h2>
  *
@@ -148,6 +151,51 @@ public final class CborCodec<T> implements Codec<T> {
   }
 
   /**
+   * A codec for Java records and sealed types, with the options that are safe across deployments.
+   * It differs from {@link #evolving(Class)} in these rules:
+   *
+   * <ul>
+   *   <li>A sealed type needs no annotation. Each value stores the simple name of its class, unless
+   *       {@code @JsonTypeName} or {@code @JsonSubTypes} gives another name. If the type has
+   *       {@code @JsonTypeInfo}, that annotation decides the form and the default names.
+   *   <li>A record is stored by its components. Getters without a Jackson annotation are ignored.
+   *   <li>A missing primitive parameter of a constructor is refused. Nulls and empty {@code
+   *       Optional}s are not written, and a missing reference is read as null or as empty.
+   *   <li>A {@code Set} is read in the order in which it was written.
+   * </ul>
+   *
+   * @param type the class, or the sealed type that several classes implement
+   * @param <T> the values
+   * @return the codec, to be made once and kept
+   * @throws IllegalArgumentException if two classes of a type have the same stored name
+   */
+  public static <T> CborCodec<T> forJava(Class<T> type) {
+    return forRecords(type, null);
+  }
+
+  /**
+   * The same as {@link #forJava(Class)} for a class that has changed.
+   *
+   * @param type the class, or the sealed type that several classes implement
+   * @param migration as for {@link #evolving(Class, JacksonMigration)}
+   * @param <T> the values
+   * @return the codec, to be made once and kept
+   * @throws IllegalArgumentException if the type is refused, or the version is out of range
+   */
+  public static <T> CborCodec<T> forJava(Class<T> type, JacksonMigration migration) {
+    CborVersion.check(migration.currentVersion());
+    return forRecords(type, migration);
+  }
+
+  private static <T> CborCodec<T> forRecords(Class<T> type, @Nullable JacksonMigration migration) {
+    Versions.requireForCodec();
+    CBORMapper mapper = CborMappers.forRecords();
+    CborSealedTypes.checkNames(mapper.getSerializationConfig(), type);
+    CborCodec<T> lenient = new CborCodec<>(type, mapper, migration, null);
+    return new CborCodec<>(lenient, CborMissingFields.strictForPrimitives(lenient.reader));
+  }
+
+  /**
    * A codec for Scala case classes, case objects, options and collections. Sealed traits need
    * {@code @JsonTypeInfo} and {@code @JsonSubTypes}.
    *
@@ -244,9 +292,9 @@ public final class CborCodec<T> implements Codec<T> {
    * an {@code Optional}. Without this, a missing number is read as 0 with a warning, and a missing
    * object as null, so a field that is added later changes the meaning of old commands.
    *
-   * <p>{@link #evolving(Class)} does not write null fields, so its strict form refuses them, too.
-   * Use it for a log that has such commands only together with a migration. The codecs for Scala
-   * and Kotlin are always strict.
+   * <p>{@link #evolving(Class)} does not write null fields, so its strict form cannot read a value
+   * that had one. {@link #forJava(Class)} reads such values. The codecs for Scala and Kotlin are
+   * always strict.
    *
    * <p>If it is switched on later without a migration, a replica waits at the first old command
    * that lacks a field. Both this check and the warning cover only constructor parameters. A field
@@ -307,7 +355,7 @@ public final class CborCodec<T> implements Codec<T> {
     }
     // Two copies of the same bytes differ where equals() says nothing, as with arrays.
     if (!value.equals(read) && read.equals(decode(bytes, 0, bytes.length))) {
-      throw new IllegalArgumentException(
+      throw new CodecException(
           cannotWrite(value)
               + "it would be read as another value. Everything that equals() compares must be"
               + " written, and an option or a Scala collection must not be null");
@@ -323,8 +371,10 @@ public final class CborCodec<T> implements Codec<T> {
       byte[] bytes = writer.writeValueAsBytes(value);
       return migration == null ? bytes : CborVersion.mark(bytes, migration.currentVersion());
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException(
-          cannotWrite(value) + CborRemedies.of(e, language).orElseGet(e::getOriginalMessage), e);
+      throw new CodecException(
+          cannotWrite(value) + CborRemedies.advice(e, language),
+          cannotWrite(value) + CborRemedies.of(e, language).orElseGet(e::getOriginalMessage),
+          e);
     }
   }
 
@@ -346,8 +396,10 @@ public final class CborCodec<T> implements Codec<T> {
           length + " bytes are not CBOR of " + type.getName() + ": a text in them is not UTF-8", e);
     } catch (IOException e) {
       String remedy = CborRemedies.of(e, language).map(text -> text + ". ").orElse("");
-      throw new IllegalArgumentException(
-          length + " bytes are not CBOR of " + type.getName() + ": " + remedy + e.getMessage(), e);
+      throw new CodecException(
+          "cannot read " + type.getName() + ": " + CborRemedies.advice(e, language),
+          length + " bytes are not CBOR of " + type.getName() + ": " + remedy + e.getMessage(),
+          e);
     } finally {
       CborMissingFields.decodingEnded(succeeded);
     }
@@ -367,14 +419,5 @@ public final class CborCodec<T> implements Codec<T> {
     }
     JsonNode tree = readerOfBytes.readTree(bytes, offset, length);
     return reader.readValue(known.transform(version, tree));
-  }
-
-  /**
-   * Tells if two values are the same but for the offsets and zones of their dates, which {@link
-   * #of} does not keep.
-   */
-  boolean areSameInUtc(T one, T other) {
-    CBORMapper fields = CborMappers.ofAllFields();
-    return fields.valueToTree(one).equals(fields.<JsonNode>valueToTree(other));
   }
 }

@@ -1,5 +1,7 @@
 package org.raftactors;
 
+import org.raftactors.codec.DefaultCodecs;
+
 /**
  * Turns values into bytes and back. Encoding runs on the caller's thread, decoding on the state
  * machine's: a codec is used by many threads at once and keeps no state. Its format lives in the
@@ -20,12 +22,29 @@ package org.raftactors;
  *   <li>If a codec fails for a read, that read is rejected.
  * </ul>
  *
- * <p>A client decodes each command once before sending it. If the decoded command merely differs
- * from the original, it is sent, and the client logs one warning for that class.
+ * <p>A client decodes each command once before sending it. With {@code StateStore.recording}, a
+ * command, row, message or result of a {@link CborCodec} is refused before its commit if it cannot
+ * be read back, or would come back changed. Any other command that merely differs from its decoded
+ * copy is sent, and the client logs one warning for that class.
  *
  * @param <T> the values
  */
 public interface Codec<T> {
+
+  /**
+   * Returns the default codec of a class, which every method uses that takes a class in place of a
+   * codec. It has the format of {@link PlainCodecs#TEXT} for {@code String}, {@link
+   * PlainCodecs#BYTES} for {@code byte[]}, and otherwise {@link CborCodec#forJava(Class)}.
+   *
+   * @param type a record, a sealed type, or a simple class such as {@code Long}
+   * @param <T> the values
+   * @return the same codec for each call with this class
+   * @throws IllegalArgumentException if two classes of a type have the same stored name
+   */
+  @SuppressWarnings("unchecked") // It was made for this class.
+  static <T> Codec<T> of(Class<T> type) {
+    return (Codec<T>) DefaultCodecs.BY_CLASS.get(type);
+  }
 
   /**
    * Encodes.

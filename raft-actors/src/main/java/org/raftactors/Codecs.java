@@ -18,6 +18,28 @@ import org.raftactors.codec.KeyedCodec;
 public record Codecs<C, Q, R>(Codec<C> command, Codec<Q> query, Codec<R> result) {
 
   /**
+   * Returns the {@linkplain Codec#of default codecs} of three classes. A command or query with an
+   * unknown field is refused, so that older code never executes a part of it. Unknown fields of a
+   * result are skipped, so that an older client can read the answer of a newer leader.
+   *
+   * @param command the class or sealed type of the commands
+   * @param query the class or sealed type of the queries
+   * @param result the class or sealed type of the results
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @return codecs that do not name keys yet
+   * @throws IllegalArgumentException if two classes of a type have the same stored name
+   */
+  public static <C, Q, R> Codecs<C, Q, R> of(Class<C> command, Class<Q> query, Class<R> result) {
+    Codec<R> results = Codec.of(result);
+    return new Codecs<>(
+        Codec.of(command),
+        Codec.of(query),
+        results instanceof CborCodec<R> cbor ? cbor.ignoringUnknownFields() : results);
+  }
+
+  /**
    * Names the key of each command and each query. Callers then need not give a key, and a client
    * refuses a request that is given another key. The functions run on the caller's thread, and must
    * give the same key for a value in every process and in every version of the application. Nothing

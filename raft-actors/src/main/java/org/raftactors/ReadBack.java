@@ -1,6 +1,8 @@
 package org.raftactors;
 
 import org.raftactors.codec.KeyedCodec;
+import org.raftactors.codec.ValueCheck;
+import org.raftactors.codec.cbor.CborComparison;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
@@ -48,7 +50,10 @@ public final class ReadBack {
       throw new IllegalArgumentException("null is no command");
     }
     byte[] bytes = codec.encode(command);
-    if (KeyedCodec.withoutKeys(codec) instanceof CborCodec<C> cbor && cbor.readsBack()) {
+    if (KeyedCodec.withoutKeys(codec) instanceof CborCodec<C> cbor) {
+      if (!cbor.readsBack()) {
+        ValueCheck.WARN.verify(cbor, command, bytes);
+      }
       return bytes;
     }
     C read = decode(codec, command, bytes);
@@ -91,7 +96,12 @@ public final class ReadBack {
   public static <C> byte[] encodeExactly(Codec<C> codec, C command) {
     byte[] bytes = codec.encode(command);
     C read = decode(codec, command, bytes);
-    if (!command.equals(read) && isAnother(codec, command, bytes, read)) {
+    if (KeyedCodec.withoutKeys(codec) instanceof CborCodec) {
+      String change = CborComparison.findChange(command, read, doubt -> {});
+      if (change != null) {
+        throw new IllegalArgumentException(difference(command, read) + ", but " + change);
+      }
+    } else if (!command.equals(read) && isAnother(codec, command, bytes, read)) {
       throw new IllegalArgumentException(difference(command, read));
     }
     return bytes;
@@ -101,9 +111,7 @@ public final class ReadBack {
    * Two copies of the same bytes differ where equals() says nothing, as with arrays in a record.
    */
   private static <C> boolean isAnother(Codec<C> codec, C command, byte[] bytes, C read) {
-    return read.equals(decode(codec, command, bytes))
-        && !(KeyedCodec.withoutKeys(codec) instanceof CborCodec<C> cbor
-            && cbor.areSameInUtc(command, read));
+    return read.equals(decode(codec, command, bytes));
   }
 
   private static String difference(Object command, Object read) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerBuilder;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import org.raftactors.codec.CodecException;
 
 /**
  * Refuses fields whose type is not known at run time. Scala compiles {@code Option[Long]} to {@code
@@ -40,7 +41,7 @@ public final class CborErasedTypes extends BeanDeserializerModifier {
     for (var properties = builder.getProperties(); properties.hasNext(); ) {
       SettableBeanProperty property = properties.next();
       if (!property.hasValueDeserializer() && isErased(property.getType())) {
-        throw new IllegalArgumentException(text(bean.getBeanClass(), property.getName()));
+        throw new CodecException(text(bean.getBeanClass(), property.getName()));
       }
     }
     return builder;

@@ -1,18 +1,21 @@
 package org.raftactors.codec.cbor;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.raftactors.CborCodec;
 import org.slf4j.Logger;
@@ -25,22 +28,35 @@ import org.slf4j.LoggerFactory;
 public final class CborMappers {
 
   private static final Logger LOG = LoggerFactory.getLogger(CborCodec.class);
+  private static final AnnotationIntrospector STANDARD = new JacksonAnnotationIntrospector();
 
   private CborMappers() {}
 
   /** Dates are instants, and read in UTC. */
   public static CBORMapper inUtc() {
-    return checked(forJava().build(), LOG::warn);
+    return checked(forJava(STANDARD).build(), LOG::warn);
   }
 
   /** Dates are text, with their offset and zone; empty options are left out. */
   public static CBORMapper withOffsets() {
+    return checked(omittingAbsent(STANDARD).build(), CborProperties.REFUSED);
+  }
+
+  /** Adds sealed types to {@link #withOffsets}, ignores records' getters, and keeps sets' order. */
+  public static CBORMapper forRecords() {
     CBORMapper.Builder builder =
-        keepingOffsets(forJava())
-            .defaultPropertyInclusion(
-                JsonInclude.Value.construct(
-                    JsonInclude.Include.NON_ABSENT, JsonInclude.Include.USE_DEFAULTS));
+        omittingAbsent(new CborSealedTypes())
+            .accessorNaming(new CborComponents())
+            .addHandler(new CborSealedTypes.OwnName())
+            .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class));
     return checked(builder.build(), CborProperties.REFUSED);
+  }
+
+  private static CBORMapper.Builder omittingAbsent(AnnotationIntrospector annotations) {
+    return keepingOffsets(forJava(annotations))
+        .defaultPropertyInclusion(
+            JsonInclude.Value.construct(
+                JsonInclude.Include.NON_ABSENT, JsonInclude.Include.USE_DEFAULTS));
   }
 
   /**
@@ -49,7 +65,7 @@ public final class CborMappers {
    */
   public static CBORMapper of(CborLanguage language) {
     CBORMapper.Builder builder =
-        keepingOffsets(common())
+        keepingOffsets(common(STANDARD))
             // A later module is asked first, and Kotlin's must get Jackson's own instantiator.
             .addModules(CborMissingFields.applyingDefaults(), CborErasedTypes.module())
             .addModule(language.module())
@@ -73,21 +89,11 @@ public final class CborMappers {
         .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
   }
 
-  private static CBORMapper.Builder forJava() {
-    return common().addModule(CborMissingFields.module());
+  private static CBORMapper.Builder forJava(AnnotationIntrospector annotations) {
+    return common(annotations).addModule(CborMissingFields.module());
   }
 
-  /** For comparing: whatever a value consists of, with dates as instants. */
-  public static CBORMapper ofAllFields() {
-    return CBORMapper.builder()
-        .addModules(new Jdk8Module(), new JavaTimeModule())
-        .visibility(PropertyAccessor.ALL, Visibility.NONE)
-        .visibility(PropertyAccessor.FIELD, Visibility.ANY)
-        .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-        .build();
-  }
-
-  private static CBORMapper.Builder common() {
+  private static CBORMapper.Builder common(AnnotationIntrospector annotations) {
     // Writing has none of these limits. What may be nested is the same for both.
     StreamReadConstraints limits =
         StreamReadConstraints.builder()
@@ -96,6 +102,7 @@ public final class CborMappers {
             .maxStringLength(Integer.MAX_VALUE)
             .build();
     return CBORMapper.builder(CBORFactory.builder().streamReadConstraints(limits).build())
+        .annotationIntrospector(annotations)
         .addModules(new ParameterNamesModule(), new Jdk8Module(), new JavaTimeModule())
         .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
         .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.ValueInstantiators;
 import com.fasterxml.jackson.databind.deser.impl.PropertyValueBuffer;
 import com.fasterxml.jackson.databind.deser.std.StdValueInstantiator;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.introspect.AnnotatedConstructor;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.CborCodec;
+import org.raftactors.codec.CodecException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +34,7 @@ public final class CborMissingFields extends StdValueInstantiator {
   private static final long serialVersionUID = 1L;
   private static final Logger LOG = LoggerFactory.getLogger(CborCodec.class);
   private static final String STRICT = "raft-actors-strict";
+  private static final String STRICT_FOR_PRIMITIVES = "raft-actors-strict-for-primitives";
 
   private record Missing(CborMissingFields of, String field) {}
 
@@ -102,6 +105,11 @@ public final class CborMissingFields extends StdValueInstantiator {
     return reader.withAttribute(STRICT, true);
   }
 
+  /** Returns a reader that refuses a missing primitive, and reads a missing reference as null. */
+  public static ObjectReader strictForPrimitives(ObjectReader reader) {
+    return reader.withAttribute(STRICT_FOR_PRIMITIVES, true);
+  }
+
   @Override
   public Object createFromObjectWith(
       DeserializationContext context, SettableBeanProperty[] parameters, PropertyValueBuffer values)
@@ -135,16 +143,20 @@ public final class CborMissingFields extends StdValueInstantiator {
 
   private void missing(DeserializationContext context, SettableBeanProperty parameter)
       throws IOException {
-    if (context.getAttribute(STRICT) != null) {
-      context.reportInputMismatch(
-          parameter,
-          "the field \"%s\" of %s is missing or null: %s, or fill it in with a migration",
-          parameter.getName(),
-          getValueClass().getName(),
+    boolean isPrimitive = parameter.getType().isPrimitive();
+    if (context.getAttribute(STRICT) != null
+        || (isPrimitive && context.getAttribute(STRICT_FOR_PRIMITIVES) != null)) {
+      String forNull = isPrimitive ? "" : "use Codec.of, which allows null, or ";
+      String remedy =
           CborLanguage.of(getValueClass())
               .map(language -> "give it a default value and use " + language.factory())
-              .orElse("make it an Optional"));
-    } else if (parameter.getType().isPrimitive() && !reported.contains(parameter.getName())) {
+              .orElse(forNull + "make it an Optional");
+      String advice =
+          "the field \"%s\" of %s is missing or null: %s, or fill it in with a migration"
+              .formatted(parameter.getName(), getValueClass().getName(), remedy);
+      throw MismatchedInputException.from(context.getParser(), parameter.getType(), advice)
+          .withCause(new CodecException(advice));
+    } else if (isPrimitive && !reported.contains(parameter.getName())) {
       Set<Missing> noticed = Objects.requireNonNullElseGet(NOTICED.get(), LinkedHashSet::new);
       noticed.add(new Missing(this, parameter.getName()));
       NOTICED.set(noticed);

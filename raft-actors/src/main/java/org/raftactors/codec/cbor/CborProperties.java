@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.codec.CodecException;
 
 /**
  * Compares what Jackson writes of a class with what it reads of it, once for each class. Jackson
@@ -31,7 +32,7 @@ final class CborProperties extends BeanSerializerModifier {
   /** For classes that no release could read back, or that are new. */
   static final Consumer<String> REFUSED =
       loss -> {
-        throw new IllegalArgumentException(loss);
+        throw new CodecException(loss);
       };
 
   private final transient ObjectMapper mapper;

@@ -1,16 +1,61 @@
 package org.raftactors.codec.cbor;
 
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.codec.CodecException;
 
 /** Says what to change in a class where Jackson's own message does not, or misleads. */
 public final class CborRemedies {
 
   private CborRemedies() {}
+
+  /** Names the field at which Jackson has failed and the remedy, but quotes no data. */
+  public static String advice(IOException failure, @Nullable CborLanguage chosen) {
+    String place = "";
+    if (failure instanceof JsonMappingException mapping) {
+      for (JsonMappingException.Reference step : mapping.getPath()) {
+        Object from = Objects.requireNonNullElse(step.getFrom(), Object.class);
+        Class<?> owner = from instanceof Class<?> type ? type : from.getClass();
+        // Any other name in the path could be the key of a map.
+        for (CborFields.Field field : CborFields.BY_CLASS.get(owner).all()) {
+          if (CborFields.storedName(field.member()).equals(step.getFieldName())) {
+            place =
+                "in the field \"%s\" of %s, ".formatted(field.member().getName(), owner.getName());
+            if (field.member().getRawType().getName().startsWith("org.apache.pekko.actor.")) {
+              return place + "an actor cannot be stored: give replyTo to the RaftRequest instead";
+            }
+          }
+        }
+      }
+    }
+    return place
+        + CodecException.adviceIn(failure)
+            .or(() -> of(failure, chosen))
+            .orElseGet(() -> general(failure));
+  }
+
+  private static String general(IOException failure) {
+    if (failure instanceof InvalidTypeIdException) {
+      return "the stored name of a class is missing or unknown: use Codec.of with a sealed type, or"
+          + " list each class in @JsonSubTypes. A renamed class needs its old name in"
+          + " @JsonTypeName";
+    } else if (failure instanceof UnrecognizedPropertyException unknown) {
+      return "%s lacks a stored field: declare it, or give a renamed field its old name with @JsonProperty"
+          .formatted(unknown.getReferringClass().getName());
+    } else if (failure instanceof InvalidDefinitionException invalid && invalid.getType() != null) {
+      return "Jackson cannot handle %s there: use records as values, and strings, numbers or enums as keys of maps"
+          .formatted(invalid.getType().getRawClass().getName());
+    }
+    return "a value does not fit its declared type, or a constructor or getter has thrown";
+  }
 
   /**
    * Finds the remedy for a failure.
@@ -43,7 +88,7 @@ public final class CborRemedies {
             .map(language -> "use " + language.factory());
     if (type.isAbstract() && !name.startsWith("scala.") && !name.startsWith("java.")) {
       return Optional.of(
-          "%s is abstract, so each value must name its class: annotate it with @JsonTypeInfo(use = Id.NAME), and list its classes in @JsonSubTypes%s"
+          "%s is abstract, so each value must name its class: seal it and use Codecs.of or Codec.of, or annotate it with @JsonTypeInfo(use = Id.NAME), and list its classes in @JsonSubTypes%s"
               .formatted(name, codec.map(use -> ", and " + use).orElse("")));
     }
     return codec.map(use -> "this codec does not know the language of " + name + ": " + use);

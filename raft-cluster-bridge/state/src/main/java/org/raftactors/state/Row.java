@@ -33,6 +33,17 @@ public interface Row {
   <T> T value(Codec<T> codec);
 
   /**
+   * Decodes the row's value with the {@linkplain Codec#of default codec} of a class.
+   *
+   * @param type the class that the row was written with
+   * @param <T> the type of the value
+   * @return the value
+   */
+  default <T> T value(Class<T> type) {
+    return value(Codec.of(type));
+  }
+
+  /**
    * Tells the size of the encoded value, for example to bound the size of a page.
    *
    * @return the number of bytes

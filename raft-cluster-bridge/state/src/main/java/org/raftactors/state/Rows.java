@@ -50,6 +50,30 @@ public interface Rows {
   }
 
   /**
+   * Reads a row with the {@linkplain Codec#of default codec} of a class.
+   *
+   * @param name the row's name
+   * @param type the class that the row was written with
+   * @param <T> the type of the value
+   * @return the value, or empty if there is no such row
+   */
+  default <T> Optional<T> get(String name, Class<T> type) {
+    return get(name, Codec.of(type));
+  }
+
+  /**
+   * Reads a row whose name is binary with the {@linkplain Codec#of default codec} of a class.
+   *
+   * @param name the row's name
+   * @param type the class that the row was written with
+   * @param <T> the type of the value
+   * @return the value, or empty if there is no such row
+   */
+  default <T> Optional<T> get(byte[] name, Class<T> type) {
+    return get(name, Codec.of(type));
+  }
+
+  /**
    * Writes a row, and replaces an earlier value.
    *
    * @param name the row's name
@@ -73,6 +97,32 @@ public interface Rows {
    */
   default <T> void put(String name, Codec<T> codec, T value) {
     put(RowRange.bytesOf(name), codec, value);
+  }
+
+  /**
+   * Writes a row with the {@linkplain Codec#of default codec} of a class, as {@link #put(byte[],
+   * Codec, Object)} describes.
+   *
+   * @param name the row's name
+   * @param type the class or sealed type that the row will be read with
+   * @param value the value
+   * @param <T> the type of the value
+   */
+  default <T> void put(String name, Class<T> type, T value) {
+    put(name, Codec.of(type), value);
+  }
+
+  /**
+   * Writes a row whose name is binary with the {@linkplain Codec#of default codec} of a class, as
+   * {@link #put(byte[], Codec, Object)} describes.
+   *
+   * @param name the row's name
+   * @param type the class or sealed type that the row will be read with
+   * @param value the value
+   * @param <T> the type of the value
+   */
+  default <T> void put(byte[] name, Class<T> type, T value) {
+    put(name, Codec.of(type), value);
   }
 
   /**

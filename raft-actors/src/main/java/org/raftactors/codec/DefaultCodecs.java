@@ -1,0 +1,40 @@
+package org.raftactors.codec;
+
+import org.apache.pekko.annotation.InternalApi;
+import org.raftactors.CborCodec;
+import org.raftactors.Codec;
+import org.raftactors.PlainCodecs;
+
+/** Keeps the codecs of {@link Codec#of}, because making one takes milliseconds. */
+@InternalApi
+public final class DefaultCodecs extends ClassValue<Codec<?>> {
+
+  public static final DefaultCodecs BY_CLASS = new DefaultCodecs();
+
+  /** Refuses the strings that {@link PlainCodecs#TEXT} would store with a question mark. */
+  private static final class ExactText implements Codec<String> {
+    @Override
+    public byte[] encode(String value) {
+      byte[] bytes = PlainCodecs.TEXT.encode(value);
+      if (!value.equals(decode(bytes, 0, bytes.length))) {
+        throw new CodecException("a String has half of a surrogate pair: cut it at a code point");
+      }
+      return bytes;
+    }
+
+    @Override
+    public String decode(byte[] bytes, int offset, int length) {
+      return PlainCodecs.TEXT.decode(bytes, offset, length);
+    }
+  }
+
+  private DefaultCodecs() {}
+
+  @Override
+  protected Codec<?> computeValue(Class<?> type) {
+    if (type == String.class) {
+      return new ExactText();
+    }
+    return type == byte[].class ? PlainCodecs.BYTES : CborCodec.forJava(type);
+  }
+}

@@ -1,0 +1,294 @@
+package org.raftactors.codec.cbor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.net.URL;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Calendar;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.codec.cbor.CborFields.Field;
+
+/**
+ * Compares one value with the copy that its codec has read back, field by field. {@code equals}
+ * cannot do that: it misses sort orders, may compare only an id, and fails for arrays, ignored
+ * fields and classes that lack it.
+ */
+public final class CborComparison {
+
+  private static final String OTHER_VALUE =
+      "would come back as another value. Its getter and constructor must keep it unchanged, and its"
+          + " format must keep its precision. A field that can be null must have no initial value."
+          + " Codec.of stores a record without its getters";
+  private static final String NOT_STORED =
+      "is not stored. Annotate it with @JsonProperty, or make it transient if it may be lost";
+  private static final String OTHER_CLASS =
+      "holds a %s, which would come back as a %s. Declare its exact class, or a sealed type whose"
+          + " classes have different stored names";
+  private static final String OTHER_ORDER =
+      "would not keep its order. Use a List, or sort it in the constructor of its class";
+  private static final String OTHER_KEYS =
+      "would come back with other keys, because a map stores a key as its toString(). Use strings,"
+          + " numbers or enums, or annotate the only component of the key with @JsonValue";
+
+  private static final List<Object> EMPTY =
+      List.of(
+          OptionalInt.empty(),
+          OptionalLong.empty(),
+          OptionalDouble.empty(),
+          List.of(),
+          Set.of(),
+          Map.of());
+
+  /** A fingerprint covers so many levels of a value, which also ends it in a cycle. */
+  private static final int FINGERPRINT_DEPTH = 4;
+
+  /** A change of a field, or of the whole value if the field is null. */
+  private record Change(@Nullable Field field, String what) {
+    String text() {
+      return field == null
+          ? "it " + what
+          : "the field \"%s\" of %s %s"
+              .formatted(
+                  field.member().getName(), field.member().getDeclaringClass().getName(), what);
+    }
+  }
+
+  private final Consumer<String> doubts;
+
+  /** The objects whose fields are being compared. Meeting one of them again closes a cycle. */
+  private final IdentityHashMap<Object, Object> open = new IdentityHashMap<>(2);
+
+  private CborComparison(Consumer<String> doubts) {
+    this.doubts = doubts;
+  }
+
+  /**
+   * Describes the first change and its remedy without any value, or returns null if there is none.
+   *
+   * @param doubts gets the changes that {@code equals} allows, and that correct programs may have
+   */
+  public static @Nullable String findChange(Object written, Object read, Consumer<String> doubts) {
+    Change change = new CborComparison(doubts).compare(written, read, null);
+    return change == null ? null : change.text();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a shortcut
+  private @Nullable Change compare(
+      @Nullable Object one, @Nullable Object copy, @Nullable Field at) {
+    if (one == copy || ((one instanceof String || one instanceof Long) && one.equals(copy))) {
+      return null;
+    }
+    Object written = content(one);
+    Object read = content(copy);
+    if (written == null || read == null) {
+      return unless(written == null && (read == null || EMPTY.contains(read)), at);
+    } else if (written instanceof Record && written.getClass() == read.getClass()) {
+      return compareFields(written, read, at);
+    } else if (written instanceof Map<?, ?> map && read instanceof Map<?, ?> other) {
+      return compareContainers(map, other, map.entrySet(), other.entrySet(), at);
+    } else if (written instanceof Collection<?> all && read instanceof Collection<?> other) {
+      return compareContainers(all, other, all, other, at);
+    } else if (written instanceof Map.Entry<?, ?> entry && read instanceof Map.Entry<?, ?> other) {
+      return compare(entry.getKey(), other.getKey(), at) == null
+          ? compare(entry.getValue(), other.getValue(), at)
+          : new Change(at, OTHER_KEYS);
+    } else if (written instanceof JsonNode tree && read instanceof JsonNode other) {
+      return unless(tree.equals(CborComparison::compareLeaves, other), at);
+    } else if (written instanceof Object[] array && read instanceof Object[] other) {
+      return compareInOrder(Arrays.asList(array), Arrays.asList(other), at);
+    }
+    CborFields fields = CborFields.BY_CLASS.get(written.getClass());
+    if (written.getClass() != read.getClass()) {
+      return fields.isOpaque() && written.equals(read)
+          ? null
+          : new Change(
+              at, OTHER_CLASS.formatted(written.getClass().getName(), read.getClass().getName()));
+    } else if (written.getClass().isArray() || (fields.isOpaque() && fields.hasEquals())) {
+      return unless(Objects.deepEquals(written, read), at);
+    } else if (fields.isOpaque()
+        && (written instanceof Number || written instanceof AtomicBoolean)) {
+      return unless(written.toString().equals(read.toString()), at);
+    }
+    return compareFields(written, read, at);
+  }
+
+  private static @Nullable Change unless(boolean isSame, @Nullable Field at) {
+    return isSame ? null : new Change(at, OTHER_VALUE);
+  }
+
+  /** Removes what may change: a wrapper, and the zone of a date. URL.equals would ask the DNS. */
+  private static @Nullable Object content(@Nullable Object value) {
+    if (value instanceof Optional<?> optional) {
+      return content(optional.orElse(null));
+    } else if (value instanceof AtomicReference<?> reference) {
+      return content(reference.get());
+    } else if (value instanceof OffsetDateTime date) {
+      return date.toInstant();
+    } else if (value instanceof ZonedDateTime date) {
+      return date.toInstant();
+    } else if (value instanceof Calendar date) {
+      return date.toInstant();
+    } else if (value instanceof URL || value instanceof StringBuilder) {
+      return value.toString();
+    }
+    return value instanceof JsonNode tree && tree.isNull() ? null : value;
+  }
+
+  /** A tree chooses the class of each number by its size. */
+  private static int compareLeaves(JsonNode one, JsonNode other) {
+    if (one.equals(other) || one.isPojo()) {
+      return 0;
+    }
+    return one.isNumber() && other.isNumber()
+        ? one.decimalValue().compareTo(other.decimalValue())
+        : 1;
+  }
+
+  private @Nullable Change compareFields(Object written, Object read, @Nullable Field at) {
+    boolean canBeCyclic = !(written instanceof Record);
+    if (canBeCyclic && open.put(written, read) != null) {
+      return null;
+    }
+    Change first = null;
+    for (Field field : CborFields.BY_CLASS.get(written.getClass()).all()) {
+      Change change = compare(field.of(written), field.of(read), field);
+      if (change == null || (at != null && CborFields.omits(at.member(), field.member()))) {
+        continue;
+      } else if (field.isVisible() || !written.equals(read)) {
+        first = field.isVisible() ? change : new Change(field, NOT_STORED);
+        break;
+      }
+      doubts.accept(new Change(field, NOT_STORED).text()); // It is probably a cache.
+    }
+    if (canBeCyclic) {
+      open.remove(written);
+    }
+    return first;
+  }
+
+  private @Nullable Change compareContainers(
+      Object written,
+      Object read,
+      Collection<?> elements,
+      Collection<?> copies,
+      @Nullable Field at) {
+    Comparator<?> order = orderOf(written);
+    Comparator<?> orderRead = orderOf(read);
+    boolean hasOwnOrder = order != null && !order.equals(Comparator.naturalOrder());
+    // This holds even without elements, since later elements would be sorted in the wrong order.
+    if ((hasOwnOrder && Comparator.naturalOrder().equals(orderRead))
+        || (written instanceof PriorityQueue && orderRead == null)) {
+      return new Change(at, OTHER_ORDER);
+    }
+    Change change = compareInOrder(elements, copies, at);
+    boolean isDoubtful = hasOwnOrder && orderRead == null;
+    if (change != null && (elements instanceof Set || written instanceof PriorityQueue)) {
+      change = compareInAnyOrder(elements, copies, at);
+      if (change == null && hasOwnOrder && elements instanceof Set) {
+        return new Change(at, OTHER_ORDER);
+      }
+      isDoubtful = written instanceof SortedSet || written instanceof LinkedHashSet;
+    }
+    if (change == null && isDoubtful) {
+      doubts.accept(new Change(at, OTHER_ORDER).text());
+    }
+    boolean mayAddFields = written instanceof ArrayList || written instanceof HashMap;
+    return change == null && mayAddFields && written.getClass() == read.getClass()
+        ? compareFields(written, read, at)
+        : change;
+  }
+
+  /** Returns null for a container that does not sort. */
+  private static @Nullable Comparator<?> orderOf(Object container) {
+    Comparator<?> order;
+    if (container instanceof SortedMap<?, ?> map) {
+      order = map.comparator();
+    } else if (container instanceof SortedSet<?> set) {
+      order = set.comparator();
+    } else if (container instanceof PriorityQueue<?> queue) {
+      order = queue.comparator();
+    } else {
+      return null;
+    }
+    return order == null ? Comparator.naturalOrder() : order;
+  }
+
+  private @Nullable Change compareInOrder(
+      Collection<?> written, Collection<?> read, @Nullable Field at) {
+    Change change = unless(written.size() == read.size(), at);
+    Iterator<?> copies = read.iterator();
+    for (Iterator<?> elements = written.iterator(); change == null && elements.hasNext(); ) {
+      change = compare(elements.next(), copies.next(), at);
+    }
+    return change;
+  }
+
+  private @Nullable Change compareInAnyOrder(
+      Collection<?> written, Collection<?> read, @Nullable Field at) {
+    Map<Integer, List<Object>> unmatched = new HashMap<>();
+    for (Object copy : read) {
+      unmatched
+          .computeIfAbsent(fingerprint(copy, FINGERPRINT_DEPTH), it -> new ArrayList<>())
+          .add(copy);
+    }
+    for (Object element : written) {
+      List<Object> alike =
+          unmatched.getOrDefault(fingerprint(element, FINGERPRINT_DEPTH), List.of());
+      Change change = new Change(at, element instanceof Map.Entry ? OTHER_KEYS : OTHER_VALUE);
+      for (Iterator<Object> copies = alike.iterator(); change != null && copies.hasNext(); ) {
+        change = compare(element, copies.next(), at);
+        if (change == null) {
+          copies.remove();
+        }
+      }
+      if (change != null) {
+        return change;
+      }
+    }
+    return unless(written.size() == read.size(), at);
+  }
+
+  /** Returns a hash that a value shares with an unchanged copy, whatever its hashCode does. */
+  private static int fingerprint(@Nullable Object wrapped, int depth) {
+    Object value = content(wrapped);
+    if (value == null || depth == 0 || value instanceof JsonNode || value instanceof Map) {
+      return 0;
+    } else if (value instanceof Map.Entry<?, ?> entry) {
+      return fingerprint(entry.getKey(), depth);
+    } else if (value instanceof Collection<?> all) {
+      return all.stream().mapToInt(each -> fingerprint(each, depth - 1)).sum();
+    } else if (value instanceof byte[] bytes) {
+      return Arrays.hashCode(bytes);
+    }
+    CborFields fields = CborFields.BY_CLASS.get(value.getClass());
+    boolean isOnlyEqual = fields.all().stream().noneMatch(Field::isVisible);
+    int hash =
+        fields.hasEquals() && isOnlyEqual && !(value instanceof Record) ? value.hashCode() : 0;
+    for (Field field : fields.all()) {
+      hash = 31 * hash + (field.isVisible() ? fingerprint(field.of(value), depth - 1) : 0);
+    }
+    return hash;
+  }
+}

@@ -1,0 +1,120 @@
+package org.raftactors.codec.cbor;
+
+import com.fasterxml.jackson.annotation.JsonBackReference;
+import com.fasterxml.jackson.annotation.JsonIgnoreType;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonProperty.Access;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClassResolver;
+import com.fasterxml.jackson.databind.introspect.AnnotatedField;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
+import com.fasterxml.jackson.databind.util.IgnorePropertiesUtil;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields that hold the data of a class, without those that it ignores on purpose. They are
+ * found once for each class.
+ *
+ * @param isOpaque true if the class belongs to the JDK or to a language, so that it lists no fields
+ */
+record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
+
+  /** A field is visible if Jackson has a way to write it. */
+  record Field(AnnotatedField member, @Nullable AnnotatedMethod getter, boolean isVisible) {
+
+    /** A getter may replace null by a default, which is then all that a program sees. */
+    @Nullable Object of(Object owner) {
+      Object value = member.getValue(owner);
+      return value == null && getter != null ? getter.getValue(owner) : value;
+    }
+  }
+
+  private static final Pattern PLATFORM = Pattern.compile("(javax?|jdk|sun|scala|kotlin)\\..*");
+  private static final SerializationConfig CONFIG = new ObjectMapper().getSerializationConfig();
+  private static final AnnotationIntrospector ANNOTATIONS = CONFIG.getAnnotationIntrospector();
+
+  static final ClassValue<CborFields> BY_CLASS =
+      new ClassValue<>() {
+        @Override
+        protected CborFields computeValue(Class<?> type) {
+          boolean isOpaque = isOfPlatform(type) || Enum.class.isAssignableFrom(type);
+          boolean hasEquals =
+              Stream.of(type.getMethods())
+                  .anyMatch(
+                      it ->
+                          it.getName().equals("equals") && it.getDeclaringClass() != Object.class);
+          return new CborFields(isOpaque ? List.of() : find(type), isOpaque, hasEquals);
+        }
+      };
+
+  private static boolean isOfPlatform(Class<?> type) {
+    return PLATFORM.matcher(type.getName()).matches();
+  }
+
+  private static List<Field> find(Class<?> type) {
+    AnnotatedClass owner = AnnotatedClassResolver.resolve(CONFIG, CONFIG.constructType(type), null);
+    List<Field> fields = new ArrayList<>();
+    for (AnnotatedField field : owner.fields()) {
+      // The getters of a record are ordinary methods, which do not speak for its components.
+      String names = (type.isRecord() ? "" : "(?i)(get|is|set)") + Pattern.quote(field.getName());
+      List<AnnotatedMember> members = new ArrayList<>(List.of(field));
+      AnnotatedMethod getter = null;
+      for (AnnotatedMethod method : owner.memberMethods()) {
+        if (method.getName().equals(field.getName()) || method.getName().matches(names)) {
+          members.add(method);
+          boolean gets = method.getName().matches(names) && method.getParameterCount() == 0;
+          getter =
+              gets && method.isPublic() && method.getAnnotated().trySetAccessible()
+                  ? method
+                  : getter;
+        }
+      }
+      if (holdsData(field)
+          && !omits(owner, field)
+          && members.stream().noneMatch(CborFields::isIgnored)) {
+        boolean isNamed = members.stream().anyMatch(it -> it.hasAnnotation(JsonProperty.class));
+        fields.add(new Field(field, getter, isNamed || getter != null || field.isPublic()));
+      }
+    }
+    return List.copyOf(fields);
+  }
+
+  /** Compilers and agents mark the fields that they add with a dollar sign. */
+  private static boolean holdsData(AnnotatedField field) {
+    return !field.isTransient()
+        && !field.getName().contains("$")
+        && !field.getRawType().isAnnotationPresent(JsonIgnoreType.class)
+        && !isOfPlatform(field.getDeclaringClass())
+        && field.getAnnotated().trySetAccessible();
+  }
+
+  private static boolean isIgnored(AnnotatedMember member) {
+    Access access = ANNOTATIONS.findPropertyAccess(member);
+    return ANNOTATIONS.hasIgnoreMarker(member)
+        || member.hasAnnotation(JsonBackReference.class)
+        || access == Access.READ_ONLY
+        || access == Access.WRITE_ONLY;
+  }
+
+  static String storedName(AnnotatedField field) {
+    JsonProperty named = field.getAnnotation(JsonProperty.class);
+    return named == null || named.value().isEmpty() ? field.getName() : named.value();
+  }
+
+  /** Tells whether a class, or the field that holds a value, excludes a field by its name. */
+  static boolean omits(Annotated holder, AnnotatedField field) {
+    return IgnorePropertiesUtil.shouldIgnore(
+        storedName(field),
+        ANNOTATIONS.findPropertyIgnoralByName(CONFIG, holder).getIgnored(),
+        ANNOTATIONS.findPropertyInclusionByName(CONFIG, holder).getIncluded());
+  }
+}
