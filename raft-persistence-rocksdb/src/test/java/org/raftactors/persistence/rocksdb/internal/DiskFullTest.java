@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,6 +30,7 @@ import org.raftactors.persistence.rocksdb.internal.format.Change;
 import org.raftactors.persistence.rocksdb.internal.format.Rows.Family;
 import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import org.rocksdb.BackgroundErrorReason;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -255,6 +257,105 @@ class DiskFullTest {
         assertThat(database.rows().get(Family.JOURNAL, StoreKeys.of(1, i))).hasSize(RECORD);
       }
     }
+  }
+
+  @Test
+  void writeThatWaitsForACompaction_isAnswered_whileTheDiskIsFull() throws Exception {
+    try (TestStore store = new TestStore(directory, SMALL, NO_FLOOR)) {
+      Database database = withOverlappingFiles(store);
+      database.rocks().pauseBackgroundWork();
+      var stopped =
+          MutableColumnFamilyOptions.builder()
+              .setLevel0FileNumCompactionTrigger(2)
+              .setLevel0SlowdownWritesTrigger(2)
+              .setLevel0StopWritesTrigger(2);
+      database.rocks().setOptions(database.journal(), stopped.build());
+      assertThat(database.rocks().getLongProperty("rocksdb.is-write-stopped")).isPositive();
+
+      assertAnsweredOnAFullDisk(store, database, store.write("late", "w", 1, "event"));
+    }
+  }
+
+  /** RocksDB tries to recover from the failed compaction, and meanwhile keeps its writers. */
+  @Test
+  @OldForm
+  void writeThatWaitsForAFlush_isAnswered_afterACompactionFoundTheDiskFull() throws Exception {
+    try (TestStore store = new TestStore(directory, SMALL, NO_FLOOR)) {
+      Database database = withOverlappingFiles(store);
+      Path ballast = disk.fill();
+      assertThatThrownBy(() -> database.rocks().compactRange(database.journal()))
+          .hasMessageContaining("No space");
+      database.rocks().pauseBackgroundWork();
+      Files.delete(ballast);
+      CompletableFuture<?> writes = CompletableFuture.completedFuture(true);
+      for (int i = 0; i < 100; i++) {
+        String journal = "late" + i;
+        writes = writes.thenCompose(done -> store.write(journal, "w", 1, "x".repeat(RECORD)));
+      }
+      await()
+          .atMost(TestSystems.CEILING)
+          .until(() -> database.rocks().getLongProperty("rocksdb.is-write-stopped") > 0);
+
+      assertAnsweredOnAFullDisk(store, database, writes);
+    }
+  }
+
+  @Test
+  void writes_goOn_whileRocksDbSlowsThemDown() throws Exception {
+    try (TestStore store = new TestStore(directory, NO_FLOOR)) {
+      Database database = withOverlappingFiles(store);
+      database.rocks().pauseBackgroundWork();
+      var slow =
+          MutableColumnFamilyOptions.builder()
+              .setLevel0FileNumCompactionTrigger(2)
+              .setLevel0SlowdownWritesTrigger(2);
+      database.rocks().setOptions(database.journal(), slow.build());
+      try {
+        for (int i = 0; i < 5; i++) {
+          store.written("late" + i, "w", 1, "x".repeat(10 * RECORD));
+        }
+        assertThat(database.rocks().getLongProperty("rocksdb.actual-delayed-write-rate"))
+            .isPositive();
+      } finally {
+        database.rocks().continueBackgroundWork();
+      }
+    }
+  }
+
+  /** Makes two data files, which are too few to start a compaction. */
+  private Database withOverlappingFiles(TestStore store) throws RocksDBException {
+    writeSome(store, 5);
+    Database database = store.engine.read("itself", db -> db);
+    for (int file = 0; file < 2; file++) {
+      database
+          .rows()
+          .write(List.of(Change.put(Family.JOURNAL, StoreKeys.of(1000, 1), new byte[RECORD])));
+      store.flush();
+    }
+    return database;
+  }
+
+  /** Fills the disk, and lets the paused work of RocksDB find that out. */
+  private void assertAnsweredOnAFullDisk(
+      TestStore store, Database database, CompletableFuture<?> write) throws Exception {
+    Path ballast = disk.fill();
+    database.read(
+"its work", db -> {
+          db.rocks().continueBackgroundWork();
+          return true;
+        });
+    assertThat(write.handle((stored, failure) -> true)).succeedsWithin(TestSystems.CEILING);
+
+    Files.delete(ballast);
+    AtomicInteger attempts = new AtomicInteger();
+    await()
+        .atMost(TestSystems.CEILING)
+        .ignoreException(RocksDbStoreException.class)
+        .untilAsserted(
+            () -> {
+              assertThat(isWritten(store, "room" + attempts.incrementAndGet())).isTrue();
+              assertThat(store.replay("p")).hasSize((int) written);
+            });
   }
 
   /** Pauses the flushes, and fills the write buffers as a replay or a move of segments does. */

@@ -19,10 +19,16 @@ class OldFormTest {
   class OldDiskFull extends DiskFullTest {}
 
   @Nested
+  class OldDiskPressure extends DiskPressureTest {}
+
+  @Nested
   class OldDiskSpace extends DiskSpaceTest {}
 
   @Nested
   class OldHighWaterMark extends HighWaterMarkTest {}
+
+  @Nested
+  class OldLoopWrites extends LoopWritesTest {}
 
   @Nested
   class OldOpening extends OpeningTest {}

@@ -183,7 +183,11 @@ public final class Headroom implements SegmentKeeper.Room {
                   starved ? 1 << 20 : usual.level0SlowdownWritesTrigger())
               .setLevel0StopWritesTrigger(starved ? 1 << 20 : usual.level0StopWritesTrigger());
       for (var family : database.all()) {
-        rocks.setOptions(family, stalls.build());
+        try {
+          rocks.setOptions(family, stalls.build());
+        } catch (RocksDBException e) { // The options hold, even if their file finds no room.
+          LOG.debug("RocksDB could not save its options in {}.", settings.directory(), e);
+        }
       }
       wasStarved = starved;
       LOG.warn(

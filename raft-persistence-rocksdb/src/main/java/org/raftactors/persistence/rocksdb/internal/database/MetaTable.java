@@ -7,12 +7,14 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.raftactors.persistence.rocksdb.internal.format.Change;
 import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
 import org.raftactors.persistence.rocksdb.internal.format.ForgottenEntry;
 import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
 import org.raftactors.persistence.rocksdb.internal.format.IdEntry;
 import org.raftactors.persistence.rocksdb.internal.format.MetaRows;
 import org.raftactors.persistence.rocksdb.internal.format.RangeReader;
+import org.raftactors.persistence.rocksdb.internal.format.RocksRows;
 import org.raftactors.persistence.rocksdb.internal.format.Rows.Family;
 import org.raftactors.persistence.rocksdb.internal.format.StoreIdentity;
 import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
@@ -119,7 +121,7 @@ public final class MetaTable {
   /** Synced even where data is not. */
   public static void putHistory(Database database, HistoryEntry history) throws RocksDBException {
     try (WriteOptions synced = new WriteOptions().setSync(true)) {
-      database.rocks().put(database.meta(), synced, StoreKeys.HISTORY, history.encode());
+      new RocksRows(database.rocks(), database.all()).write(synced, List.of(Change.history(history)));
     }
   }
 

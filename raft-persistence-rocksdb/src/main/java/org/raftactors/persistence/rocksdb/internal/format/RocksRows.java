@@ -20,6 +20,9 @@ public record RocksRows(RocksDB db, List<ColumnFamilyHandle> handles) implements
 
   private static final long STALL_PAUSE_NANOS = 1_000_000;
 
+  /** A pause pays for the refused attempt, for the next, and at most for two of other threads. */
+  private static final int MOST_CHARGES = 4;
+
   @Override
   public byte @Nullable [] get(Family family, byte[] key) throws RocksDBException {
     return db.get(handles.get(family.number), key);
@@ -40,11 +43,12 @@ public record RocksRows(RocksDB db, List<ColumnFamilyHandle> handles) implements
 
   @Override
   public void write(List<Change> changes) throws RocksDBException {
-    try (WriteOptions withoutLog = new WriteOptions().setDisableWAL(true).setNoSlowdown(true)) {
+    try (WriteOptions withoutLog = new WriteOptions().setDisableWAL(true)) {
       write(withoutLog, changes);
     }
   }
 
+  /** Writes the changes atomically. A write that RocksDB stalls waits outside of RocksDB. */
   public void write(WriteOptions options, List<Change> changes) throws RocksDBException {
     long bytes = OVERHEAD;
     for (Change change : changes) {
@@ -60,12 +64,24 @@ public record RocksRows(RocksDB db, List<ColumnFamilyHandle> handles) implements
           default -> {} // A trim concerns only the index.
         }
       }
-      while (!tryWrite(options, batch)) {
-        LockSupport.parkNanos(STALL_PAUSE_NANOS);
-        // A mere slowdown is left to RocksDB, because each refused attempt would prolong it.
-        options.setNoSlowdown(db.getLongProperty("rocksdb.is-write-stopped") > 0);
+      options.setNoSlowdown(true);
+      for (long refusals = 1; !tryWrite(options, batch); refusals++) {
+        pause(Math.min(refusals + 1, MOST_CHARGES) * bytes);
       }
     }
+  }
+
+  /**
+   * Waits briefly, or during a slowdown for as long as RocksDB's rate needs for these bytes.
+   * RocksDB also charges refused attempts to that rate, so quicker attempts would never succeed.
+   */
+  private void pause(long bytes) throws RocksDBException {
+    long start = System.nanoTime();
+    long bytesPerSecond;
+    do {
+      LockSupport.parkNanos(STALL_PAUSE_NANOS);
+      bytesPerSecond = db.getLongProperty("rocksdb.actual-delayed-write-rate");
+    } while (bytesPerSecond > 0 && (System.nanoTime() - start) / 1e9 * bytesPerSecond < bytes);
   }
 
   /**
@@ -78,7 +94,7 @@ public record RocksRows(RocksDB db, List<ColumnFamilyHandle> handles) implements
       return true;
     } catch (RocksDBException e) {
       Status status = e.getStatus();
-      if (options.noSlowdown() && status != null && status.getCode() == Status.Code.Incomplete) {
+      if (status != null && status.getCode() == Status.Code.Incomplete) {
         return false;
       }
       throw e;
