@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -58,7 +59,7 @@ class GuestsWithTlsTest {
   @AfterEach
   void stopAll() {
     members.forEach(ActorSystem::terminate);
-    members.forEach(each -> Endings.end(each, LONG));
+    members.forEach(each -> ActorTestKit.shutdown(each, LONG));
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.MemberStatus;
@@ -76,7 +77,7 @@ class RemoteClientTest {
       assertThat(committed(client.propose("k0", "late", RequestId.of("late"), LONG)))
           .isEqualTo("1");
       assertThat(nodes.get("n2").node().map().nodes()).hasSameSizeAs(NODES);
-      Endings.end(system, LONG);
+      ActorTestKit.shutdown(system, LONG);
       assertThat(done(client.propose("k0", "k0")))
           .hasFieldOrPropertyWithValue("cause", RejectCause.NODE_STOPPED);
     }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -93,7 +94,7 @@ class RemoteMistakesTest {
       test.accept(system);
       assertThat(CoordinatedShutdown.get(system).getShutdownReason()).isEmpty();
     } finally {
-      Endings.end(system, LONG);
+      ActorTestKit.shutdown(system, LONG);
     }
   }
 
@@ -114,7 +115,7 @@ class RemoteMistakesTest {
         assertThatThrownBy(() -> done(remote.partitions(Duration.ofMillis(50))))
             .hasMessageContaining("no node in raft-actors.remote.nodes has sent");
       } finally {
-        Endings.end(old, LONG);
+        ActorTestKit.shutdown(old, LONG);
       }
     }
   }

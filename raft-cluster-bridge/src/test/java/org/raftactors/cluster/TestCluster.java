@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
@@ -201,7 +202,7 @@ public final class TestCluster implements AutoCloseable {
   void down(String id) {
     Running up = running.remove(id);
     if (up != null) {
-      Endings.end(up.system(), LONG);
+      ActorTestKit.shutdown(up.system(), LONG);
     }
   }
 
@@ -209,7 +210,7 @@ public final class TestCluster implements AutoCloseable {
   void kill(String id) {
     Running up = running.remove(id);
     if (up != null) {
-      Endings.end(up.system(), LONG.plusSeconds(30));
+      ActorTestKit.shutdown(up.system(), LONG.plusSeconds(30));
     }
   }
 
@@ -329,9 +330,9 @@ public final class TestCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    remotes.forEach(each -> Endings.end(each, LONG));
+    remotes.forEach(each -> ActorTestKit.shutdown(each, LONG));
     running.values().forEach(each -> each.system().terminate());
-    running.values().forEach(each -> Endings.end(each.system(), LONG));
+    running.values().forEach(each -> ActorTestKit.shutdown(each.system(), LONG));
     running.clear();
   }
 }

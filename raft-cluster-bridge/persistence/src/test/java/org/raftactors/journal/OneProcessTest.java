@@ -13,7 +13,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -57,9 +56,7 @@ class OneProcessTest {
     while (!systems.isEmpty()) {
       ActorSystem<Void> system = systems.pop();
       system.terminate();
-      // With TLS, the termination of Pekko's remoting sometimes never completes.
-      var end = system.getWhenTerminated().toCompletableFuture().copy();
-      await(end.completeOnTimeout(Done.done(), 80, TimeUnit.SECONDS));
+      system.getWhenTerminated().toCompletableFuture().copy().orTimeout(2, TimeUnit.MINUTES).join();
     }
   }
 

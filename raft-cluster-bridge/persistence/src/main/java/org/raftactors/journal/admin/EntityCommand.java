@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.event.Logging;
@@ -86,9 +85,7 @@ abstract class EntityCommand implements Callable<Boolean> {
         // Remoting warns about each connection that its own termination closes.
         system.eventStream().setLogLevel(Logging.ErrorLevel());
         var unused = system.terminate();
-        // With TLS, the termination of Pekko's remoting sometimes never completes.
-        var end = system.getWhenTerminated().toCompletableFuture().thenApply(ended -> true);
-        end.completeOnTimeout(false, 5, TimeUnit.SECONDS).join();
+        system.getWhenTerminated().toCompletableFuture().join();
       }
     }
   }

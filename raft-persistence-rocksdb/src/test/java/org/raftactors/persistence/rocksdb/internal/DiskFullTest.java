@@ -340,7 +340,8 @@ class DiskFullTest {
       TestStore store, Database database, CompletableFuture<?> write) throws Exception {
     Path ballast = disk.fill();
     database.read(
-"its work", db -> {
+        "its work",
+        db -> {
           db.rocks().continueBackgroundWork();
           return true;
         });

@@ -121,7 +121,8 @@ public final class MetaTable {
   /** Synced even where data is not. */
   public static void putHistory(Database database, HistoryEntry history) throws RocksDBException {
     try (WriteOptions synced = new WriteOptions().setSync(true)) {
-      new RocksRows(database.rocks(), database.all()).write(synced, List.of(Change.history(history)));
+      new RocksRows(database.rocks(), database.all())
+          .write(synced, List.of(Change.history(history)));
     }
   }
 

@@ -1,0 +1,80 @@
+package org.raftactors.examples.kv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.typesafe.config.ConfigFactory;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.PoisonPill;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.examples.ThrowAwayCa;
+
+/** The end of an actor system whose remoting uses TLS. */
+class TlsTerminationTest {
+
+  private static final Duration CEILING = Duration.ofSeconds(60);
+  private static final String HOST = "127.0.0.1";
+
+  @TempDir Path directory;
+
+  @Test
+  void system_terminatesAndClosesItsSockets_whenAConnectionNeverReportsItsEnd() throws Exception {
+    ActorSystem system = start();
+    try (ServerSocket peer = new ServerSocket(0, 5, InetAddress.getAllByName(HOST)[0])) {
+      peer.setSoTimeout((int) CEILING.toMillis());
+      system
+          .actorSelection("pekko://peer@%s:%d/user".formatted(HOST, peer.getLocalPort()))
+          .tell("hello", ActorRef.noSender());
+      try (Socket connection = peer.accept()) {
+        connection.setSoTimeout((int) CEILING.toMillis());
+        assertThat(connection.getInputStream().read()).isPositive();
+        var tlsActors = system.actorSelection("/system/Materializers/*/TLS-for-*");
+        assertThat(tlsActors.resolveOne(CEILING)).succeedsWithin(CEILING);
+        tlsActors.tell(PoisonPill.getInstance(), ActorRef.noSender());
+
+        system.terminate();
+
+        assertThat(system.getWhenTerminated()).succeedsWithin(CEILING);
+        Throwable end = catchThrowable(() -> connection.getInputStream().readAllBytes());
+        assertThat(end instanceof SocketTimeoutException).as("the socket is open").isFalse();
+      }
+    } finally {
+      system.terminate();
+    }
+  }
+
+  private ActorSystem start() throws Exception {
+    new ThrowAwayCa(directory).issue("web");
+    Map<String, String> settings =
+        Map.of(
+            "pekko.actor.provider",
+            "remote",
+            "pekko.remote.artery.canonical.hostname",
+            HOST,
+            "pekko.remote.artery.canonical.port",
+            "0",
+            "pekko.remote.artery.bind.bind-timeout",
+            "60s",
+            "pekko.remote.artery.advanced.handshake-timeout",
+            "1h",
+            "raft-actors.security.tls.certificate",
+            directory.resolve("web.crt").toString(),
+            "raft-actors.security.tls.key",
+            directory.resolve("web.key").toString(),
+            "raft-actors.security.tls.ca",
+            directory.resolve("ca.crt").toString());
+    return ActorSystem.create(
+        "web",
+        ConfigFactory.parseMap(settings)
+            .withFallback(ConfigFactory.parseResources("raft-remote-tls.conf")));
+  }
+}
