@@ -66,6 +66,16 @@ public interface Channel<T> {
    */
   void refused(Copy<T> copy, boolean forGood);
 
+  /**
+   * Sends no more copies of an open request, but still takes the answers to its earlier copies.
+   *
+   * @param request a request of this channel
+   * @return false if the request must be repeated, because later requests wait for its outcome
+   */
+  default boolean stopRepeating(Request<T> request) {
+    return false;
+  }
+
   /** Makes all open requests due again. Safe at any time. */
   void rewind();
 

@@ -19,6 +19,7 @@ public final class Repeater<T> implements Channel<T> {
   private final Listener<T> listener;
   private final Set<Request<T>> due = new LinkedHashSet<>();
   private final Set<Request<T>> sent = new LinkedHashSet<>();
+  private final Set<Request<T>> unrepeated = new LinkedHashSet<>();
 
   /**
    * Makes one without requests.
@@ -38,6 +39,8 @@ public final class Repeater<T> implements Channel<T> {
   @Override
   public List<Request<T>> handOver() {
     rewind();
+    due.addAll(unrepeated);
+    unrepeated.clear();
     List<Request<T>> open = List.copyOf(due);
     due.clear();
     return open;
@@ -94,6 +97,11 @@ public final class Repeater<T> implements Channel<T> {
     }
   }
 
+  @Override
+  public boolean stopRepeating(Request<T> request) {
+    return remove(request) && unrepeated.add(request);
+  }
+
   /** Puts them behind those that wait, so that one that is always refused blocks no other. */
   @Override
   public void rewind() {
@@ -109,6 +117,6 @@ public final class Repeater<T> implements Channel<T> {
   }
 
   private boolean remove(Request<T> request) {
-    return sent.remove(request) || due.remove(request);
+    return sent.remove(request) || due.remove(request) || unrepeated.remove(request);
   }
 }

@@ -2,11 +2,13 @@ package org.raftactors.cluster.client.once;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +42,19 @@ final class HostedCalls implements Listener<HostedCall> {
 
   private static final Rejected<byte[]> MALFORMED = Rejections.of(RejectCause.REQUEST_MALFORMED);
 
+  private static final Set<RejectCause> FAILURES =
+      Set.of(RejectCause.COMMAND_FAILED, RejectCause.KEY_NOT_OWNED, RejectCause.MESSAGE_TOO_LARGE);
+
+  /** The time after a final refusal for which the answers to other copies are awaited. */
+  private static final long LAST_WAIT = Duration.ofSeconds(10).toNanos();
+
+  /** The final refusal of a call that stays open, because another copy may still be applied. */
+  private record FinalRefusal(Rejected<byte[]> rejection, long giveUpAt) {}
+
   private final Channel<HostedCall> channel;
   private final BiConsumer<HostedCall, HostedEnd> ends;
   private final Map<HostedCall, Request<HostedCall>> open = new LinkedHashMap<>();
+  private final Map<HostedCall, FinalRefusal> finalRefusals = new HashMap<>();
 
   /** Not later than that of any open call. */
   private long earliestDeadline = Long.MAX_VALUE;
@@ -74,6 +86,7 @@ final class HostedCalls implements Listener<HostedCall> {
   /** Takes out all open requests, for the next owners of their keys. */
   List<Request<HostedCall>> handOver() {
     open.clear();
+    finalRefusals.clear();
     return channel.handOver();
   }
 
@@ -105,8 +118,49 @@ final class HostedCalls implements Listener<HostedCall> {
     return earliestDeadline;
   }
 
-  /** Takes in the answer to a copy. Returns false if its request needs another copy. */
-  boolean take(Copy<HostedCall> copy, ProposalResult<byte[]> result) {
+  /**
+   * Takes in the answer to a copy. A failed command leaves no id, so each further copy would run it
+   * again. Its call therefore only waits for the copies that were sent, and is rejected if all of
+   * them are refused.
+   *
+   * @return false if the pipeline should pause, and then send its open requests again
+   */
+  boolean take(Copy<HostedCall> copy, ProposalResult<byte[]> result, long now) {
+    boolean settled = passToChannel(copy, result);
+    Request<HostedCall> request = copy.request();
+    HostedCall call = request.tag();
+    if (settled || call == null) {
+      return settled;
+    } else if (!(result instanceof ProposalResult.Unknown)
+        && isFinal(rejection)
+        && channel.stopRepeating(request)) {
+      finalRefusals.put(call, new FinalRefusal(rejection, now + LAST_WAIT));
+      earliestDeadline = Math.min(earliestDeadline, now + LAST_WAIT);
+      return true;
+    }
+    FinalRefusal earlier = finalRefusals.get(call);
+    if (earlier != null && !request.isInDoubt()) {
+      rejection = earlier.rejection();
+      channel.giveUp(request);
+    }
+    return false;
+  }
+
+  /** Tells whether a refusal concerns its own request, so that other requests can succeed. */
+  private static boolean isFinal(Rejected<byte[]> rejected) {
+    return rejected.reason() == RejectReason.TOO_LARGE
+        || rejected.equals(FULL)
+        || isOverBudget(rejected);
+  }
+
+  /** Tells whether a refusal can only have come from a leader that serves. */
+  static boolean isFromLeader(ProposalResult<byte[]> result) {
+    return isOverBudget(result)
+        || (result instanceof Rejected<byte[]> rejected && FAILURES.contains(rejected.cause()));
+  }
+
+  /** Returns false if the request of the copy has no outcome yet. */
+  private boolean passToChannel(Copy<HostedCall> copy, ProposalResult<byte[]> result) {
     if (result instanceof ProposalResult.Committed<byte[]> committed) {
       Outcome outcome = Outcome.decode(committed.result());
       token = committed.token();
@@ -133,7 +187,7 @@ final class HostedCalls implements Listener<HostedCall> {
   }
 
   /** Tells whether a leader has refused a new request for longer than a call should wait. */
-  static boolean isOverBudget(ProposalResult<byte[]> result) {
+  private static boolean isOverBudget(ProposalResult<byte[]> result) {
     return result instanceof Rejected<byte[]> rejected
         && (rejected.cause().equals(RejectCause.TABLE_BUDGET_FULL)
             || rejected.cause().equals(RejectCause.MESSAGE_BACKLOG_FULL));
@@ -148,10 +202,12 @@ final class HostedCalls implements Listener<HostedCall> {
     List<Request<HostedCall>> due = new ArrayList<>();
     open.forEach(
         (call, request) -> {
-          if (call.deadline <= now) {
+          FinalRefusal refusal = finalRefusals.get(call);
+          long end = refusal == null ? call.deadline : Math.min(call.deadline, refusal.giveUpAt());
+          if (end <= now) {
             due.add(request);
           } else {
-            earliestDeadline = Math.min(earliestDeadline, call.deadline);
+            earliestDeadline = Math.min(earliestDeadline, end);
           }
         });
     rejection = obstacle;
@@ -191,6 +247,7 @@ final class HostedCalls implements Listener<HostedCall> {
       at = new Token(at.partition(), at.generation(), outcome.term(), outcome.index());
     }
     open.remove(call);
+    finalRefusals.remove(call);
     NotOwned refusal = rollsBack ? null : NotOwned.of(outcome);
     ends.accept(
         call,
@@ -209,6 +266,7 @@ final class HostedCalls implements Listener<HostedCall> {
   @Override
   public void ended(HostedCall call, Ending ending) {
     open.remove(call);
+    finalRefusals.remove(call);
     ends.accept(
         call,
         switch (ending) {

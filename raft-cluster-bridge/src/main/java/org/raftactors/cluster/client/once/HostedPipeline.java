@@ -30,7 +30,8 @@ import org.raftactors.core.membership.ReplicaId;
  * in a message. A copy that fails <b>stops</b> it until the others are answered; after a pause all
  * open requests go again. So they do after a {@link RetryTimeout} without an answer, or when a
  * later term serves. Overdue answers still count: a slow leader would otherwise never be heard. No
- * copy leaves while the {@code WriteLink} to the leader is full.
+ * copy leaves while the {@code WriteLink} to the leader is full. The final refusal of a request
+ * with an id stops nothing.
  */
 final class HostedPipeline {
   private static final long NEVER = Long.MAX_VALUE;
@@ -152,16 +153,15 @@ final class HostedPipeline {
     for (int i = 0; i < results.size(); i++) {
       Copy<HostedCall> copy = batch.take(first + i);
       if (copy != null) {
-        boolean settled = calls.take(copy, results.get(i));
+        boolean settled = calls.take(copy, results.get(i), now);
         if (current) {
           copiesInFlight--;
         }
         if (settled && results.get(i) instanceof ProposalResult.Committed<byte[]> committed) {
           timeout.committed(batch, now);
           served(batch.to, committed.token().term(), now);
-        } else if (settled && HostedCalls.isOverBudget(results.get(i))) {
-          served(
-              batch.to, leader.term(), now); // only a leader says so, and retries must keep flowing
+        } else if (settled && HostedCalls.isFromLeader(results.get(i))) {
+          served(batch.to, leader.term(), now);
         } else if (!settled && current) {
           failed(results.get(i), now);
         } else if (!leader.isSure() && results.get(i) instanceof ProposalResult.Rejected<?> late) {

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
@@ -25,14 +26,17 @@ import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.client.Channel;
 import org.raftactors.core.hosted.client.Lane;
+import org.raftactors.core.hosted.client.Listener;
+import org.raftactors.core.hosted.client.Repeater;
 import org.raftactors.core.hosted.client.Request;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 
-/** A session's pipeline against the real table, with scripted time and messages. */
+/** A pipeline against the real table, with scripted time and messages. */
 class HostedPipelineTest implements HostedEffects {
   private static final long MILLI = 1_000_000;
   private static final long TTL_MILLIS = 5_000;
@@ -40,6 +44,9 @@ class HostedPipelineTest implements HostedEffects {
   private static final ReplicaId FAR = new ReplicaId(2);
   private static final HostedEnd UNKNOWN =
       new HostedEnd.Unanswered(new ProposalResult.Unknown<>(UnknownReason.TIMED_OUT));
+
+  private static final ProposalResult.Rejected<byte[]> FAILED =
+      ProposalResult.Rejected.of(RejectCause.COMMAND_FAILED, Duration.ZERO);
 
   private record Sent(HostedBatch batch, List<Payload> entries) {}
 
@@ -49,13 +56,8 @@ class HostedPipelineTest implements HostedEffects {
   private final List<Long> applied = new ArrayList<>();
   private final Map<Long, HostedEnd> ends = new HashMap<>();
   private final HostedTable table = new HostedTable(1, 1 << 20);
-  private final HostedCalls calls =
-      new HostedCalls(
-          listener -> new Lane<>(1, TTL_MILLIS, listener),
-          (call, end) -> call.receiver.accept(end));
-  private final HostedPipeline pipeline =
-      new HostedPipeline(
-          PipelineFixture.settings(), 64 << 10, new SplittableRandom(1), calls, this);
+  private HostedCalls calls = callsOf(listener -> new Lane<>(1, TTL_MILLIS, listener));
+  private HostedPipeline pipeline = pipelineOf(calls);
   private long now;
   private long logMillis;
   private long index;
@@ -63,6 +65,15 @@ class HostedPipelineTest implements HostedEffects {
   private int messages;
   private int looksEverywhere;
   private boolean reshaping;
+
+  private static HostedCalls callsOf(Function<Listener<HostedCall>, Channel<HostedCall>> channel) {
+    return new HostedCalls(channel, (call, end) -> call.receiver.accept(end));
+  }
+
+  private HostedPipeline pipelineOf(HostedCalls open) {
+    return new HostedPipeline(
+        PipelineFixture.settings(), 64 << 10, new SplittableRandom(1), open, this);
+  }
 
   @Override
   public void send(HostedBatch batch, List<Payload> entries) {
@@ -376,6 +387,57 @@ class HostedPipelineTest implements HostedEffects {
     assertThat(wire).extracting(sent -> sent.entries().size()).containsExactly(3, 1, 1, 1);
     answer(0, this::apply);
     assertThat(ends.values()).hasSize(3).allMatch(HostedEnd.Answered.class::isInstance);
+  }
+
+  /** Sends two copies of a request without a session, and lets the second copy fail. */
+  private void failInDoubt() {
+    calls = callsOf(Repeater::new);
+    pipeline = pipelineOf(calls);
+    submit(1, 60_000);
+    pass(1_000);
+    answer(1, any -> FAILED);
+    assertThat(ends).isEmpty();
+  }
+
+  @Test
+  void failedRequest_isNotRepeatedAndIsRejected_whenEveryCopyWasRefused() {
+    failInDoubt();
+    pass(5_000);
+    assertThat(messages).isEqualTo(2);
+
+    answer(0, any -> refusal(RejectReason.NOT_LEADER));
+
+    assertThat(ends).isEqualTo(Map.of(0L, new HostedEnd.Unanswered(FAILED)));
+  }
+
+  @Test
+  void failedRequest_isCommitted_whenAnotherCopyIsApplied() {
+    failInDoubt();
+
+    answer(0, this::apply);
+
+    assertThat(ends.get(0L)).isInstanceOf(HostedEnd.Answered.class);
+  }
+
+  @Test
+  void failedRequest_holdsUpNoOtherAndIsUnknown_whenACopyIsLost() {
+    failInDoubt();
+    wire.clear();
+
+    submit(50, 60_000);
+    answer(0, this::apply);
+    assertThat(applied).hasSize(50).doesNotContain(0L);
+
+    pass(10_000);
+    assertThat(ends).containsEntry(0L, UNKNOWN);
+    assertThat(awaited).isEmpty();
+  }
+
+  @Test
+  void failedRequestInDoubt_isHandedOver_atASplit() {
+    failInDoubt();
+
+    assertThat(calls.handOver()).singleElement().matches(Request::isInDoubt);
   }
 
   @Test
