@@ -12,6 +12,8 @@ with the earlier answers for that id.
 
 The model leaves out bytes, hanging code, the log of a split's child, the sender's side of messages, the owners of ids,
 and the ids of timers' calls. Lanes and tickets expire by the time of the log.
+
+For an id or a ticket, only a leader of release 0.5.0 records the verdict 'foreign'. Later leaders record 'failed' instead.
 """
 import random
 import sys

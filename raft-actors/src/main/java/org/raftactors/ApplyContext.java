@@ -70,11 +70,16 @@ public interface ApplyContext {
   Instant timestamp();
 
   /**
-   * Randomness that is the same on every replica, seeded by the command's place in the log.
+   * Gives random numbers, which a simulation can repeat.
    *
-   * <p>Each command of an atomic batch has its own generator.
+   * <p>With {@code StateStore.recording}, they come from a {@link java.security.SecureRandom}, so
+   * they neither repeat nor can be guessed.
    *
-   * @return a generator for this call
+   * <p>Otherwise every replica must get the same numbers. Each call then returns a new generator
+   * whose seed is the command's place in the log and in its atomic batch. So call this method only
+   * once in a command, and make no secrets from its numbers.
+   *
+   * @return a generator for this command
    */
   RandomGenerator random();
 

@@ -1,6 +1,5 @@
 package org.raftactors.apply;
 
-import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
@@ -106,10 +105,7 @@ public final class RecordedStep {
       return first;
     }
     rows.changeIds(ids -> StoredIds.write(ids, idSlot, request, log, first));
-    // A renewal without commands has no use for the result.
-    return request.entry().body().isEmpty()
-        ? new Outcome(Outcome.Kind.DONE, null, entry.index(), entry.term())
-        : first;
+    return StoredIds.answerTo(request, entry, first);
   }
 
   private byte @Nullable [] follow(HostedEntry hosted) {
@@ -117,32 +113,31 @@ public final class RecordedStep {
     boolean delivers = body.packet() != null;
     admitted = verdict != Verdict.Empty.NOT_RUN && (!delivers || rows.admits(body));
     if (!admitted && delivers) {
-      return forRelay(Post.MISFIT);
+      return Post.answer(Post.MISFIT, false);
     } else if (!admitted) {
       throw new Declined(RejectCause.STATE_MACHINE_UNAVAILABLE);
     } else if (verdict instanceof Verdict.Done done) {
       rows.redo(body, done);
-      return delivers ? forRelay(Post.DONE) : done.outcome(entry, body).result();
+      return delivers ? Post.answer(Post.DONE, false) : done.outcome(entry, body).result();
     } else if (verdict instanceof Verdict.Failed failed) {
       if (delivers) {
-        return forRelay(failed.place());
+        return Post.answer(failed.place(), failed.exception().equals(Verdict.Failed.TOO_SLOW));
       }
       throw refusal(hosted, failed);
     }
     return null; // The leader has answered.
   }
 
-  private static byte[] forRelay(int verdict) {
-    return ByteBuffer.allocate(Integer.BYTES).putInt(verdict).array();
-  }
-
-  /** Only a foreign key and the number of a session's command leave a trace in the table. */
+  /** Only a session's command, and a foreign key as the reason, leave a trace in the table. */
   private RuntimeException refusal(HostedEntry hosted, Verdict.Failed failed) {
     NotOwned reason = new NotOwned(partition, failed.reason());
     RejectCause cause = Declined.causeIn(reason);
     if (hosted instanceof HostedEntry.Fire timer) {
       table.setAside(timer);
       return new Declined(RejectCause.COMMAND_FAILED);
+    } else if (failed.exception().startsWith(Verdict.Failed.FOREIGN_KEY)) {
+      String position = failed.exception().substring(Verdict.Failed.FOREIGN_KEY.length());
+      return new Declined(new NotOwned(partition, Long.parseLong(position)));
     } else if (cause != null && !(hosted instanceof HostedEntry.Numbered)) {
       return new Declined(cause, failed.exception());
     } else if (RejectCause.COMMAND_FAILED.equals(cause)) {

@@ -42,8 +42,9 @@ public final class Changes {
     public OutcomeTooLargeException() {
       super(
           "a recorded request may make at most 100,000 changes, which take at most 4 MiB together"
-              + " with its results, and 16 MiB together with the request. Split the work into"
-              + " several requests");
+              + " with its results, and 16 MiB together with the request. Their keys may take 16"
+              + " MiB, counted once for each row, and twice for each other change. Split the work"
+              + " into several requests");
     }
   }
 
@@ -53,19 +54,26 @@ public final class Changes {
   /** Bounds the heap, where a small change takes many times its bytes. */
   private static final int MAX_CHANGES = 100_000;
 
+  /**
+   * A record names a key once, but each row that a replica builds from it has a copy on the heap.
+   */
+  private static final int MAX_KEY_COPY_BYTES = 16 << 20;
+
   private static final List<Kind> KINDS = List.of(Kind.values());
   private static final byte[] NONE = new byte[0];
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream(96);
   private byte[] key = NONE;
   private long bytes;
+  private long keyCopyBytes;
   private int count;
 
   /** Adds a change, and returns false instead if the entry has changed too much. */
   public boolean add(Kind kind, byte[] ofKey, byte[] first, byte[] second) {
     boolean sameKey = Arrays.equals(key, ofKey);
     bytes += (long) first.length + second.length + (sameKey ? 0 : ofKey.length);
-    if (bytes > MAX_BYTES || ++count > MAX_CHANGES) {
+    keyCopyBytes += (kind == Kind.PUT || kind == Kind.DELETE ? 1L : 2L) * ofKey.length;
+    if (bytes > MAX_BYTES || keyCopyBytes > MAX_KEY_COPY_BYTES || ++count > MAX_CHANGES) {
       return false;
     } else if (!sameKey) {
       key = ofKey;

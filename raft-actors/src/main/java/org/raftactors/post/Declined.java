@@ -39,6 +39,12 @@ public final class Declined extends RuntimeException {
     this.rejection = rejection;
   }
 
+  /** Rejects a request that has touched a key of another partition. */
+  public Declined(NotOwned reason) {
+    super(reason.detail(), null, false, false);
+    this.rejection = RejectCause.KEY_NOT_OWNED;
+  }
+
   public RejectCause rejection() {
     return rejection;
   }

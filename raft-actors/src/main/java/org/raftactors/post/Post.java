@@ -1,5 +1,6 @@
 package org.raftactors.post;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntConsumer;
@@ -19,7 +20,11 @@ public interface Post {
   /** The verdict on a packet that has been applied. */
   int DONE = -1;
 
-  /** The verdict on a packet that does not fit the marks or the keys of its partition. */
+  /**
+   * The verdict on a packet that does not fit the marks or the keys of its partition. The verdict
+   * {@code MISFIT - n} says that a delivery had no effect, because only n commands fit into its
+   * time.
+   */
   int MISFIT = -2;
 
   /** The context through which a state machine offers its post, also from within a wrapper. */
@@ -53,6 +58,13 @@ public interface Post {
   /** Some letters, and the letter after which their scan continues; null at its end. */
   record Page(List<Letter> letters, @Nullable Letter last) {}
 
+  /** The key of a scheduled command that is due and not yet sent, and the log time since when. */
+  record Overdue(String key, long sinceMillis) {
+    Forwarding.Pair pairIn(long partition) {
+      return new Forwarding.Pair(partition, key, key);
+    }
+  }
+
   /** What a leader knows about the times of the scheduled commands. */
   interface Schedule {
     /** Returns the log time for the next call of {@link #findDue}, or {@link Long#MAX_VALUE}. */
@@ -60,6 +72,11 @@ public interface Post {
 
     /** Finds the pairs for one {@link Packet.Kind#DUE} in a short time, and may find none yet. */
     List<Letter> findDue(long now, HeapShare memory);
+
+    /**
+     * Returns the command that {@link #findDue} has seen waiting longest, or null if none waits.
+     */
+    @Nullable Overdue overdue();
 
     /** Gives the memory back. The next search begins anew. */
     void forget();
@@ -114,5 +131,19 @@ public interface Post {
     }
     post.apply(context, packet);
     return DONE;
+  }
+
+  /**
+   * Encodes the answer to a packet. One more byte marks a delivery that was too slow. Release 0.5.0
+   * ignores that byte, and divides the delivery as it does after a refusal.
+   */
+  static byte[] answer(int verdictOrPlace, boolean tooSlow) {
+    return ByteBuffer.allocate(Integer.BYTES + (tooSlow ? 1 : 0)).putInt(verdictOrPlace).array();
+  }
+
+  /** Decodes an {@link #answer}. */
+  static int verdictOf(byte[] answer) {
+    int number = ByteBuffer.wrap(answer).getInt();
+    return answer.length > Integer.BYTES ? MISFIT - number : number;
   }
 }

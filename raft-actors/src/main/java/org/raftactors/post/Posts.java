@@ -1,5 +1,7 @@
 package org.raftactors.post;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -30,7 +33,13 @@ public final class Posts implements Extension {
         }
       };
 
+  /** A message or a scheduled command is late once it has waited so long. */
+  public static final long LATE_MILLIS = 10_000;
+
+  private static final int MOST_LATE_PAIRS = 16;
+
   final Map<Relay, Post.Backlog> backlogs = new ConcurrentHashMap<>();
+  private final Map<Relay.Host, Post.Overdue> overdue = new ConcurrentHashMap<>();
 
   /** The weight of the letters that relays hold on the heap, and of the leaders' timetables. */
   public final HeapShare held;
@@ -76,6 +85,36 @@ public final class Posts implements Extension {
                     one.messages() + other.messages(),
                     one.stalledPairs() + other.stalledPairs(),
                     Math.min(one.oldestMillis(), other.oldestMillis())));
+  }
+
+  /** Notes the scheduled command that has waited longest at a leader, or that none waits. */
+  public void noteOverdue(Relay.Host leader, Post.@Nullable Overdue oldest) {
+    overdue.compute(leader, (same, before) -> oldest);
+  }
+
+  /** Returns the longest delay of a due command in the partitions that are led from here, or 0. */
+  public long scheduledDelayMillis(long now) {
+    return overdueSince(now).mapToLong(each -> now - each.getValue().sinceMillis()).max().orElse(0);
+  }
+
+  private Stream<Map.Entry<Relay.Host, Post.Overdue>> overdueSince(long millis) {
+    return overdue.entrySet().stream()
+        .filter(each -> each.getKey().leads() && each.getValue().sinceMillis() <= millis);
+  }
+
+  /** Lists some pairs with late messages. A key with a late scheduled command is its own target. */
+  public List<Forwarding.Pair> latePairs(long now) {
+    Stream<Forwarding.Pair> scheduled =
+        overdueSince(now - LATE_MILLIS)
+            .map(each -> each.getValue().pairIn(each.getKey().partition()));
+    Stream<Forwarding.Pair> sent =
+        backlogs.keySet().stream()
+            .filter(Relay::leads)
+            .flatMap(relay -> relay.pairWaitingSince(now - LATE_MILLIS).stream());
+    return Stream.concat(scheduled, sent)
+        .sorted(Comparator.comparingLong(Forwarding.Pair::partition))
+        .limit(MOST_LATE_PAIRS)
+        .toList();
   }
 
   /** Returns the number of pairs whose numbers do not fit, which the node's audit sets. */

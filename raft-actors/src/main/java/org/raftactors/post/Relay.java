@@ -7,14 +7,17 @@ import static java.util.stream.Collectors.toList;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +53,9 @@ public final class Relay {
     /** May be called on any thread. */
     boolean leads();
 
+    /** Returns the id of the partition. May be called on any thread. */
+    long partition();
+
     void when(CompletionStage<Runnable> next);
 
     void after(Duration delay, Runnable next);
@@ -69,6 +75,9 @@ public final class Relay {
   /** Letters of this weight are settled at once. It is half of what a target is sure to have. */
   private static final long SETTLE_WEIGHT = 32 << 10;
 
+  /** After so many deliveries in time, a lane that was slowed down tries twice as many letters. */
+  private static final int DELIVERIES_BEFORE_GROWTH = 8;
+
   private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);
   private static final StepBound MOST_RETRIED = new StepBound("stalled pairs in a retry", 64, 2);
 
@@ -80,6 +89,10 @@ public final class Relay {
   private final int mostDelivered;
   private final long heaviestEntry;
   private final Map<KeyRange, Lane> lanes = new LinkedHashMap<>();
+
+  /** The mark of the letter that each lane has last tried to deliver. Any thread may read it. */
+  private final Map<KeyRange, Letter> attempted = new ConcurrentHashMap<>();
+
   private final Letters delivered = new Letters();
   private @Nullable Retry retry;
   private BackOff settlePause = PAUSES;
@@ -149,6 +162,14 @@ public final class Relay {
 
   boolean leads() {
     return host.leads();
+  }
+
+  /** Returns the pair of the oldest letter under way, if it was sent by a time. For any thread. */
+  Optional<Forwarding.Pair> pairWaitingSince(long millis) {
+    return attempted.values().stream()
+        .filter(mark -> mark.sentAt() <= millis)
+        .min(Comparator.comparingLong(Letter::sentAt))
+        .map(mark -> new Forwarding.Pair(host.partition(), mark.from(), mark.to()));
   }
 
   private List<Letter> nextAfter(List<Letter> marks) {
@@ -355,6 +376,11 @@ public final class Relay {
 
     private BackOff pause = PAUSES;
 
+    /** The most letters in a delivery. It is lowered when the target finds a delivery too slow. */
+    private int fitting = mostDelivered;
+
+    private int deliveriesInTime;
+
     Lane(KeyRange range) {
       this.range = range;
     }
@@ -392,8 +418,9 @@ public final class Relay {
         scan();
       } else if (queue.letters.isEmpty()) {
         lanes.remove(range);
+        attempted.remove(range);
       } else {
-        List<Letter> letters = queue.first(mostDelivered);
+        List<Letter> letters = queue.first(fitting);
         queue.remove(letters.size());
         send(letters, doubtful > 0);
         doubtful = Math.max(0, doubtful - letters.size());
@@ -425,7 +452,7 @@ public final class Relay {
         lagging = false;
         cursor = null;
       }
-      Post.Page page = post.scan(range, cursor, probes ? 1 : mostDelivered, heaviestEntry);
+      Post.Page page = post.scan(range, cursor, probes ? 1 : fitting, heaviestEntry);
       cursor = page.last();
       scanning = cursor != null;
       doubtful = queue.letters.size();
@@ -457,8 +484,9 @@ public final class Relay {
 
     private void send(List<Letter> letters, boolean mayHaveArrived) {
       letters.forEach(inFlight::add);
+      attempted.put(range, letters.get(0).mark());
       if (!mayHaveArrived) {
-        deliver(letters, List.of());
+        deliverInParts(letters);
         return;
       }
       List<Letter> pairs = letters.stream().map(Letter::none).distinct().toList();
@@ -501,7 +529,7 @@ public final class Relay {
         }
       }
       if (!due.isEmpty()) {
-        deliver(due, List.of());
+        deliverInParts(due);
       } else if (lagging && stalls.isEmpty()) {
         rest();
       } else {
@@ -509,7 +537,15 @@ public final class Relay {
       }
     }
 
-    /** Delivers some letters in one entry, and then the later letters of their pair. */
+    private void deliverInParts(List<Letter> letters) {
+      int count = Math.min(fitting, letters.size());
+      if (++deliveriesInTime % DELIVERIES_BEFORE_GROWTH == 0) {
+        fitting = Math.min(mostDelivered, 2 * fitting);
+      }
+      deliver(letters.subList(0, count), letters.subList(count, letters.size()));
+    }
+
+    /** Delivers some letters in one entry, and then the later letters. */
     private void deliver(List<Letter> letters, List<Letter> later) {
       unanswered++;
       when(
@@ -519,10 +555,14 @@ public final class Relay {
               letters.forEach(letter -> delivered.add(letter.mark()));
               settleSoon(letters);
               if (!later.isEmpty()) {
-                deliver(later, List.of());
+                deliverInParts(later);
               }
             } else if (verdict == Post.MISFIT) {
               broken = true;
+            } else if (verdict < Post.MISFIT) {
+              fitting = Post.MISFIT - verdict;
+              deliveriesInTime = 0;
+              deliverInParts(Stream.concat(letters.stream(), later.stream()).toList());
             } else {
               narrow(letters, later, verdict, "its target has refused the command");
             }
@@ -551,6 +591,9 @@ public final class Relay {
     private void narrow(List<Letter> letters, List<Letter> later, int innocent, String reason) {
       var pairs = letters.stream().collect(groupingBy(Letter::pair, LinkedHashMap::new, toList()));
       if (pairs.size() > 1) {
+        if (!later.isEmpty()) {
+          lag(); // A scan finds the later letters again.
+        }
         pairs.values().forEach(ofPair -> deliver(ofPair, List.of()));
       } else if (innocent == 0) {
         stalls.put(letters.get(0), reason);

@@ -3,6 +3,7 @@ package org.raftactors.actor.machine;
 import java.time.Instant;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -136,8 +137,13 @@ public final class EntryContext implements BatchContext {
 
   /** The context of one command of a hosted entry. */
   public ApplyContext of(Body body, int place) {
-    return new HostedContext(
-        entry, generation, owned, body, place, place == 0 ? seed() : mix(seed() ^ place), this);
+    long seed = place == 0 ? seed() : mix(seed() ^ place);
+    return of(body, place, () -> new Random(seed));
+  }
+
+  /** The same with other random numbers, for a command that no replica runs again. */
+  ApplyContext of(Body body, int place, Supplier<RandomGenerator> randomness) {
+    return new HostedContext(entry, generation, owned, body, place, randomness, this);
   }
 
   private long seed() {

@@ -52,7 +52,10 @@ final class Evaluation<C, R> {
   /** Reads wait behind a round, so it ends after this time. */
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  private static final long COMMAND_FAILED = Declined.positionOf(RejectCause.COMMAND_FAILED);
+
   private final Round round;
+  private final ReplicaClock clock;
   private final EntryContext context;
   private final HostedApplier<C, R> applier;
   private final CommandCalls<C, R> calls;
@@ -77,12 +80,14 @@ final class Evaluation<C, R> {
   /** Begins a round, before which the host has applied no entry for {@code quietMillis}. */
   Evaluation(
       Round round,
+      ReplicaClock clock,
       long quietMillis,
       EntryContext context,
       HostedApplier<C, R> applier,
       CommandCalls<C, R> calls,
       Post post) {
     this.round = round;
+    this.clock = clock;
     this.context = context;
     this.applier = applier;
     this.calls = calls;
@@ -96,7 +101,7 @@ final class Evaluation<C, R> {
   }
 
   /** Returns the payloads of the first entries of the round, which is at least one entry. */
-  List<Payload> run(ReplicaClock clock, BatchBudget.Share memory) {
+  List<Payload> run(BatchBudget.Share memory) {
     List<Payload> records = new ArrayList<>(round.entries().size());
     long began = clock.nanos();
     long bytes = 0;
@@ -176,32 +181,39 @@ final class Evaluation<C, R> {
           : answer(request, Outcome.Kind.FULL);
     }
     Verdict verdict = runCommands(request);
-    Outcome kept = outcomeToKeep(request, verdict);
-    return record(request, verdict, kept == null ? Recorded.NO_ID : ids.keep(request.read, kept));
+    // A failure leaves its id free for a retry.
+    int slot =
+        verdict instanceof Verdict.Done done
+            ? ids.keep(request.read, done.outcome(request.entry, request.body()))
+            : Recorded.NO_ID;
+    return record(request, verdict, slot);
   }
 
   private Payload answer(Request request, Outcome.Kind kind) {
     return record(request, new Verdict.Answered(Outcome.of(kind)), Recorded.NO_ID);
   }
 
-  /** A failure leaves its id free for a retry, unless the command has touched a foreign key. */
-  private @Nullable Outcome outcomeToKeep(Request request, Verdict verdict) {
-    if (verdict instanceof Verdict.Failed failed) {
-      NotOwned reason = new NotOwned(applier.partition, failed.reason());
-      return Declined.causeIn(reason) == null ? reason.at(request.entry) : null;
-    }
-    return ((Verdict.Done) verdict).outcome(request.entry, request.body());
-  }
-
   private Verdict runCommands(Request request) {
-    List<Verdict.Run> runs = new ArrayList<>(request.body().commands().size());
+    int count = request.body().commands().size();
+    Packet divisible = count > 1 ? request.body().packet() : null;
+    if (divisible != null && applier.pace.limit(divisible) < count) {
+      return divide(divisible, applier.pace.limit(divisible));
+    }
+    long began = clock.nanos();
+    List<Verdict.Run> runs = new ArrayList<>(count);
     Changes changes = new Changes();
     long room =
         Math.min(
             Changes.MAX_BYTES,
             MessagePart.MAX_PAYLOAD_BYTES - Recorded.size(Verdict.Empty.PASSED, request.bytes));
     try {
-      while (runs.size() < request.body().commands().size()) {
+      while (runs.size() < count) {
+        if (divisible != null
+            && !runs.isEmpty()
+            && clock.nanos() - began >= DeliveryPace.LONGEST_NANOS) {
+          draft.undoEntry();
+          return divide(divisible, runs.size());
+        }
         Verdict.Run run = runCommand(request, runs.size(), changes);
         room -= run.size();
         if (room < 0) {
@@ -214,8 +226,18 @@ final class Evaluation<C, R> {
       ApplicationFailures.rethrowIfFatal(e);
       ApplicationFailures.rethrowIfOfStorage(e);
       draft.undoEntry();
-      return failure(request, runs.size(), e);
+      // After a failure, the relay sends all pairs of the delivery at once, so they must fit, too.
+      long fitting =
+          1 + (runs.size() + 1) * DeliveryPace.LONGEST_NANOS / Math.max(1, clock.nanos() - began);
+      return divisible != null && fitting < count
+          ? divide(divisible, (int) fitting)
+          : failure(request, runs.size(), e);
     }
+  }
+
+  private Verdict divide(Packet delivery, int fitting) {
+    applier.pace.divided(delivery, fitting);
+    return new Verdict.Failed(fitting, COMMAND_FAILED, Verdict.Failed.TOO_SLOW);
   }
 
   @SuppressWarnings("unchecked") // The draft runs the state machine of these types.
@@ -227,7 +249,9 @@ final class Evaluation<C, R> {
     R result =
         calls.call(
             (at, same) -> (R) draft.run(at, same, hasCaller, changes),
-            context.of(body, place),
+            post.recorder().records()
+                ? context.of(body, place, () -> applier.secureRandom)
+                : context.of(body, place),
             request.entry,
             command);
     byte[] encoded = result == null && !hasCaller ? null : applier.encode(result, 0, request.entry);
@@ -254,7 +278,11 @@ final class Evaluation<C, R> {
     if (thrown instanceof KeyNotOwnedException foreign) {
       NotOwned reason = applier.notOwned(foreign);
       applier.refused(request.entry, reason, foreign, false);
-      return new Verdict.Failed(place, reason.position(), "");
+      HostedEntry hosted = request.read.entry();
+      return hosted instanceof HostedEntry.Once || hosted instanceof HostedEntry.Decide
+          ? new Verdict.Failed(
+              place, COMMAND_FAILED, Verdict.Failed.FOREIGN_KEY + reason.position())
+          : new Verdict.Failed(place, reason.position(), "");
     } else if (thrown instanceof Declined declined) {
       if (request.read.entry() instanceof HostedEntry.Fire) { // No caller learns the cause.
         applier.failed(
@@ -267,7 +295,6 @@ final class Evaluation<C, R> {
     if (!(isDivisible && thrown instanceof Changes.OutcomeTooLargeException)) {
       applier.failed(thrown);
     }
-    long reason = Declined.positionOf(RejectCause.COMMAND_FAILED);
-    return new Verdict.Failed(place, reason, thrown.getClass().getName());
+    return new Verdict.Failed(place, COMMAND_FAILED, thrown.getClass().getName());
   }
 }

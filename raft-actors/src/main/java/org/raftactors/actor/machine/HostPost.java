@@ -1,6 +1,5 @@
 package org.raftactors.actor.machine;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -85,7 +84,7 @@ final class HostPost implements Relay.Host, Carrier {
     }
     Posts shared = Posts.get(actor.getSystem());
     if (!post.forwarded().isEmpty() && leads()) {
-      shared.forwarding().count(blueprint.spec().partition().value(), post.forwarded());
+      shared.forwarding().count(partition(), post.forwarded());
     }
     List<Letter> due = post.takeDue();
     if (carrier == null) {
@@ -120,6 +119,7 @@ final class HostPost implements Relay.Host, Carrier {
     }
     searched = post.timetable();
     List<Letter> due = searched.findDue(now, Posts.get(actor.getSystem()).held);
+    Posts.get(actor.getSystem()).noteOverdue(this, searched.overdue());
     if (!due.isEmpty()) {
       long position = blueprint.environment().lookup().keySpace().position(due.get(0).from());
       entries.add(new HostedEntry.Plain(position, Body.carrying(Packet.Kind.DUE, due)));
@@ -130,6 +130,7 @@ final class HostPost implements Relay.Host, Carrier {
   void forgetSchedule() {
     if (searched != null) {
       searched.forget();
+      Posts.get(actor.getSystem()).noteOverdue(this, null);
       searched = null;
     }
   }
@@ -145,6 +146,11 @@ final class HostPost implements Relay.Host, Carrier {
   @Override
   public boolean leads() {
     return leads.getAsBoolean();
+  }
+
+  @Override
+  public long partition() {
+    return blueprint.spec().partition().value();
   }
 
   @Override
@@ -208,7 +214,7 @@ final class HostPost implements Relay.Host, Carrier {
       throw new Declined(no.cause());
     }
     byte[] verdict = Outcome.decode(result.resultOrThrow()).result();
-    return ByteBuffer.wrap(Objects.requireNonNull(verdict)).getInt();
+    return Post.verdictOf(Objects.requireNonNull(verdict));
   }
 
   @Override

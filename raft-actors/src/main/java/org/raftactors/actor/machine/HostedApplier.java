@@ -2,6 +2,7 @@ package org.raftactors.actor.machine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -24,6 +25,7 @@ import org.raftactors.monitoring.TableBudget;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.post.Declined;
+import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -45,6 +47,8 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   private final HostAnswers<?, R> answers;
   private final UnansweredRequests.Progress progress;
   final CommandCheck check;
+  final DeliveryPace pace = new DeliveryPace();
+  final RandomGenerator secureRandom;
   private final ReplicaLookup lookup;
   private final ResultMemory memory;
   private final TableBudget.Share rows;
@@ -71,6 +75,7 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     this.lookup = start.blueprint().environment().lookup();
     this.label = start.blueprint().label();
     this.alarms = WriteAlarms.get(system);
+    this.secureRandom = ProcessEnvironment.of(system).secureRandom();
     this.check = new CommandCheck(start.blueprint(), repeated);
     this.state = start.hosted();
     this.records = start.records();

@@ -2,8 +2,8 @@ package org.raftactors.actor.machine;
 
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Random;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -19,7 +19,7 @@ import org.raftactors.core.post.Letter;
  * @param owned tells the keys of the partition there
  * @param body its commands
  * @param placeInEntry of the command, from 0
- * @param seed of its randomness, another for each command
+ * @param randomness gives the generator for each call of {@link #random}
  * @param ofEntry gathers what the commands of the entry have written
  */
 record HostedContext(
@@ -28,7 +28,7 @@ record HostedContext(
     Predicate<String> owned,
     Body body,
     int placeInEntry,
-    long seed,
+    Supplier<RandomGenerator> randomness,
     BatchContext ofEntry)
     implements BatchContext {
 
@@ -54,7 +54,7 @@ record HostedContext(
 
   @Override
   public RandomGenerator random() {
-    return new Random(seed);
+    return randomness.get();
   }
 
   @Override

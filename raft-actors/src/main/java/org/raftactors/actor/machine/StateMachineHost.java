@@ -274,8 +274,8 @@ public final class StateMachineHost<C, Q, R> {
     ReplicaClock clock = blueprint.environment().clock();
     long quietMillis = Duration.ofNanos(clock.nanos() - appliedAt).toMillis();
     List<Payload> records =
-        new Evaluation<>(round, quietMillis, contextAt(first), hosted, calls, rows)
-            .run(clock, produced);
+        new Evaluation<>(round, clock, quietMillis, contextAt(first), hosted, calls, rows)
+            .run(produced);
     progress.otherCall(false);
     return records;
   }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.hosted.HostedEntry.Once;
+import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.post.IdRows;
 
 /**
@@ -98,6 +99,11 @@ public final class StoredIds {
     sections.keep(section, 0, ttlMillis);
     write(rows, slot, request, log, outcome);
     return slot;
+  }
+
+  /** Answers a request whose id is kept. A renewal without commands has no use for the result. */
+  public static Outcome answerTo(Envelope request, LogEntry entry, Outcome first) {
+    return request.entry().body().isEmpty() ? Outcome.at(Outcome.Kind.DONE, entry) : first;
   }
 
   /** Writes the row that a leader has decided on. */

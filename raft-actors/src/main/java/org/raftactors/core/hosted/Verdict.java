@@ -130,6 +130,18 @@ public sealed interface Verdict {
    * @param exception the name of its class, or empty. A message could quote data, and is not stored
    */
   record Failed(int place, long reason, String exception) implements Verdict {
+    /**
+     * Stands for the exception of a delivery that would take too long. The place is then the number
+     * of commands that fit into one delivery.
+     */
+    public static final String TOO_SLOW = "too-slow";
+
+    /**
+     * Stands for the exception of a request that has touched a foreign key, whose position follows
+     * as a decimal number. As the reason, that position would use up the request's id or ticket.
+     */
+    public static final String FOREIGN_KEY = "key-not-owned:";
+
     @Override
     public int size() {
       return 1 + Integer.BYTES + Long.BYTES + exception.getBytes(UTF_8).length;

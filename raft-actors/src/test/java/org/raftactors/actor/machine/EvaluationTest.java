@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.PlainCodecs.TEXT;
 
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -18,7 +20,10 @@ import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Packet;
 import org.raftactors.post.Declined;
+import org.raftactors.post.Post;
 
 /** Failures, and request ids in rows. A result is the number of the commands that took effect. */
 class EvaluationTest {
@@ -80,16 +85,24 @@ class EvaluationTest {
   }
 
   @Test
-  void failure_undoesItsBatchAndLeavesItsIdFree_unlessAKeyIsForeign() {
+  void failure_undoesItsBatchAndLeavesItsIdFree() {
     Body batch =
         Body.listOf(List.of(Command.of(TEXT.encode("add")), Command.of(TEXT.encode("throw"))));
 
     assertThat(round(once(1, batch), once(1, ADD), once(2, body("foreign")), once(2, ADD)))
-        .containsExactly("command-failed", "1", "ROLLED_BACK", "ROLLED_BACK");
-    assertThat(round(once(2, ADD))).containsExactly("ROLLED_BACK");
+        .containsExactly("command-failed", "1", "key-not-owned", "2");
+    assertThat(round(once(2, ADD))).containsExactly("2");
     assertThat((Declined) replica.apply(replica.evaluate(List.of(once(3, batch))).get(0)))
         .hasMessageContaining("ArithmeticException")
         .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void foreignKey_leavesNoIdOnTheHeap() {
+    replica.records = false;
+
+    assertThat(round(once(1, body("foreign")))).containsExactly("key-not-owned");
+    assertThat(round(once(1, ADD))).containsExactly("1");
   }
 
   @Test
@@ -197,6 +210,42 @@ class EvaluationTest {
     Payload plain = Payload.of(new HostedEntry.Plain(0, ADD).encode());
 
     assertThat(replica.evaluate(Collections.nCopies(10, plain))).hasSize(3);
+  }
+
+  @Test
+  void delivery_isDividedWithoutRunningAgain_whenItsFirstCommandIsVerySlow() {
+    replica.nanosOfACommand = 6_000_000_000L;
+    Letter first = Letter.none("a", "b").followedBy(0, TEXT.encode("add"));
+    Letter second = first.followedBy(0, TEXT.encode("add"));
+
+    for (int copy = 0; copy < 5; copy++) {
+      byte[] answer = deliver(first, second);
+      assertThat(Post.verdictOf(answer)).isEqualTo(Post.MISFIT - 1);
+      assertThat(ByteBuffer.wrap(answer).getInt()).as("as release 0.5.0 reads it").isOne();
+    }
+
+    assertThat(replica.nanos).isEqualTo(replica.nanosOfACommand);
+    assertThat(Post.verdictOf(deliver(first))).isEqualTo(Post.DONE);
+    assertThat(replica.counter).isOne();
+  }
+
+  @Test
+  void slowDelivery_leavesNothingForTheNextRequest() {
+    replica.nanosOfACommand = 60_000_000;
+    Letter first = Letter.none("a", "b").followedBy(0, TEXT.encode("add"));
+    Letter second = first.followedBy(0, TEXT.encode("add"));
+
+    byte[] answer = deliver(first, second, second.followedBy(0, TEXT.encode("add")));
+
+    assertThat(Post.verdictOf(answer)).isEqualTo(Post.MISFIT - 2);
+    assertThat(round(once(1, ADD))).containsExactly("1");
+  }
+
+  private byte[] deliver(Letter... letters) {
+    Body body = Body.carrying(Packet.Kind.DELIVER, List.of(letters));
+    Payload request = Payload.of(new HostedEntry.Plain(0, body).encode());
+    Outcome outcome = (Outcome) replica.apply(replica.evaluate(List.of(request)).get(0));
+    return Objects.requireNonNull(outcome.result());
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -222,6 +223,11 @@ class HostReplayTest {
   }
 
   private static final class NothingScheduled implements Post.Schedule {
+    @Override
+    public Post.@Nullable Overdue overdue() {
+      return null;
+    }
+
     @Override
     public long nextMillis() {
       return Long.MAX_VALUE;

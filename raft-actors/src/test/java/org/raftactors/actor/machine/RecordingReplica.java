@@ -61,13 +61,13 @@ final class RecordingReplica implements Recorder {
   long quietMillis;
 
   long nanosOfACommand;
-  private long nanos;
+  long nanos;
   private final Post post =
       (Post)
           Proxy.newProxyInstance(
               Post.class.getClassLoader(),
               new Class<?>[] {Post.class},
-              (proxy, method, arguments) -> this);
+              (proxy, method, arguments) -> method.getName().equals("admits") ? true : this);
   private final Ledger bare = new Ledger();
   private final CommandCalls<String, String> calls;
   private final HostedApplier<String, String> applier;
@@ -119,8 +119,14 @@ final class RecordingReplica implements Recorder {
             new ArrayList<@Nullable Object>(Collections.nCopies(entries.size(), "nobody")),
             Long.MAX_VALUE);
     return new Evaluation<>(
-            round, quietMillis, new EntryContext(PARTITION, entries.get(0)), applier, calls, post)
-        .run(new Clock(), BatchBudget.withoutNode());
+            round,
+            new Clock(),
+            quietMillis,
+            new EntryContext(PARTITION, entries.get(0)),
+            applier,
+            calls,
+            post)
+        .run(BatchBudget.withoutNode());
   }
 
   private LogEntry entry(int ahead, Payload payload) {

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.post;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -166,7 +165,7 @@ record NodeCarrier(
 
   private static int verdictOf(HostedEnd end) {
     if (end instanceof HostedEnd.Answered answer && answer.outcome().result() != null) {
-      return ByteBuffer.wrap(answer.outcome().result()).getInt();
+      return Post.verdictOf(answer.outcome().result());
     } else if (end instanceof HostedEnd.Unanswered none && none.result() instanceof Rejection no) {
       throw new Declined(no.cause());
     }

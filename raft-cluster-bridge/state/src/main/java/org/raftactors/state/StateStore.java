@@ -136,8 +136,8 @@ public final class StateStore implements Extension, AutoCloseable {
    * <p>A command may run more than once, or without being committed, so it must have no effect
    * outside its rows. If it throws, its request has no effect, and is rejected as {@code
    * command-failed}. The same happens to a request that makes more than 100,000 changes, or whose
-   * changes and results exceed 4 MiB. The {@code apply} of a {@code StateMachine} that wraps these
-   * state machines is not called.
+   * changes and results exceed 4 MiB, or whose changes repeat 16 MiB of keys. The {@code apply} of
+   * a {@code StateMachine} that wraps these state machines is not called.
    *
    * <p>Request ids and their results are rows, so only the disk bounds their number. An id normally
    * stays for up to one and a half times its time to live. A build with {@link #factory} goes on

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
 import org.raftactors.KeySpace;
 import org.raftactors.core.post.Letter;
@@ -24,14 +25,20 @@ final class BacklogCount {
   private static final int MOST_SECONDS = 256;
 
   /** What a letter adds to the sums. A slice is a 1,024th of the targets, and a share a 64th. */
-  record Item(long slice, long weight, long second) {
-    static Item of(Letter letter, KeySpace keys) {
+  record Item(long slice, long weight, long second, boolean ofStalledPair) {
+    static Item of(Letter letter, KeySpace keys, boolean ofStalledPair) {
       long slice = keys.position(letter.to()) >>> (Long.SIZE - SLICE_BITS);
-      return new Item(slice, letter.weight(), Math.floorDiv(letter.sentAt(), 1000));
+      return new Item(slice, letter.weight(), Math.floorDiv(letter.sentAt(), 1000), ofStalledPair);
     }
   }
 
   private final Map<Long, Long> weights = new HashMap<>(0);
+
+  /**
+   * The part of the weights that belongs to stalled pairs. Only leaders' decisions depend on it.
+   */
+  private final Map<Long, Long> stalledWeights = new HashMap<>(0);
+
   private final TreeMap<Long, Long> bySecond = new TreeMap<>();
   private long letters;
   long stalledPairs;
@@ -54,24 +61,41 @@ final class BacklogCount {
   private void change(Item item, long second, long sign) {
     used = true;
     letters += sign;
-    weights.merge(item.slice(), sign * item.weight(), (a, b) -> a + b == 0 ? null : a + b);
-    bySecond.merge(second, sign, (a, b) -> a + b == 0 ? null : a + b);
+    addTo(weights, item.slice(), sign * item.weight());
+    addTo(bySecond, second, sign);
+    if (item.ofStalledPair()) {
+      addTo(stalledWeights, item.slice(), sign * item.weight());
+    }
+  }
+
+  /** Notes that the pair of a counted letter has stalled, or goes on. */
+  void stallChanged(Item item) {
+    addTo(stalledWeights, item.slice(), item.ofStalledPair() ? item.weight() : -item.weight());
+  }
+
+  private static void addTo(Map<Long, Long> sums, long key, long amount) {
+    sums.merge(key, amount, (a, b) -> a + b == 0 ? null : a + b);
   }
 
   /**
    * Each slice has room of its own, so a target that is down leaves room for its neighbours. Beyond
    * that, a pair that is not stalled may use what is left of its share.
    *
+   * @param leaderDecides true if no other replica repeats this decision. The letters of stalled
+   *     pairs then take no room from other pairs
    * @param divisor of the bounds, by which scheduled commands leave room for callers
    */
-  boolean hasRoomFor(Item item, boolean stalled, int divisor) {
+  boolean hasRoomFor(Item item, boolean stalled, boolean leaderDecides, int divisor) {
+    Map<Long, Long> leftOut = leaderDecides && !item.ofStalledPair() ? stalledWeights : Map.of();
+    LongUnaryOperator weight =
+        slice -> weights.getOrDefault(slice, 0L) - leftOut.getOrDefault(slice, 0L);
     long most = HEAVIEST_SHARE / divisor;
-    if (weights.getOrDefault(item.slice(), 0L) < most / SLICES_PER_SHARE) {
+    if (weight.applyAsLong(item.slice()) < most / SLICES_PER_SHARE) {
       return true;
     }
     long first = item.slice() - item.slice() % SLICES_PER_SHARE;
     LongStream share = LongStream.range(first, first + SLICES_PER_SHARE);
-    return !stalled && share.map(slice -> weights.getOrDefault(slice, 0L)).sum() < most;
+    return !stalled && share.map(weight).sum() < most;
   }
 
   Post.Backlog backlog() {

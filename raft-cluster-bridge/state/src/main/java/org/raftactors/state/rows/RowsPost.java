@@ -118,14 +118,29 @@ final class RowsPost implements Post {
     new ScheduledRows(call, key).set(name, timed);
   }
 
+  /**
+   * Counts a key's letter to itself as forwarded if it schedules a command that is already due. A
+   * key that keeps doing so is then reported as a cycle.
+   */
+  void watchForLoop(Call call, ApplyContext context, String key, byte[] timed) {
+    if (timed.length > 0
+        && ByteBuffer.wrap(timed).getLong() <= context.timestamp().toEpochMilli()
+        && context.sender().filter(key::equals).isPresent()
+        && dueWeight <= HEAVIEST_FORWARDED) {
+      Letter last = new LetterRows(call).mark(SENT, Letter.none(key, key));
+      dueWeight += last.weight();
+      forwarded.add(last);
+    }
+  }
+
   /** Returns 0 if a key may send its due commands, or else the milliseconds until the next look. */
   long pauseOf(Call call, String key) {
     LetterRows rows = new LetterRows(call);
-    Letter pair = Letter.none(key, key);
-    if (count(rows).stalledPairs > 0 && rows.get(STALLED, pair) != null) {
+    BacklogCount.Item item = itemOf(rows, count(rows), Letter.none(key, key));
+    if (item.ofStalledPair()) {
       return 10_000;
     }
-    return count(rows).hasRoomFor(BacklogCount.Item.of(pair, call.keySpace), false, 2) ? 0 : 200;
+    return count(rows).hasRoomFor(item, false, true, 2) ? 0 : 200;
   }
 
   /** Sends a key's first due command, and further commands within its part of the entry. */
@@ -162,11 +177,11 @@ final class RowsPost implements Post {
     Letter none = Letter.none(from, to);
     Letter last = call.isOnDraft() && count(rows).stalledPairs == 0 ? none : rows.mark(SENT, none);
     Letter letter = last.followedBy(context.timestamp().toEpochMilli(), body);
-    BacklogCount.Item item = BacklogCount.Item.of(letter, call.keySpace);
-    boolean heldBack = isHeldBack(rows, letter);
+    BacklogCount.Item item = itemOf(rows, count(rows), letter);
+    boolean heldBack = item.ofStalledPair() && isHeldBack(rows, letter);
     if (letter.weight() > Letter.MAX_WEIGHT) {
       throw new Declined(RejectCause.MESSAGE_TOO_LARGE);
-    } else if (!count(rows).hasRoomFor(item, heldBack, 1) && bounded) {
+    } else if (!count(rows).hasRoomFor(item, heldBack, call.isOnDraft(), 1) && bounded) {
       throw new Declined(RejectCause.MESSAGE_BACKLOG_FULL);
     } else if (call.isOnDraft()) {
       call.note(Changes.Kind.SEND, from, Text.encode(to), body);
@@ -221,18 +236,37 @@ final class RowsPost implements Post {
       BacklogCount counted = new BacklogCount();
       counted.used = call.access.get(() -> LetterRows.hasMarks(call.reader, call.spaces));
       if (counted.used) {
+        rows.visit(STALLED, null, mark -> ++counted.stalledPairs > 0);
         rows.visit(
             WAITING,
             null,
             letter -> {
-              counted.add(BacklogCount.Item.of(letter, call.keySpace));
+              counted.add(itemOf(rows, counted, letter));
               return true;
             });
-        rows.visit(STALLED, null, mark -> ++counted.stalledPairs > 0);
       }
       count = counted;
     }
     return count;
+  }
+
+  private static BacklogCount.Item itemOf(LetterRows rows, BacklogCount counted, Letter letter) {
+    boolean stalled = counted.stalledPairs > 0 && rows.get(STALLED, letter) != null;
+    return BacklogCount.Item.of(letter, rows.call().keySpace, stalled);
+  }
+
+  /**
+   * Counts a pair and its letters as stalled or not. Call it before the pair's stall is written.
+   */
+  private void countStall(LetterRows rows, Letter pair, boolean stalled) {
+    if (stalled == (rows.get(STALLED, pair) != null)) {
+      return;
+    }
+    count(rows).stalledPairs += stalled ? 1 : -1;
+    Letter letter = rows.get(WAITING, rows.mark(SENT, pair));
+    for (; letter != null; letter = rows.get(WAITING, letter.before())) {
+      count(rows).stallChanged(BacklogCount.Item.of(letter, rows.call().keySpace, stalled));
+    }
   }
 
   private boolean isHeldBack(LetterRows rows, Letter letter) {
@@ -294,7 +328,7 @@ final class RowsPost implements Post {
 
   private void stall(LetterRows rows, Letter mark) {
     if (waiting(rows, mark) != null && !isHeldBack(rows, mark)) {
-      count(rows).stalledPairs += rows.get(STALLED, mark) == null ? 1 : 0;
+      countStall(rows, mark, true);
       rows.put(STALLED, isOnHold(rows, mark) ? mark.before().unsent() : mark);
     }
   }
@@ -307,7 +341,7 @@ final class RowsPost implements Post {
   /** A hold is a stall that only an operator ends. Its mark has the hash 0. */
   private void hold(LetterRows rows, Letter pair) {
     Letter stall = rows.get(STALLED, pair);
-    count(rows).stalledPairs += stall == null ? 1 : 0;
+    countStall(rows, pair, true);
     rows.put(STALLED, (stall == null ? rows.mark(SENT, pair) : stall.before()).unsent());
   }
 
@@ -317,13 +351,13 @@ final class RowsPost implements Post {
     boolean endsStall = resumes || (letter != null && isHeldBack(rows, letter));
     while (letter != null) {
       rows.delete(WAITING, letter);
-      count(rows).remove(BacklogCount.Item.of(letter, rows.call().keySpace));
+      count(rows).remove(itemOf(rows, count(rows), letter));
       letter = letter.number() == 1 ? null : rows.get(WAITING, letter.before());
     }
     if (endsStall && !resumes && isOnHold(rows, mark)) {
       rows.put(STALLED, mark.unsent()); // A retry was under way when the hold began.
     } else if (endsStall) {
-      count(rows).stalledPairs -= rows.get(STALLED, mark) == null ? 0 : 1;
+      countStall(rows, mark, false);
       rows.delete(STALLED, mark);
       due = null;
     }

@@ -62,7 +62,10 @@ final class RowsRecorder<C> implements Recorder {
         call.writes().deleteRange(Layout.join(prefix, first), end);
       }
       case SEND -> rows.post().send(call, context, key, text(first), second, false);
-      case SCHEDULE -> rows.post().schedule(call, key, first, second);
+      case SCHEDULE -> {
+        rows.post().schedule(call, key, first, second);
+        rows.post().watchForLoop(call, context, key, second);
+      }
       case CLOCK -> call.raiseClock(ByteBuffer.wrap(first).getLong());
       default -> throw new IllegalArgumentException(kind + " changes nothing");
     }

@@ -37,6 +37,16 @@ final class Timetable implements Post.Schedule {
   private int keys;
   private byte @Nullable [] resume;
 
+  // The command that has waited longest, and the address of its row.
+  private Post.@Nullable Overdue overdue;
+  private byte[] overdueRow = {};
+
+  /**
+   * Since then, this leader has had due commands without a break. No delay begins earlier, because
+   * a command that is scheduled for a time in the past is not late.
+   */
+  private long busySince = NEVER;
+
   // The work that is left for the present page.
   private long rowsLeft;
   private long weightLeft;
@@ -61,6 +71,8 @@ final class Timetable implements Post.Schedule {
     earliest = new long[] {millis};
     next = millis;
     resume = null;
+    overdue = null;
+    busySince = NEVER;
     if (memory != null) {
       memory.close();
     }
@@ -85,17 +97,28 @@ final class Timetable implements Post.Schedule {
 
   @Override
   public List<Letter> findDue(long now, HeapShare share) {
+    busySince = Math.min(busySince, now);
     List<Letter> due = reads.read(call -> call.access.get(() -> page(call, now, share)));
     next = resume != null ? 0 : Arrays.stream(earliest).min().orElseThrow();
     if (next == NEVER) {
       reset(NEVER);
+    } else if (overdue == null && next > now) {
+      busySince = NEVER;
     }
     return due;
+  }
+
+  @Override
+  public Post.@Nullable Overdue overdue() {
+    return overdue;
   }
 
   /** Takes the slots in turns, so that no key waits behind the commands of another. */
   private List<Letter> page(Call call, long now, HeapShare share) {
     List<Letter> due = new ArrayList<>();
+    if (overdue != null && call.reader.get(overdueRow) == null) {
+      overdue = null;
+    }
     rowsLeft = PAGE.get();
     weightLeft = Letter.MAX_WEIGHT;
     int turns = earliest.length - (resume == null ? 0 : 1);
@@ -149,6 +172,11 @@ final class Timetable implements Post.Schedule {
     long millis = ScheduledRows.timeOf(row.key());
     if (millis <= now) {
       String key = Layout.keyOf(row.key());
+      long since = Math.max(millis, busySince);
+      if (overdue == null || since < overdue.sinceMillis()) {
+        overdue = new Post.Overdue(key, since);
+        overdueRow = row.key();
+      }
       millis = now + post.pauseOf(call, key);
       if (millis == now) {
         due.add(Letter.none(key, key));

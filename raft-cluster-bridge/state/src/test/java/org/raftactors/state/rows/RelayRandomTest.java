@@ -28,7 +28,10 @@ import org.raftactors.post.Post;
 import org.raftactors.post.Posts;
 import org.raftactors.post.Relay;
 
-/** Runs a real relay over real rows with failures, refusals, a small budget and takeovers. */
+/**
+ * Runs a real relay over real rows with failures, refusals, slow deliveries, a small budget and
+ * takeovers.
+ */
 class RelayRandomTest {
 
   private static final class Partition {
@@ -111,6 +114,11 @@ class RelayRandomTest {
     }
 
     @Override
+    public long partition() {
+      return 1;
+    }
+
+    @Override
     public void when(CompletionStage<Runnable> next) {
       var unused = next.thenAccept(events::add);
     }
@@ -139,6 +147,9 @@ class RelayRandomTest {
 
     int take(Body body) {
       Packet packet = Objects.requireNonNull(body.packet());
+      if (packet.kind() == Kind.DELIVER && packet.letters().size() > 1 && random.nextInt(3) == 0) {
+        return Post.verdictOf(Post.answer(random.nextInt(1, packet.letters().size()), true));
+      }
       Partition owner = packet.kind() == Kind.DELIVER ? target : sender;
       List<String> commands =
           body.commands().stream()

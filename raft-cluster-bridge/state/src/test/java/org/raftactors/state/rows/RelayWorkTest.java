@@ -138,6 +138,11 @@ class RelayWorkTest {
     }
 
     @Override
+    public long partition() {
+      return 1;
+    }
+
+    @Override
     public void when(CompletionStage<Runnable> next) {
       var unused = next.thenAccept(mailbox::add);
     }

@@ -96,6 +96,24 @@ class RowsRecorderTest {
   }
 
   @Test
+  void messages_countTheKeyOfTheirSender_forEachRow() {
+    assertThat(sendMany("k".repeat(36))).isEqualTo("sent");
+    assertThatThrownBy(() -> sendMany("k".repeat(2_000))).hasMessageContaining("keys may take");
+  }
+
+  private Object sendMany(String sender) {
+    TestNode.Step payroll =
+        state -> {
+          Rows rows = state.of(sender);
+          for (int i = 0; i < 70_000; i++) {
+            rows.send("p" + i, "pay");
+          }
+          return "sent";
+        };
+    return recorder(replica).draft().run(replica.nextEntry(), payroll, true, new Changes());
+  }
+
+  @Test
   void drop_sparesAllOtherRows_afterASplitHasMovedIds() throws IOException {
     KeyRange upper = new KeyRange(TestNode.KEYS, Long.MIN_VALUE, -1);
     keepIds(replica.fill(9));

@@ -204,6 +204,53 @@ class ScheduledRowsTest {
   }
 
   @Test
+  void stalledPair_takesNoRoomFromItsNeighbours_untilItGoesOn() {
+    long slice = TestNode.KEYS.position("bad") >>> 54;
+    String healthy =
+        IntStream.iterate(0, i -> i + 1)
+            .mapToObj(i -> "k" + i)
+            .filter(key -> TestNode.KEYS.position(key) >>> 54 == slice)
+            .findFirst()
+            .orElseThrow();
+    Consumer<DiskState> transfer = state -> state.of("payer").send(healthy, "credit");
+    Leader leader = new Leader(1);
+    leader.run(
+        state ->
+            IntStream.range(0, 30).forEach(i -> state.of("bad").send("bad", "x".repeat(40_000))));
+    leader.take(Kind.STALL, leader.post.scan(ALL, null, 1, Long.MAX_VALUE).letters());
+
+    leader.schedule(healthy, "", 0);
+    leader.run(transfer);
+    assertThat(leader.sentAt(1)).containsExactlyInAnyOrder(healthy, "credit");
+
+    leader.replica.close();
+    Leader restarted = new Leader(1);
+    restarted.run(transfer);
+    assertThatThrownBy(() -> restarted.run(state -> state.of("bad").send("bad", "more")))
+        .hasMessageContaining("too many messages");
+    assertThatThrownBy(() -> restarted.replica.apply(transfer))
+        .as("a bare command, which all releases must decide alike")
+        .hasMessageContaining("too many messages");
+
+    restarted.take(Kind.RESUME, List.of(Letter.none("bad", "bad")));
+    assertThatThrownBy(() -> restarted.run(transfer)).hasMessageContaining("too many messages");
+  }
+
+  @Test
+  void delay_beginsWhenACommandIsFoundDueAndEndsWhenItIsSent() {
+    Leader leader = new Leader(1);
+    leader.schedule("k", "past", 0);
+    leader.schedule("k", "future", 90_000);
+
+    leader.post.timetable().findDue(5_000, share);
+    leader.post.timetable().findDue(7_000, share);
+    assertThat(leader.post.timetable().overdue()).isEqualTo(new Post.Overdue("k", 5_000));
+
+    leader.sendDue(8_000);
+    assertThat(leader.post.timetable().overdue()).isNull();
+  }
+
+  @Test
   void badInput_isNamedAndChangesNothing() {
     Leader leader = new Leader(1);
     Instant now = Instant.EPOCH;

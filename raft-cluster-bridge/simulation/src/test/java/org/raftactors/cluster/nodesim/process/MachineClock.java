@@ -44,6 +44,11 @@ public final class MachineClock {
     stopped = still;
   }
 
+  /** Lets the running task seem to take some time, as the monotonic clock measures it. */
+  public void spend(Duration time) {
+    readingThen += time.toNanos();
+  }
+
   /** Moves the wall clock. */
   public void jump(Duration by) {
     wallOffsetMillis += by.toMillis();

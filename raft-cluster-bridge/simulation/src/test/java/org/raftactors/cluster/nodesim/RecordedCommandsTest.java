@@ -1,0 +1,134 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.raftactors.ProposalResult;
+import org.raftactors.RejectCause;
+import org.raftactors.Rejection;
+import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.Ticket;
+
+/** Commands that fail, are slow or run away at a recording leader. */
+class RecordedCommandsTest {
+  private static final List<String> KEYS = IntStream.range(0, 120).mapToObj(i -> "k" + i).toList();
+
+  private final RecordingNode node = new RecordingNode();
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Test
+  void idTicketAndTimer_takeEffectOnce_afterTheFixOfAForeignKey() {
+    node.code = (context, key, verb, state) -> KEYS.forEach(state::of);
+    Ticket ticket = node.ask(at -> at.prepare("a", "a add", Duration.ofHours(1))).resultOrThrow();
+    node.ask(at -> at.setTimer("a", "rent", Instant.EPOCH, "a add")).resultOrThrow();
+    assertNotOwned(node.propose("a", "add"));
+    assertNotOwned(node.ask(at -> at.commit(ticket)));
+
+    node.code = (context, key, verb, state) -> {};
+    node.propose("a", "add").resultOrThrow();
+    node.ask(at -> at.commit(ticket)).resultOrThrow();
+    node.cluster.pass(65);
+
+    assertThat(node.countOf("a")).isEqualTo(3);
+  }
+
+  private static void assertNotOwned(ProposalResult<?> result) {
+    assertThat(result)
+        .isInstanceOfSatisfying(
+            Rejection.class,
+            rejection -> {
+              assertThat(rejection.cause()).isEqualTo(RejectCause.KEY_NOT_OWNED);
+              assertThat(rejection.detail()).contains("the key at position");
+            });
+  }
+
+  @Test
+  void randomNumbers_differButFollowTheSeedOfASimulation() {
+    List<Long> first = draw(node);
+    node.close();
+
+    try (RecordingNode again = new RecordingNode()) {
+      assertThat(first).hasSize(3).doesNotHaveDuplicates().isEqualTo(draw(again));
+    }
+  }
+
+  private static List<Long> draw(RecordingNode at) {
+    List<Long> numbers = new ArrayList<>();
+    at.code =
+        (context, key, verb, state) ->
+            IntStream.range(0, 3).forEach(i -> numbers.add(context.random().nextLong()));
+    at.propose("a", "draw").resultOrThrow();
+    return numbers;
+  }
+
+  /** Sends each key a message of 20 ms, and returns how many have run for each entry. */
+  private Map<List<Object>, Integer> sendSlowMessages(String failingKey) {
+    Map<List<Object>, Integer> runs = new HashMap<>();
+    node.code =
+        (context, key, verb, state) -> {
+          if (verb.equals("pay")) {
+            KEYS.forEach(to -> state.of(key).send(to, to + " add"));
+            return;
+          }
+          String partition = KEYS.stream().filter(context::owns).findFirst().orElseThrow();
+          runs.merge(List.of(partition, context.index()), 1, Integer::sum);
+          node.machine.clock().spend(Duration.ofMillis(20));
+          if (key.equals(failingKey)) {
+            throw new ArithmeticException();
+          }
+        };
+    node.propose("bank", "pay").resultOrThrow();
+    node.cluster.pass(10);
+    return runs;
+  }
+
+  @Test
+  void slowMessages_arriveOnce_inDeliveriesOf100Millis() {
+    var runs = sendSlowMessages("none").values();
+
+    assertThat(runs).allMatch(count -> count <= 5).hasSizeLessThan(KEYS.size() / 3);
+    assertThat(KEYS).allMatch(key -> node.countOf(key) == 1);
+  }
+
+  @Test
+  void failureAmongSlowMessages_stallsOnlyItsPairAndFloodsNoQueue() {
+    var entries = sendSlowMessages("k0");
+
+    assertThat(entries).hasSizeLessThan(45);
+    assertThat(KEYS).filteredOn(key -> node.countOf(key) != 1).containsExactly("k0");
+    List<StalledPair> stalled = node.cluster.ask(node.machine, at -> at.cluster().stalledPairs());
+    assertThat(stalled).extracting(StalledPair::to).containsExactly("k0");
+  }
+
+  @Test
+  void commandThatSchedulesItself_isACycle_unlessItsTimeAdvances() {
+    int[] turnsLeft = {200};
+    node.code =
+        (context, key, verb, state) -> {
+          if (key.equals("ticker")) {
+            state.of(key).schedule("next", context.timestamp().plusMillis(50), "ticker add");
+          } else if (turnsLeft[0]-- > 0) {
+            state.of(key).schedule("next", Instant.EPOCH, "loop add");
+          }
+        };
+    node.propose("ticker", "add").resultOrThrow();
+    node.propose("loop", "add").resultOrThrow();
+    node.cluster.pass(6);
+
+    assertThat(node.cluster.findings("messages-cycle")).hasSize(1);
+    List<StalledPair> cycling = node.cluster.ask(node.machine, at -> at.cluster().cyclingPairs());
+    assertThat(cycling).extracting(StalledPair::from).containsExactly("loop");
+  }
+}
