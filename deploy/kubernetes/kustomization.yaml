@@ -8,6 +8,8 @@ resources:
   - statefulset.yaml
   - disruption-budget.yaml
   - network-policy.yaml
+  # For members without a disk:
+  # - members.yaml
 images:
   # Yours: the image.
   - name: app

@@ -4,8 +4,8 @@ metadata:
   name: app
 spec:
   podSelector:
-    matchLabels:
-      app.kubernetes.io/name: app
+    matchExpressions:
+      - {key: app.kubernetes.io/name, operator: In, values: [app, app-members]}
   policyTypes: [Ingress]
   ingress:
     # The pods, and members without a replica. All ports are open to them, because the nodes connect

@@ -80,3 +80,22 @@ data:
         "app-2@app-2."${POD_DOMAIN}":2551"
       ]
     }
+
+  # The pods of members.yaml read this file. They share all other settings with the nodes.
+  member.conf: |
+    include required("join.conf")
+    include required(classpath("raft-persistence-client.conf"))
+
+    raft-actors.node.node-id = ""
+    raft-actors.remote.nodes = ${raft-actors.node.initial-nodes}
+
+    pekko.remote.artery.canonical.hostname = ${POD_IP}
+    pekko.cluster {
+      # List the roles of your application here, but never raft-node.
+      roles = []
+      seed-nodes = [
+        "pekko://"${RAFT_SYSTEM}"@app-0."${POD_DOMAIN}":2551"
+        "pekko://"${RAFT_SYSTEM}"@app-1."${POD_DOMAIN}":2551"
+        "pekko://"${RAFT_SYSTEM}"@app-2."${POD_DOMAIN}":2551"
+      ]
+    }

@@ -53,6 +53,10 @@ class KubernetesIT {
       openssl req -x509 -CA ca.crt -CAkey ca.key $key -subj /CN=app -keyout tls.key -out tls.crt \\
         -addext basicConstraints=critical,CA:FALSE -addext extendedKeyUsage=serverAuth,clientAuth \\
         -addext "subjectAltName=DNS:*.DOMAIN,$id:app-0,$id:app-1,$id:app-2,$id:app-1-g2,$id:app-2-g2"
+      mkdir member
+      openssl req -x509 -CA ca.crt -CAkey ca.key $key -subj /CN=member -keyout member/tls.key -out member/tls.crt \\
+        -addext basicConstraints=critical,CA:FALSE -addext extendedKeyUsage=serverAuth,clientAuth \\
+        -addext "subjectAltName=DNS:app.shop.svc,$id:member"
       openssl rand -hex 32 >admin-token
       echo "admin $(cat admin-token)" >tokens
       """
@@ -94,6 +98,7 @@ class KubernetesIT {
         .isTrue();
     succeed("sh", "-c", SECRETS);
     objects.put("app-tls", files("tls.crt", "tls.key", "ca.crt", "ca.crl"));
+    objects.put("app-member-tls", files("member/tls.crt", "member/tls.key", "ca.crt", "ca.crl"));
     objects.put("app-tokens", files("tokens", "admin-token"));
     objects.put(Pod.manifest("settings").at("/metadata/name").asText(), settings);
     Files.createDirectory(directory.resolve("backups"));
@@ -126,8 +131,12 @@ class KubernetesIT {
     assertThat(Pod.manifest("services").at("/spec/selector")).isEqualTo(labels);
     assertThat(Pod.manifest("disruption-budget").at("/spec/selector/matchLabels"))
         .isEqualTo(labels);
-    assertThat(Pod.manifest("network-policy").at("/spec/podSelector/matchLabels"))
-        .isEqualTo(labels);
+    JsonNode ofMembers = Pod.manifest("members").at("/spec/template/metadata/labels");
+    JsonNode guarded = Pod.manifest("network-policy").at("/spec/podSelector/matchExpressions/0");
+    String key = guarded.get("key").asText();
+    assertThat(guarded.get("values")).containsExactly(labels.get(key), ofMembers.get(key));
+    assertThat(Pod.manifest("network-policy").findValue("app-member"))
+        .isEqualTo(ofMembers.get("app-member"));
   }
 
   @Test
@@ -183,6 +192,36 @@ class KubernetesIT {
     start(pods.get(2));
     String cart = "http://127.0.0.1:" + (shopPort + 1) + "/carts/alice";
     await(() -> assertThat(curl(cart)).contains("plum"));
+  }
+
+  @Test
+  void memberWithoutADisk_servesAndThenEndsWith75_whenTheNodesRestartWithoutIt() throws Exception {
+    settings.replaceAll((name, text) -> text.replaceAll(".*@app-[12].*", ""));
+    objects.put("app-first-start", Map.of("RAFT_BOOTSTRAP", "on"));
+    // Without a resolver, only the journal can end the member.
+    settings.merge("node.conf", "pekko.cluster.downing-provider-class = \"\"", String::concat);
+    Pod member = new Pod(directory, 4, 0); // It gets the shop's port of the absent second pod.
+    pods.add(member);
+    Process node = start(pods.get(0));
+    Process client = start(member);
+    for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
+      awaitProbe(probe, List.of(member));
+    }
+    addToCart("fig", "{\"fig\": 1}");
+    String cart = "http://127.0.0.1:" + (shopPort + 1) + "/carts/alice";
+    await(() -> assertThat(curl(cart)).contains("fig"));
+    assertThat(curl("-H", token(), adminUrl(member, "/metrics"))).contains("raft_journal_");
+
+    node.destroy();
+    node.waitFor();
+    start(pods.get(0));
+
+    assertThat(client.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(client.exitValue()).isEqualTo(75);
+    assertThat(logOf(member))
+        .content()
+        .contains("left this client behind")
+        .doesNotContain("has the role raft-node");
   }
 
   /** The others answer to the old address for longer than Pekko's first seed node would wait. */
@@ -266,7 +305,7 @@ class KubernetesIT {
   }
 
   private Process start(Pod pod) throws IOException {
-    String port = String.valueOf(shopPort + pod.ordinal());
+    String port = String.valueOf(shopPort + pod.ordinal() % 3);
     pod.create(objects, Map.of("SHOP_DATA", pod.mounted("/tmp"), "SHOP_HTTP_PORT", port));
     File log = logOf(pod).toFile();
     Process process =
@@ -290,7 +329,7 @@ class KubernetesIT {
 
   /** Like the kubelet, it asks the pod's address, and does not check the certificate. */
   private String probe(String kind, Pod pod) throws Exception {
-    JsonNode get = Pod.container().get(kind).get("httpGet");
+    JsonNode get = pod.ownContainer().get(kind).get("httpGet");
     String url =
         "%s://%s:%s%s"
             .formatted(
@@ -369,7 +408,8 @@ class KubernetesIT {
   private Map<String, String> files(String... names) throws IOException {
     Map<String, String> contents = new HashMap<>();
     for (String name : names) {
-      contents.put(name, Files.readString(directory.resolve(name)));
+      contents.put(
+          Path.of(name).getFileName().toString(), Files.readString(directory.resolve(name)));
     }
     return contents;
   }

@@ -38,6 +38,15 @@ record Pod(Path cluster, int ordinal, int generation) {
     return manifest("statefulset").at("/spec/template/spec/containers/0");
   }
 
+  /** The pods after the third are members without a disk. */
+  private JsonNode spec() throws IOException {
+    return manifest(ordinal < 3 ? "statefulset" : "members").at("/spec/template/spec");
+  }
+
+  JsonNode ownContainer() throws IOException {
+    return spec().at("/containers/0");
+  }
+
   String name() {
     return "app-" + ordinal;
   }
@@ -60,7 +69,8 @@ record Pod(Path cluster, int ordinal, int generation) {
 
   /** Replaces the mount points in a text with their directories. */
   String mounted(String text) throws IOException {
-    String points = String.join("|", container().get("volumeMounts").findValuesAsText("mountPath"));
+    String points =
+        String.join("|", ownContainer().get("volumeMounts").findValuesAsText("mountPath"));
     String root = Matcher.quoteReplacement(cluster.resolve(name()).toString());
     return Pattern.compile("(?<![\\w/])(" + points + ")").matcher(text).replaceAll(root + "$1");
   }
@@ -73,7 +83,7 @@ record Pod(Path cluster, int ordinal, int generation) {
    */
   void create(Map<String, Map<String, String>> objects, Map<String, String> ofTheImage)
       throws IOException {
-    for (JsonNode mount : container().get("volumeMounts")) {
+    for (JsonNode mount : ownContainer().get("volumeMounts")) {
       Path folder = Files.createDirectories(Path.of(mounted(mount.get("mountPath").asText())));
       var files = objects.getOrDefault(objectOf(mount.get("name")), Map.of());
       for (Map.Entry<String, String> file : files.entrySet()) {
@@ -98,8 +108,8 @@ record Pod(Path cluster, int ordinal, int generation) {
     assertThat(launcher().toFile().setExecutable(true)).isTrue();
   }
 
-  private static String objectOf(JsonNode volumeName) throws IOException {
-    for (JsonNode volume : manifest("statefulset").at("/spec/template/spec/volumes")) {
+  private String objectOf(JsonNode volumeName) throws IOException {
+    for (JsonNode volume : spec().get("volumes")) {
       if (volume.get("name").equals(volumeName)) {
         return volume.at("/configMap/name").asText() + volume.at("/secret/secretName").asText();
       }
@@ -110,11 +120,12 @@ record Pod(Path cluster, int ordinal, int generation) {
   private Map<String, String> environment(Map<String, Map<String, String>> objects)
       throws IOException {
     Map<String, String> variables = new LinkedHashMap<>();
-    for (String source : container().get("envFrom").findValuesAsText("name")) {
+    for (String source : ownContainer().path("envFrom").findValuesAsText("name")) {
       variables.putAll(objects.getOrDefault(source, Map.of()));
     }
-    Map<String, String> fields = Map.of("metadata.name", name(), "metadata.namespace", "shop");
-    for (JsonNode variable : container().get("env")) {
+    Map<String, String> fields =
+        Map.of("metadata.name", name(), "metadata.namespace", "shop", "status.podIP", address());
+    for (JsonNode variable : ownContainer().get("env")) {
       String field = variable.findPath("fieldPath").asText();
       String value = mounted(fields.getOrDefault(field, variable.path("value").asText()));
       for (Map.Entry<String, String> earlier : variables.entrySet()) {
