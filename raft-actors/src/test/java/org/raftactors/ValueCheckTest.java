@@ -228,6 +228,7 @@ class ValueCheckTest {
     assertRefused(new Bids(new TreeMap<>(Comparator.reverseOrder())), "\"byPrice\"", "order");
     assertRefused(new Jobs(new PriorityQueue<>(List.of(3L, 1L))), "\"waiting\"", "order");
     assertRefused(new Loose(Map.of(SECRET, 5L)), "\"attributes\"", "Long", "Integer");
+    assertRefused(new Loose(Map.of(SECRET, Set.of(1))), "\"attributes\"", "Set", "List");
     assertRefused(Bean.of(SECRET, 30), "\"held\"", "transient");
     assertRefused(Bean.of(null, 0), "\"plan\"", "initial value");
     assertRefused(counted, "\"hidden\"");

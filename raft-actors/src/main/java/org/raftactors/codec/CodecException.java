@@ -7,9 +7,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value cannot be written, cannot be read, or would come back changed. The advice names classes,
- * fields and the remedy, but never a value, so logs and rejections may show it. The message and the
- * cause may quote data.
+ * A value cannot be written, cannot be read, or would arrive changed or at the wrong key. The
+ * advice names classes, fields and the remedy, but never a value, so logs and rejections may show
+ * it. The message and the cause may quote data.
  */
 @InternalApi
 public final class CodecException extends IllegalArgumentException {
@@ -34,6 +34,11 @@ public final class CodecException extends IllegalArgumentException {
         .filter(CodecException.class::isInstance)
         .map(cause -> ((CodecException) cause).advice)
         .findFirst();
+  }
+
+  /** Shortens an advice for a rejection, of which only 400 bytes reach another process. */
+  public static String withSimpleNames(String advice) {
+    return advice.replaceAll("\\b([a-z]\\w*\\.)+(\\w+\\$)*(?=[A-Z])", "");
   }
 
   public String advice() {

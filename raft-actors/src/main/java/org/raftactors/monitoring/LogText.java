@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
+import org.raftactors.codec.CodecException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +40,7 @@ public final class LogText {
     private final String originalClass;
 
     Redacted(Throwable original, @Nullable Throwable cause) {
-      super(className(original) + HINT, cause);
+      super(textOf(original), cause);
       this.originalClass = className(original);
       setStackTrace(original.getStackTrace());
     }
@@ -167,6 +168,22 @@ public final class LogText {
       root = root.getCause();
     }
     return className(root);
+  }
+
+  private static String textOf(Throwable failure) {
+    if (failure instanceof CodecException codec) {
+      return className(failure) + ": " + codec.advice();
+    }
+    return failure instanceof Redacted
+        ? String.valueOf(failure.getMessage())
+        : className(failure) + HINT;
+  }
+
+  /** Quotes a key for the log if the logger of payloads is at TRACE, and otherwise says so. */
+  static String redactKey(String key) {
+    return payloads.isTraceEnabled()
+        ? key(key)
+        : "logged only if " + payloads.getName() + " is at TRACE";
   }
 
   private static String className(Throwable failure) {

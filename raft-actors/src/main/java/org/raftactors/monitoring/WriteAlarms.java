@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -28,9 +29,16 @@ public final class WriteAlarms implements Extension {
   /** So many stack frames tell two bugs apart, even if a library throws for both of them. */
   private static final int FRAMES_OF_A_PLACE = 8;
 
-  /** A series of exceptions of one class, with the partitions that have had the latest of them. */
+  /**
+   * A series of exceptions of one class, with the partitions and the classes of commands that have
+   * had the latest of them. Release 0.5.0 reports no commands.
+   */
   public record Failures(
-      String exception, long count, List<PartitionId> partitions, long lastNanos) {}
+      String exception,
+      long count,
+      List<PartitionId> partitions,
+      long lastNanos,
+      Optional<List<String>> commands) {}
 
   private static final class Id extends ExtensionId<WriteAlarms> {
     @Override
@@ -89,26 +97,36 @@ public final class WriteAlarms implements Extension {
   }
 
   /** Counts and logs a command that has thrown at a recording leader. */
-  public void commandFailed(PartitionId partition, Throwable thrown) {
+  public void commandFailed(
+      PartitionId partition, String command, Optional<String> key, Throwable thrown) {
     failedCommands.increment();
-    note(partition, thrown.getClass().getName());
+    note(partition, command, thrown.getClass().getName());
     var place = Stream.of(thrown.getStackTrace()).limit(FRAMES_OF_A_PLACE).toList();
-    log.about(place)
+    log.about(List.of(place, command))
         .error(
-            "{} rejects a command as command-failed, and has undone its writes",
+            "{} rejects a command as command-failed, and has undone its writes. The command is a"
+                + " {}, and its key is {}",
             partition,
+            command,
+            key.map(LogText::redactKey).orElse("not named by the codecs"),
             LogText.redact(thrown));
   }
 
-  private synchronized void note(PartitionId partition, String exception) {
+  private synchronized void note(PartitionId partition, String command, String exception) {
     if (recentFailures().size() == MOST_NAMED && !failures.containsKey(exception)) {
       failures.remove(failures.keySet().iterator().next());
     }
     Failures before = failures.remove(exception);
-    Stream<PartitionId> earlier = before == null ? Stream.empty() : before.partitions.stream();
-    var latest = Stream.concat(Stream.of(partition), earlier).distinct().limit(MOST_NAMED).toList();
+    var partitions = latest(partition, before == null ? List.of() : before.partitions);
+    var commands = latest(command, before == null ? List.of() : before.commands.orElseThrow());
     long count = before == null ? 1 : before.count + 1;
-    failures.put(exception, new Failures(exception, count, latest, nanos.getAsLong()));
+    failures.put(
+        exception,
+        new Failures(exception, count, partitions, nanos.getAsLong(), Optional.of(commands)));
+  }
+
+  private static <T> List<T> latest(T newest, List<T> earlier) {
+    return Stream.concat(Stream.of(newest), earlier.stream()).distinct().limit(MOST_NAMED).toList();
   }
 
   /** {@return the series that have had an exception within the last five minutes} */

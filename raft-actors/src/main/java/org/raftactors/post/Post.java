@@ -10,6 +10,7 @@ import org.raftactors.Codec;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.ReplicaContext;
+import org.raftactors.codec.KeyedCodec;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.memory.HeapShare;
@@ -33,8 +34,9 @@ public interface Post {
     Codec<?> commands();
 
     /** Returns the key of a command, if the codecs name keys. */
+    @SuppressWarnings("unchecked") // The key function throws at a command of another type.
     default Optional<String> keyOf(Object command) {
-      return Optional.empty();
+      return KeyedCodec.keyOf((Codec<Object>) commands(), command);
     }
 
     /** Notes the post of the instance that is being created. */

@@ -2,6 +2,7 @@ package org.raftactors.post;
 
 import java.util.function.Consumer;
 import org.raftactors.ApplyContext;
+import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.post.IdRows;
 
 /**
@@ -41,7 +42,12 @@ public interface Recorder {
   boolean records();
 
   /** Begins a draft between two batches. */
-  Draft draft();
+  default Draft draft() {
+    return draft(ValueCheck.REFUSE);
+  }
+
+  /** The same with the check of rows and messages, which runs only if this recorder records. */
+  Draft draft(ValueCheck check);
 
   /** Makes the changes of one command. */
   void redo(ApplyContext context, byte[] changes);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.monitoring.WriteAlarms.Failures;
@@ -21,8 +22,16 @@ class WriteAlarmsTest {
   @Test
   void exceptionsOfOneClass_areLoggedOnceForEachPlace() {
     for (int partition = 1; partition <= 3; partition++) {
-      alarms.commandFailed(new PartitionId(partition), new IllegalArgumentException("one bug"));
-      alarms.commandFailed(new PartitionId(partition), new IllegalArgumentException("another"));
+      alarms.commandFailed(
+          new PartitionId(partition),
+          "Pay",
+          Optional.empty(),
+          new IllegalArgumentException("one bug"));
+      alarms.commandFailed(
+          new PartitionId(partition),
+          "Pay",
+          Optional.empty(),
+          new IllegalArgumentException("another"));
     }
 
     assertThat(lines).hasSize(2);
@@ -31,7 +40,8 @@ class WriteAlarmsTest {
   @Test
   void failuresOfManyPartitions_areOneBoundedSeries() {
     for (int partition = 1; partition <= 5_000; partition++) {
-      alarms.commandFailed(new PartitionId(partition), new ArithmeticException());
+      alarms.commandFailed(
+          new PartitionId(partition), "Pay", Optional.empty(), new ArithmeticException());
     }
 
     assertThat(alarms.recentFailures()).extracting(Failures::count).containsExactly(5_000L);
@@ -43,12 +53,12 @@ class WriteAlarmsTest {
   @Test
   void series_ends_afterFiveQuietMinutes() {
     PartitionId partition = new PartitionId(1);
-    alarms.commandFailed(partition, new ArithmeticException());
-    alarms.commandFailed(partition, new IllegalStateException());
+    alarms.commandFailed(partition, "Pay", Optional.empty(), new ArithmeticException());
+    alarms.commandFailed(partition, "Pay", Optional.empty(), new IllegalStateException());
     minutes = 4;
-    alarms.commandFailed(partition, new IllegalStateException());
+    alarms.commandFailed(partition, "Pay", Optional.empty(), new IllegalStateException());
     minutes = 5;
-    alarms.commandFailed(partition, new ArithmeticException());
+    alarms.commandFailed(partition, "Pay", Optional.empty(), new ArithmeticException());
 
     assertThat(alarms.recentFailures())
         .extracting(Failures::exception, Failures::count)

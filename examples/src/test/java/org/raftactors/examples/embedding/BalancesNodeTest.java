@@ -70,7 +70,9 @@ class BalancesNodeTest {
           .filteredOn(finding -> finding.code().equals("commands-failing"))
           .singleElement()
           .satisfies(
-              it -> assertThat(it.text()).contains("1 command", "ArithmeticException", "p1"));
+              it ->
+                  assertThat(it.text())
+                      .contains("1 command", "ArithmeticException", "p1", "Deposit"));
       await().atMost(30, TimeUnit.SECONDS).until(() -> get(node.health()).ready());
     } finally {
       system.terminate();

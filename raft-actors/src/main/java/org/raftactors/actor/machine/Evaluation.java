@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.RejectCause;
+import org.raftactors.codec.CodecException;
 import org.raftactors.codec.MessagePart;
 import org.raftactors.core.Round;
 import org.raftactors.core.hosted.Body;
@@ -66,6 +67,9 @@ final class Evaluation<C, R> {
   private final int quietSeconds;
   private final Set<List<String>> namedPairs = new HashSet<>();
 
+  /** The command that runs or has just failed; null if it could not be decoded. */
+  private @Nullable C running;
+
   /** A request of the round, with its place and its bytes as a hosted entry. */
   private record Request(int place, LogEntry entry, Payload bytes, Envelope read) {
     Body body() {
@@ -92,7 +96,7 @@ final class Evaluation<C, R> {
     this.applier = applier;
     this.calls = calls;
     this.post = post;
-    this.draft = post.recorder().draft();
+    this.draft = post.recorder().draft(applier.values);
     this.forecast = applier.state().forecast(round.entries().get(0).timestampMillis());
     this.ids = forecast.storedIds(draft.ids(), applier.state().log());
     boolean agesIds =
@@ -245,7 +249,9 @@ final class Evaluation<C, R> {
     Body body = request.body();
     boolean hasCaller =
         body.packet() == null && !(request.read.entry() instanceof HostedEntry.Fire);
+    running = null;
     C command = command(request, place);
+    running = command;
     R result =
         calls.call(
             (at, same) -> (R) draft.run(at, same, hasCaller, changes),
@@ -255,6 +261,9 @@ final class Evaluation<C, R> {
             request.entry,
             command);
     byte[] encoded = result == null && !hasCaller ? null : applier.encode(result, 0, request.entry);
+    if (result != null && hasCaller && post.recorder().records()) {
+      applier.values.verify(applier.codecs.result(), result, encoded);
+    }
     return new Verdict.Run(encoded, changes.endCommand());
   }
 
@@ -286,15 +295,20 @@ final class Evaluation<C, R> {
     } else if (thrown instanceof Declined declined) {
       if (request.read.entry() instanceof HostedEntry.Fire) { // No caller learns the cause.
         applier.failed(
-            new IllegalStateException("a timer stays pending. " + declined.getMessage()));
+            new IllegalStateException("a timer stays pending. " + declined.getMessage()), running);
       }
       return new Verdict.Failed(place, Declined.positionOf(declined.rejection()), "");
     }
     // A relay divides the messages that are too large only together, so none of them has failed.
     boolean isDivisible = request.body().packet() != null && place > 0;
     if (!(isDivisible && thrown instanceof Changes.OutcomeTooLargeException)) {
-      applier.failed(thrown);
+      applier.failed(thrown, running);
     }
-    return new Verdict.Failed(place, COMMAND_FAILED, thrown.getClass().getName());
+    String exception = thrown.getClass().getName();
+    return CodecException.adviceIn(thrown)
+        .map(CodecException::withSimpleNames)
+        .map(advice -> new Verdict.Failed(place, COMMAND_FAILED, exception + ": " + advice))
+        .filter(request::fits)
+        .orElseGet(() -> new Verdict.Failed(place, COMMAND_FAILED, exception));
   }
 }

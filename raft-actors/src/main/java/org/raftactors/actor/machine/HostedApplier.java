@@ -2,16 +2,19 @@ package org.raftactors.actor.machine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
+import org.raftactors.Codecs;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.PartitionId;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.StateMachine;
 import org.raftactors.apply.HostedProgress;
 import org.raftactors.apply.HostedState;
+import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.NotOwned;
@@ -19,6 +22,7 @@ import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.format.Feature;
+import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.TableBudget;
@@ -47,6 +51,8 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   private final HostAnswers<?, R> answers;
   private final UnansweredRequests.Progress progress;
   final CommandCheck check;
+  final ValueCheck values;
+  final Codecs<C, ?, R> codecs;
   final DeliveryPace pace = new DeliveryPace();
   final RandomGenerator secureRandom;
   private final ReplicaLookup lookup;
@@ -77,6 +83,8 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     this.alarms = WriteAlarms.get(system);
     this.secureRandom = ProcessEnvironment.of(system).secureRandom();
     this.check = new CommandCheck(start.blueprint(), repeated);
+    this.values = ValueCheck.REFUSE;
+    this.codecs = start.blueprint().codecs();
     this.state = start.hosted();
     this.records = start.records();
     this.memory = start.tenancy().resultMemory();
@@ -245,7 +253,15 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   }
 
   /** Reports the exception of a command that this leader has run. */
-  void failed(Throwable thrown) {
-    alarms.commandFailed(new PartitionId(partition), thrown);
+  void failed(Throwable thrown, @Nullable C command) {
+    String type = command == null ? "command that cannot be decoded" : command.getClass().getName();
+    Optional<String> key;
+    try {
+      key = Optional.ofNullable(command).flatMap(codecs::keyOfCommand);
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      key = Optional.empty(); // The key function may have the same bug as the command.
+    }
+    alarms.commandFailed(new PartitionId(partition), type, key, thrown);
   }
 }

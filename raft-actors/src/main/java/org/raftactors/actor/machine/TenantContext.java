@@ -1,8 +1,6 @@
 package org.raftactors.actor.machine;
 
-import java.util.Optional;
 import org.raftactors.Codec;
-import org.raftactors.Codecs;
 import org.raftactors.KeySpace;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.ResultStore;
@@ -28,12 +26,6 @@ record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boole
   @Override
   public Codec<?> commands() {
     return blueprint.codecs().command();
-  }
-
-  @Override
-  @SuppressWarnings("unchecked") // The codec has taken the command.
-  public Optional<String> keyOf(Object command) {
-    return ((Codecs<Object, ?, ?>) blueprint.codecs()).keyOfCommand(command);
   }
 
   @Override

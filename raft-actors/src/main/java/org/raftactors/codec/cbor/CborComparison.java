@@ -202,6 +202,12 @@ public final class CborComparison {
         || (written instanceof PriorityQueue && orderRead == null)) {
       return new Change(at, OTHER_ORDER);
     }
+    if (written instanceof Set
+        && !(read instanceof Set)
+        && at != null
+        && !at.takesAnyCollection()) {
+      return new Change(at, OTHER_CLASS.formatted("Set", "List"));
+    }
     Change change = compareInOrder(elements, copies, at);
     boolean isDoubtful = hasOwnOrder && orderRead == null;
     if (change != null && (elements instanceof Set || written instanceof PriorityQueue)) {

@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMethod;
 import com.fasterxml.jackson.databind.util.IgnorePropertiesUtil;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,6 +31,12 @@ record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
 
   /** A field is visible if Jackson has a way to write it. */
   record Field(AnnotatedField member, @Nullable AnnotatedMethod getter, boolean isVisible) {
+
+    /** Tells whether the declared type promises no more than some collection, at any depth. */
+    boolean takesAnyCollection() {
+      String type = member.getType().toCanonical();
+      return type.contains(Collection.class.getName()) || type.contains(Iterable.class.getName());
+    }
 
     /** A getter may replace null by a default, which is then all that a program sees. */
     @Nullable Object of(Object owner) {

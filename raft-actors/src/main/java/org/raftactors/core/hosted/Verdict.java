@@ -127,7 +127,8 @@ public sealed interface Verdict {
    *
    * @param reason the position of a foreign key, or a position that stands for a cause; see {@code
    *     Declined}
-   * @param exception the name of its class, or empty. A message could quote data, and is not stored
+   * @param exception the name of its class, with the library's advice if a codec has failed, or
+   *     empty. A message could quote data, and is not stored
    */
   record Failed(int place, long reason, String exception) implements Verdict {
     /**

@@ -22,6 +22,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.StorageFailure;
 import org.raftactors.actor.Ledger;
 import org.raftactors.apply.HostedState;
+import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.Round;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -168,7 +169,7 @@ final class RecordingReplica implements Recorder {
   }
 
   @Override
-  public Draft draft() {
+  public Draft draft(ValueCheck check) {
     return new Counting();
   }
 

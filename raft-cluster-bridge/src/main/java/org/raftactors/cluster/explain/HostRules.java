@@ -144,11 +144,14 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
       String text = "has had %s fail with %s, most recently in %s";
       String count = Words.count(each.count(), "command");
       text = text.formatted(count, each.exception(), each.partitions().get(0));
+      text += each.commands().map(all -> " (" + String.join(", ", all) + ")").orElse("");
       Findings.Draft draft = warning(Code.COMMANDS_FAILING, text).cause(each.exception());
       each.partitions().forEach(draft::in);
       draft
           .figure("failed", each.count())
-          .remedy("Deploy a fix. The commands had no effect. The node's log has the stack trace.");
+          .remedy(
+              "Deploy a fix. The commands had no effect. The node's log has the stack trace,"
+                  + " and also the key if the logger org.raftactors.payloads is at TRACE.");
     }
     if (facts.voidEntries() > 0) {
       warning(Code.OUTCOMES_VOID, "has ignored, since its start, outcomes that a leader recorded")

@@ -473,7 +473,9 @@ class DiagnosisTest {
 
   @Test
   void troublesOfRecording_areNamed() {
-    var failures = new WriteAlarms.Failures("a.Bug", 7, List.of(new PartitionId(1)), 0);
+    var failures =
+        new WriteAlarms.Failures(
+            "a.Bug", 7, List.of(new PartitionId(1)), 0, Optional.of(List.of("a.Pay")));
     var facts =
         Optional.of(new NodeFacts.Recording(List.of(failures), 2, Optional.of("n3 is old")));
     n2.life =

@@ -15,6 +15,11 @@ import org.raftactors.Codec;
  *
  * <p>This object is valid as long as the {@link DiskState} that it came from. In a query, the
  * methods that write throw an {@link IllegalStateException}.
+ *
+ * <p>With {@link StateStore#recording}, {@code put}, {@code send} and {@code schedule} read back
+ * what a {@link org.raftactors.CborCodec} has written. If the value is unreadable or changed, they
+ * throw an {@link IllegalArgumentException}, and the command fails even if it catches that. The
+ * same happens if the codecs name another key for a message than its target.
  */
 public interface Rows {
 
@@ -173,10 +178,10 @@ public interface Rows {
    * </ul>
    *
    * <p>If the target refuses the command, for example because it touches a key of another
-   * partition, or because the codecs name another key than {@code to}, the message and all later
-   * messages to that target wait. With {@link StateStore#recording}, the message is retried every
-   * minute, and otherwise only by an operator. In a partition that was created by name, a group or
-   * a plain actor, all keys are in that partition.
+   * partition, the message and all later messages to that target wait. With {@link
+   * StateStore#recording}, the message is retried every minute, and otherwise only by an operator.
+   * In a partition that was created by name, a group or a plain actor, all keys are in that
+   * partition.
    *
    * <p>The delivery holds across restarts, changes of the leader, splits, merges and moves. An
    * exception from the target's {@code apply} is a refusal with recording. With {@link
@@ -193,6 +198,17 @@ public interface Rows {
    * @throws IllegalStateException in a query
    */
   default void send(String to, Object command) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement send");
+  }
+
+  /**
+   * Sends a command to the key that {@code Codecs.withKeys} names for it, as {@link #send(String,
+   * Object)} describes.
+   *
+   * @param command a command of this state machine
+   * @throws IllegalStateException in a query, or if the codecs do not name the keys of commands
+   */
+  default void send(Object command) {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement send");
   }
 

@@ -4,12 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeySpace;
+import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.post.Changes;
 import org.raftactors.post.Declined;
@@ -42,6 +44,9 @@ final class Call implements DiskState {
 
   /** Null unless the call runs on a draft. */
   private @Nullable Changes changes;
+
+  /** Null with {@code factory}, whose replays must accept whatever was committed. */
+  private @Nullable ValueCheck check;
 
   private boolean touchedKey;
   private long lastPosition;
@@ -144,8 +149,21 @@ final class Call implements DiskState {
     return touchedSecondPosition && !askedForKeys;
   }
 
-  void recordIn(Changes record) {
+  void recordIn(Changes record, @Nullable ValueCheck values) {
     changes = record;
+    check = values;
+  }
+
+  /** Checks what a recorded command writes. A failure fails the command, even if it is caught. */
+  void verify(Consumer<ValueCheck> test) {
+    try {
+      if (check != null) {
+        test.accept(check);
+      }
+    } catch (RuntimeException e) {
+      refusal = Objects.requireNonNullElse(refusal, e);
+      throw e;
+    }
   }
 
   boolean isOnDraft() {

@@ -7,7 +7,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.CborCodec;
 import org.raftactors.Codec;
+import org.raftactors.PlainCodecs;
 import org.raftactors.core.post.Letter;
 import org.raftactors.post.Changes;
 import org.raftactors.state.Row;
@@ -35,7 +37,7 @@ final class KeyRows implements Rows {
     byte[] value = call.access.<byte @Nullable []>get(() -> call.reader.get(address));
     return value == null
         ? Optional.empty()
-        : Optional.ofNullable(codec.decode(value, 0, value.length));
+        : Optional.ofNullable(codec.decode(unshared(codec, value), 0, value.length));
   }
 
   @Override
@@ -43,10 +45,20 @@ final class KeyRows implements Rows {
     Overlay writes = call.writes();
     checkSize("key of a row", prefix.length - Layout.KEY, MAX_KEY_BYTES);
     checkSize("name of a row", name.length, MAX_NAME_BYTES);
-    byte[] encoded = codec.encode(value);
+    byte[] encoded = unshared(codec, codec.encode(value));
     checkSize("value of a row", encoded.length, MAX_VALUE_BYTES);
+    call.verify(check -> check.verify(codec, value, encoded));
     call.note(Changes.Kind.PUT, key, name, encoded);
     writes.put(Layout.join(prefix, name), encoded);
+  }
+
+  /** An application's codec may wrap its array in a mutable value, such as a ByteBuffer. */
+  private static byte[] unshared(Codec<?> codec, byte[] bytes) {
+    boolean copiesItself =
+        codec instanceof CborCodec
+            || codec.equals(PlainCodecs.BYTES)
+            || codec.equals(PlainCodecs.TEXT);
+    return copiesItself ? bytes : bytes.clone();
   }
 
   private static void checkSize(String part, long bytes, int most) {
@@ -80,11 +92,16 @@ final class KeyRows implements Rows {
   }
 
   @Override
+  public void send(Object command) {
+    send(call.post.targetOf(Objects.requireNonNull(command, "command")), command);
+  }
+
+  @Override
   public void schedule(String name, Instant time, Object command) {
     long earliest = call.earliestSchedule();
     byte[] named = Text.encode(Objects.requireNonNull(name, "name"));
     long millis = ScheduledRows.millisOf(Objects.requireNonNull(time, "time"));
-    byte[] body = call.post.encodeFor(key, Objects.requireNonNull(command, "command"));
+    byte[] body = call.post.encodeScheduled(call, key, Objects.requireNonNull(command, "command"));
     checkSize("name of a scheduled command", named.length, 1024);
     long weight = new ScheduledRows(call, key).weightOf(body);
     checkSize("message of a scheduled command", weight, Letter.MAX_WEIGHT);
@@ -135,7 +152,7 @@ final class KeyRows implements Rows {
 
     @Override
     public <T> T value(Codec<T> codec) {
-      return codec.decode(encoded, 0, encoded.length);
+      return codec.decode(unshared(codec, encoded), 0, encoded.length);
     }
 
     @Override

@@ -20,6 +20,7 @@ import org.raftactors.KeyRange;
 import org.raftactors.RejectCause;
 import org.raftactors.ReplicaContext;
 import org.raftactors.actor.machine.BatchContext;
+import org.raftactors.codec.CodecException;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.step.StepBound;
@@ -86,25 +87,47 @@ final class RowsPost implements Post {
     return recorder;
   }
 
-  @SuppressWarnings("unchecked") // The codec throws at a command of another type.
-  byte[] encode(Object command) {
+  private Post.Context host() {
     if (!(replica instanceof Post.Context host)) {
       throw new IllegalStateException(
           "Rows.send needs the context of a running replica, which a wrapper of the factory must"
               + " pass on unchanged. Test a state machine that sends with DiskSimulation");
     }
-    return ((Codec<Object>) host.commands()).encode(command);
+    return host;
+  }
+
+  @SuppressWarnings("unchecked") // The codec throws at a command of another type.
+  private byte[] encode(Call call, Object command) {
+    Codec<Object> codec = (Codec<Object>) host().commands();
+    byte[] body = codec.encode(command);
+    call.verify(check -> check.verify(codec, command, body));
+    return body;
+  }
+
+  byte[] encodeMessage(Call call, String to, Object command) {
+    byte[] body = encode(call, command);
+    call.verify(check -> checkKey(to, command, "Rows.send(command) finds the target by itself"));
+    return body;
+  }
+
+  byte[] encodeScheduled(Call call, String key, Object command) {
+    byte[] body = encode(call, command);
+    checkKey(key, command, "a key can schedule only its own commands");
+    return body;
   }
 
   /** A command for another key would stall its pair, long after its caller has gone. */
-  byte[] encodeFor(String key, Object command) {
-    byte[] body = encode(command);
-    if (!((Post.Context) replica).keyOf(command).orElse(key).equals(key)) {
-      throw new IllegalArgumentException(
-          "the scheduled %s names another key: a key can schedule only its own commands"
-              .formatted(command.getClass().getName()));
+  private void checkKey(String target, Object command, String rule) {
+    if (!host().keyOf(command).orElse(target).equals(target)) {
+      throw new CodecException(
+          "the %s names another key than its target: %s"
+              .formatted(command.getClass().getName(), rule));
     }
-    return body;
+  }
+
+  String targetOf(Object command) {
+    String rule = "Rows.send(command) needs Codecs.withKeys: add that, or use send(to, command)";
+    return host().keyOf(command).orElseThrow(() -> new IllegalStateException(rule));
   }
 
   /** A draft only notes the change, because an earlier entry of its round may send the command. */
@@ -165,7 +188,7 @@ final class RowsPost implements Post {
     boolean bounded =
         context.index() != withoutCaller
             && !(context instanceof BatchContext batch && !batch.boundsMessages());
-    send(call, context, from, to, encode(command), bounded);
+    send(call, context, from, to, encode(call, command), bounded);
   }
 
   /**

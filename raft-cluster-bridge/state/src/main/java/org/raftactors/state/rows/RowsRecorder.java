@@ -3,8 +3,10 @@ package org.raftactors.state.rows;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.actor.machine.BatchContext;
+import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.post.IdRows;
 import org.raftactors.post.Changes;
 import org.raftactors.post.Recorder;
@@ -92,8 +94,8 @@ final class RowsRecorder<C> implements Recorder {
   }
 
   @Override
-  public Draft draft() {
-    return new RowsDraft();
+  public Draft draft(ValueCheck check) {
+    return new RowsDraft(records ? check : null);
   }
 
   /**
@@ -104,6 +106,11 @@ final class RowsRecorder<C> implements Recorder {
     private final Call base = rows.draft(changed);
     private long clock = base.finalClock();
     private long clockBeforeEntry = clock;
+    private final @Nullable ValueCheck check;
+
+    RowsDraft(@Nullable ValueCheck check) {
+      this.check = check;
+    }
 
     @Override
     public void beginEntry() {
@@ -125,11 +132,11 @@ final class RowsRecorder<C> implements Recorder {
               context::owns,
               changed);
       RowsPost post = rows.post();
-      call.recordIn(changes);
+      call.recordIn(changes, check);
       call.scheduleFrom(records ? () -> earliestSchedule(context) : OptionalLong::empty);
       call.sendBy(
           (from, to, message) ->
-              post.send(call, context, from, to, post.encode(message), hasCaller));
+              post.send(call, context, from, to, post.encodeMessage(call, to, message), hasCaller));
       Object result = call.run(state -> application.apply(context, (C) command, state));
       secondKey.check(call);
       if (call.finalClock() != clock) {
