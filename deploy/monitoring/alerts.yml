@@ -126,8 +126,17 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: >-
-            More than 5% of the requests at {{ $labels.node }} are rejected or end unknown, and the label reason of
-            raft_client_requests_total tells why.
+            More than 5% of the requests at {{ $labels.node }} are rejected or end unknown, and raft_client_requests_total
+            tells why, by the label cause for a rejection and by the label reason for an unknown outcome.
+
+      - alert: RaftCommandsFailing
+        expr: sum by (job, node) (increase(raft_commands_failed_total[10m])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Commands have thrown exceptions at {{ $labels.node }} and had no effect, and the log of that node has the
+            stack traces.
 
       - alert: RaftSlowCommits
         expr: histogram_quantile(0.99, sum by (job, node, le) (rate(raft_commit_latency_seconds_bucket[5m]))) > 0.5

@@ -31,7 +31,7 @@ record NodeClients(
         system,
         state,
         host,
-        this::engine,
+        routes -> engine(routes).internal(),
         name -> Objects.requireNonNull(lifecycle.applications()).get(name).codecs().command());
   }
 

@@ -92,6 +92,10 @@ final class PlainRequests<C, Q, R> {
     return new PlainRequests<>(host, engine, codecs, found, warnsOfRetries);
   }
 
+  PlainRequests<C, Q, R> internal() {
+    return new PlainRequests<>(host, engine.internal(), codecs, named, warnsOfRetries);
+  }
+
   RequestKeys<C, Q> keys() {
     return keys;
   }

@@ -1,5 +1,6 @@
 package org.raftactors.cluster;
 
+import org.apache.pekko.annotation.InternalApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -123,6 +124,12 @@ public final class RaftClient<C, Q, R> {
     this.plain = plain;
     this.hosted = hosted;
     this.typed = typed;
+  }
+
+  /** {@return a view whose reads and plain proposals count as the library's own requests} */
+  @InternalApi
+  public RaftClient<C, Q, R> internal() {
+    return new RaftClient<>(this, plain.internal(), hosted, typed);
   }
 
   /** {@return this client as an actor reference for {@link RaftRequest}s; it starts no actor} */

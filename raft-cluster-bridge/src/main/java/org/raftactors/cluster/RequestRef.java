@@ -1,5 +1,6 @@
 package org.raftactors.cluster;
 
+import org.raftactors.cluster.client.ClientCounters;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,19 +33,21 @@ final class RequestRef<C, Q, R> {
       new ThrottledLog(LoggerFactory.getLogger(RequestRef.class));
 
   private final RaftClient<C, Q, R> client;
+  private final ClientCounters counters;
 
   /** Null for the deadlines of the settings. */
   private final @Nullable Duration within;
 
-  private RequestRef(RaftClient<C, Q, R> client, @Nullable Duration within) {
+  private RequestRef(ActorSystem<?> system, RaftClient<C, Q, R> client, @Nullable Duration within) {
     this.client = client;
+    this.counters = ClientCounters.get(system);
     this.within = within;
   }
 
   @SuppressWarnings("unchecked") // the typed reference takes nothing else
   static <C, Q, R> ActorRef<RaftRequest<C, Q, R>> of(
       ActorSystem<?> system, RaftClient<C, Q, R> client, @Nullable Duration within) {
-    RequestRef<C, Q, R> receiver = new RequestRef<>(client, within);
+    RequestRef<C, Q, R> receiver = new RequestRef<>(system, client, within);
     return Internals.functionRef(
         system,
         "raft-client",
@@ -65,7 +68,7 @@ final class RequestRef<C, Q, R> {
     try {
       outcome = propose(write);
     } catch (Throwable e) {
-      write.replyTo().tell(notSent(write, e).asProposalResult());
+      write.replyTo().tell(counters.refused(notSent(write, e).asProposalResult()));
       return;
     }
     var unused =
@@ -111,7 +114,7 @@ final class RequestRef<C, Q, R> {
               ? client.read(key, read.query(), read.level())
               : client.read(key, read.query(), read.level(), within);
     } catch (Throwable e) {
-      read.replyTo().tell(notSent(read, e).asReadResult());
+      read.replyTo().tell(counters.refused(notSent(read, e).asReadResult()));
       return;
     }
     var unused =

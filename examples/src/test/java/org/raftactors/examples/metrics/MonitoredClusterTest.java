@@ -183,6 +183,7 @@ class MonitoredClusterTest {
             "count(raft_replication_lag_entries{follower=~'n[123]'} == 0) == 6",
             "sum(raft_client_requests_total{kind='write', outcome='ok'}) == " + WRITES,
             "sum(raft_client_requests_total{reason='too_large'}) == 1",
+            "sum(raft_client_requests_total{cause='command-too-large'}) == 1",
             "sum(raft_client_request_duration_seconds_count{kind='write', outcome='ok'}) == "
                 + WRITES,
             "0 < sum(raft_client_request_duration_seconds_sum) < 600",

@@ -100,6 +100,9 @@ class MetricsPageTest {
       follower_silence_seconds Only the leader has this series. `follower` is the follower's node.
       executor_rejections_total Clients retry most of these requests, so some `not_leader` is normal.
       client_request_duration_seconds Requests that the client refuses at once are left out. Beyond 5,000 values a second, or for each scrape of a client without a replica, a series gets an even sample. So take rates from `raft_client_requests_total`.
+      client_requests_total Only the application's requests count. `cause` is the precise [cause of a rejection](causes.md), or `none`.
+      client_internal_requests_total The library retries those that fail.
+      client_in_flight This includes the library's own requests.
       apply_duration_seconds Beyond 5,000 commands a second, this is an even sample.
       commit_latency_seconds Each batch counts once.
       lease_reads_total These reads need no round of heartbeats.
@@ -128,9 +131,9 @@ class MetricsPageTest {
       wal_refused_writes_total These writes were never begun.
       """;
 
-  /** Labels whose values depend on the cluster. */
+  /** Labels whose values depend on the cluster, or have a page of their own. */
   private static final Set<String> OPEN_LABELS =
-      Set.of("partition", "follower", "peer", "projection");
+      Set.of("cause", "partition", "follower", "peer", "projection");
 
   @Test
   void page_describesEveryMeter() throws IOException {

@@ -2,7 +2,7 @@ package org.raftactors.metrics;
 
 import java.util.List;
 import java.util.function.DoubleSupplier;
-import org.raftactors.RejectReason;
+import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.monitoring.Distribution;
@@ -12,24 +12,27 @@ import org.raftactors.monitoring.Monitor;
 /** Meters of the outcomes that the node's clients give to the application. */
 final class ClientMeters {
 
-  private static final String NO_REASON = "none";
+  private static final String NONE = "none";
 
   private ClientMeters() {}
 
   static void register(Meters meters, ClientCounters clients) {
     meters.gauge("raft.client.in.flight", "Requests that have no outcome yet", clients::inFlight);
-    requests(meters, "write", "ok", NO_REASON, clients::committedWrites);
-    requests(meters, "read", "ok", NO_REASON, clients::answeredReads);
-    for (RejectReason reason : RejectReason.values()) {
-      requests(
-          meters, "write", "rejected", Meters.label(reason), () -> clients.rejectedWrites(reason));
-      requests(
-          meters, "read", "rejected", Meters.label(reason), () -> clients.rejectedReads(reason));
+    requests(meters, "write", "ok", NONE, NONE, clients::committedWrites);
+    requests(meters, "read", "ok", NONE, NONE, clients::answeredReads);
+    for (RejectCause cause : RejectCause.known()) {
+      String why = Meters.label(cause.reason());
+      requests(meters, "write", "rejected", why, cause.code(), () -> clients.rejectedWrites(cause));
+      requests(meters, "read", "rejected", why, cause.code(), () -> clients.rejectedReads(cause));
     }
     for (UnknownReason reason : UnknownReason.values()) {
-      requests(
-          meters, "write", "unknown", Meters.label(reason), () -> clients.unknownWrites(reason));
+      String why = Meters.label(reason);
+      requests(meters, "write", "unknown", why, NONE, () -> clients.unknownWrites(reason));
     }
+    String name = "raft.client.internal.requests";
+    String help = "Requests of the library itself, such as deliveries of messages and polls";
+    meters.counter(name, help, () -> clients.internalRequests(true), "outcome", "ok");
+    meters.counter(name, help, () -> clients.internalRequests(false), "outcome", "failed");
   }
 
   /** Registers the histograms of durations, and returns the step that refreshes them. */
@@ -51,16 +54,8 @@ final class ClientMeters {
   }
 
   private static void requests(
-      Meters meters, String kind, String outcome, String reason, DoubleSupplier total) {
-    meters.counter(
-        "raft.client.requests",
-        "Outcomes of requests, after all retries",
-        total,
-        "kind",
-        kind,
-        "outcome",
-        outcome,
-        "reason",
-        reason);
+      Meters meters, String kind, String outcome, String reason, String cause, DoubleSupplier sum) {
+    String[] tags = {"kind", kind, "outcome", outcome, "reason", reason, "cause", cause};
+    meters.counter("raft.client.requests", "Outcomes of requests, after all retries", sum, tags);
   }
 }

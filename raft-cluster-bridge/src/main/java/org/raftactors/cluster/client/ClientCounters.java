@@ -1,5 +1,8 @@
 package org.raftactors.cluster.client;
 
+import org.raftactors.Rejection;
+import org.raftactors.RejectCause;
+import java.util.stream.Collectors;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -25,8 +28,8 @@ import org.raftactors.monitoring.Monitor;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
- * Outcomes that the clients of a node have given to the application, after all retries. Requests of
- * the node to the system partition are left out. For any thread; counting allocates nothing.
+ * Outcomes that the clients of a node have given to the application, after all retries. The library's own
+ * requests are counted apart, so that they neither hide nor cause a rate of failures. Thread-safe.
  */
 public final class ClientCounters implements Extension {
 
@@ -43,9 +46,11 @@ public final class ClientCounters implements Extension {
   static final long AT_ONCE = -1;
 
   private final Monitor monitor;
-  private final Map<RejectReason, LongAdder> rejectedWrites = adders(RejectReason.class);
-  private final Map<RejectReason, LongAdder> rejectedReads = adders(RejectReason.class);
-  private final Map<UnknownReason, LongAdder> unknown = adders(UnknownReason.class);
+  private final Map<RejectCause, LongAdder> rejectedWrites = adders(RejectCause.known());
+  private final Map<RejectCause, LongAdder> rejectedReads = adders(RejectCause.known());
+  private final Map<UnknownReason, LongAdder> unknown = adders(List.of(UnknownReason.values()));
+  private final LongAdder internalSuccesses = new LongAdder();
+  private final LongAdder internalFailures = new LongAdder();
 
   /** Requests under way, of each client. Held weakly: applications drop clients without a word. */
   private final Set<AtomicInteger> underWay;
@@ -60,12 +65,8 @@ public final class ClientCounters implements Extension {
     return ID.apply(system);
   }
 
-  private static <E extends Enum<E>> Map<E, LongAdder> adders(Class<E> reasons) {
-    Map<E, LongAdder> adders = new EnumMap<>(reasons);
-    for (E reason : reasons.getEnumConstants()) {
-      adders.put(reason, new LongAdder());
-    }
-    return adders;
+  private static <E> Map<E, LongAdder> adders(List<E> reasons) {
+    return reasons.stream().collect(Collectors.toMap(reason -> reason, any -> new LongAdder()));
   }
 
   private static <E> LongAdder of(Map<E, LongAdder> adders, E reason) {
@@ -76,42 +77,53 @@ public final class ClientCounters implements Extension {
     underWay.add(requests);
   }
 
-  void count(ProposalResult<?> result, long nanos) {
-    if (result instanceof ProposalResult.Rejected<?> rejected) {
-      of(rejectedWrites, rejected.reason()).increment();
+  /** Counts a {@link ProposalResult}, a {@link ReadResult} or a {@link HostedEnd}. */
+  void count(Object outcome, long nanos, boolean isInternal) {
+    Object result = outcome instanceof HostedEnd end ? resultOf(end) : outcome;
+    if (isInternal) {
+      boolean hasFailed = result instanceof Rejection || result instanceof ProposalResult.Unknown;
+      (hasFailed ? internalFailures : internalSuccesses).increment();
+    } else if (result instanceof ProposalResult.Rejected<?> rejected) {
+      of(rejectedWrites, knownCause(rejected)).increment();
       record(Distribution.REJECTED_WRITE, nanos);
-    } else if (result instanceof ProposalResult.Unknown<?> open) {
-      countUnknown(open.reason(), nanos);
-    } else {
-      record(Distribution.COMMITTED_WRITE, nanos);
-    }
-  }
-
-  /** A stage that fails counts as a rejection: its request was not applied. */
-  void count(HostedEnd end, long nanos) {
-    if (end instanceof HostedEnd.Answered answer) {
-      switch (answer.outcome().kind()) {
-        case LOST -> countUnknown(UnknownReason.RESULT_LOST, nanos);
-        case MISMATCH -> count(Rejections.NO_ANSWER, nanos);
-        default -> record(Distribution.COMMITTED_WRITE, nanos);
-      }
-    } else {
-      count(end instanceof HostedEnd.Unanswered no ? no.result() : Rejections.NO_ANSWER, nanos);
-    }
-  }
-
-  void count(ReadResult<?> result, long nanos) {
-    if (result instanceof ReadResult.Rejected<?> rejected) {
-      of(rejectedReads, rejected.reason()).increment();
+    } else if (result instanceof ReadResult.Rejected<?> rejected) {
+      of(rejectedReads, knownCause(rejected)).increment();
       record(Distribution.REJECTED_READ, nanos);
+    } else if (result instanceof ProposalResult.Unknown<?> open) {
+      of(unknown, open.reason()).increment();
+      record(Distribution.UNKNOWN_WRITE, nanos);
     } else {
-      record(Distribution.ANSWERED_READ, nanos);
+      boolean isRead = result instanceof ReadResult.Answered;
+      record(isRead ? Distribution.ANSWERED_READ : Distribution.COMMITTED_WRITE, nanos);
     }
   }
 
-  private void countUnknown(UnknownReason reason, long nanos) {
-    of(unknown, reason).increment();
-    record(Distribution.UNKNOWN_WRITE, nanos);
+  /** Counts and returns the rejection of a request that has not reached an engine. */
+  public <T> T refused(T rejection) {
+    count(rejection, AT_ONCE, false);
+    return rejection;
+  }
+
+  /** A stage that fails counts as a rejection, because its request was not applied. */
+  private static Object resultOf(HostedEnd end) {
+    if (end instanceof HostedEnd.Answered answer) {
+      return switch (answer.outcome().kind()) {
+        case LOST -> new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
+        case MISMATCH -> Rejections.of(RejectCause.REQUEST_ID_REUSED);
+        default -> answer;
+      };
+    } else if (end instanceof HostedEnd.Unanswered none) {
+      return none.result();
+    } else if (end instanceof HostedEnd.Apart) {
+      return Rejections.of(RejectCause.KEY_NOT_OWNED);
+    }
+    boolean isExpired = end instanceof HostedEnd.Expired;
+    return Rejections.of(isExpired ? RejectCause.SESSION_EXPIRED : RejectCause.LEVEL_NOT_RAISED);
+  }
+
+  /** A cause of a later release counts as the general cause of its reason. */
+  private RejectCause knownCause(Rejection no) {
+    return rejectedWrites.containsKey(no.cause()) ? no.cause() : RejectCause.of(no.reason());
   }
 
   private void record(Distribution outcome, long nanos) {
@@ -152,8 +164,8 @@ public final class ClientCounters implements Extension {
     return total(Distribution.COMMITTED_WRITE);
   }
 
-  public long rejectedWrites(RejectReason reason) {
-    return of(rejectedWrites, reason).sum();
+  public long rejectedWrites(RejectCause cause) {
+    return of(rejectedWrites, cause).sum();
   }
 
   public long unknownWrites(UnknownReason reason) {
@@ -164,7 +176,20 @@ public final class ClientCounters implements Extension {
     return total(Distribution.ANSWERED_READ);
   }
 
-  public long rejectedReads(RejectReason reason) {
-    return of(rejectedReads, reason).sum();
+  public long rejectedReads(RejectCause cause) {
+    return of(rejectedReads, cause).sum();
+  }
+
+  /** Returns the number of writes and reads that were rejected for a reason. */
+  public long rejections(RejectReason reason) {
+    return RejectCause.known().stream()
+        .filter(cause -> cause.reason() == reason)
+        .mapToLong(cause -> rejectedWrites(cause) + rejectedReads(cause))
+        .sum();
+  }
+
+  /** Returns the number of the library's own requests that have succeeded, or that have not. */
+  public long internalRequests(boolean succeeded) {
+    return (succeeded ? internalSuccesses : internalFailures).sum();
   }
 }

@@ -68,13 +68,16 @@ public final class ClientEngine {
   private final ClientCounters counters;
   private final LongConsumer traffic;
   private final Set<PendingRead> reads;
-  private final List<Runnable> mapListeners = new CopyOnWriteArrayList<>();
-  private final Rejections rejections = new Rejections();
+  private final List<Runnable> mapListeners;
+  private final Rejections rejections;
   private final Admission admission;
   private final ExactlyOnceSettings exactlyOnce;
 
   /** Held weakly, since sessions are dropped without a word. The timer of an open call holds it. */
   private final Set<HostedSender> senders;
+
+  /** This engine, or the engine whose {@link #internal} view it is. They are closed together. */
+  private final ClientEngine origin;
 
   private volatile boolean closed;
   private volatile RejectCause closedFor = RejectCause.NODE_STOPPED;
@@ -87,7 +90,10 @@ public final class ClientEngine {
   public ClientEngine(
       ActorSystem<?> system, ClientSettings settings, Routes routes, int maxRequestBytes) {
     ProcessEnvironment process = ProcessEnvironment.of(system);
+    this.origin = this;
     this.system = system;
+    this.mapListeners = new CopyOnWriteArrayList<>();
+    this.rejections = new Rejections();
     this.environment =
         new ClientEnvironment(
             settings,
@@ -124,6 +130,28 @@ public final class ClientEngine {
             environment::now,
             rejections::log);
     counters.watch(admission.underWay());
+  }
+
+  private ClientEngine(ClientEngine origin) {
+    this.origin = origin;
+    this.system = origin.system;
+    this.environment = origin.environment;
+    this.routing = origin.routing;
+    this.reading = origin.reading;
+    this.rounds = origin.rounds;
+    this.counters = origin.counters;
+    this.traffic = origin.traffic;
+    this.reads = origin.reads;
+    this.mapListeners = origin.mapListeners;
+    this.rejections = origin.rejections;
+    this.admission = origin.admission;
+    this.exactlyOnce = origin.exactlyOnce;
+    this.senders = origin.senders;
+  }
+
+  /** Returns a view for the library's own requests, which differs only in how they are counted. */
+  public ClientEngine internal() {
+    return new ClientEngine(origin);
   }
 
   /** Proposes a command to the owner of a key. The stage never fails. */
@@ -176,7 +204,7 @@ public final class ClientEngine {
     long now = environment.now();
     Rejection refusal = admit(owner, command.length, RejectCause.COMMAND_TOO_LARGE);
     if (refusal != null) {
-      return CompletableFuture.completedFuture(counted(owner, refusal.asProposalResult(), AT_ONCE))
+      return CompletableFuture.completedFuture(counted(owner, refusal.<byte[]>asProposalResult(), AT_ONCE))
           .thenApply(decoder);
     }
     CompletableFuture<T> stage = new CompletableFuture<>();
@@ -242,27 +270,16 @@ public final class ClientEngine {
 
   /** Refuses a proposal if none has room, so that a flood is not encoded in vain. */
   public <R> Optional<ProposalResult<R>> refusalWhileFull(PartitionId partition) {
-    if (closed || admission.hasRoom(partition, 0)) {
+    if (origin.closed || admission.hasRoom(partition, 0)) {
       return Optional.empty();
     }
     ProposalResult<R> refusal = admission.refusal(partition).asProposalResult();
-    counters.count(refusal, AT_ONCE);
-    return Optional.of(refusal);
+    return Optional.of(counted(partition, refusal, AT_ONCE));
   }
 
-  private ProposalResult<byte[]> counted(
-      PartitionId partition, ProposalResult<byte[]> result, long nanos) {
-    if (!ClusterMap.SYSTEM.equals(partition)) {
-      counters.count(result, nanos);
-    }
-    return result;
-  }
-
-  private ReadResult<byte[]> counted(PartitionId partition, ReadResult<byte[]> result, long nanos) {
-    if (!ClusterMap.SYSTEM.equals(partition)) {
-      counters.count(result, nanos);
-    }
-    return result;
+  private <T> T counted(PartitionId partition, T outcome, long nanos) {
+    counters.count(outcome, nanos, origin != this || ClusterMap.SYSTEM.equals(partition));
+    return outcome;
   }
 
   /** Returns the actor system in which this client runs. */
@@ -317,8 +334,7 @@ public final class ClientEngine {
             began + deadline.toNanos(),
             end -> {
               Object outcome = end instanceof HostedEnd.Unanswered no ? no.result() : end;
-              counters.count(end, release(owner, bytes, outcome) - began);
-              answer.complete(end);
+              answer.complete(counted(owner, end, release(owner, bytes, outcome) - began));
             }));
     return answer;
   }
@@ -355,7 +371,7 @@ public final class ClientEngine {
               return counted(owner, result, release(owner, bytes, result) - began);
             });
     read.follow().run();
-    if (closed) {
+    if (origin.closed) {
       reads.forEach(ClientEngine::abandon);
     }
     return answer;
@@ -388,7 +404,7 @@ public final class ClientEngine {
 
   /** Answers everything that is under way: the node stops. */
   public void close() {
-    closed = true;
+    origin.closed = true;
     routing.close();
     List.copyOf(senders).forEach(HostedSender::stop);
     if (rounds != null) {
@@ -399,7 +415,7 @@ public final class ClientEngine {
 
   /** Closes this client, and rejects later requests with another cause than a stopped node. */
   public void close(RejectCause cause) {
-    closedFor = cause;
+    origin.closedFor = cause;
     close();
   }
 
@@ -416,8 +432,8 @@ public final class ClientEngine {
    */
   private @Nullable Rejection admit(PartitionId owner, int bytes, RejectCause tooLarge) {
     Rejection refusal = null;
-    if (closed) {
-      refusal = Rejections.of(closedFor);
+    if (origin.closed) {
+      refusal = Rejections.of(origin.closedFor);
     } else if (bytes > environment.maxRequestBytes()) {
       refusal = Rejections.tooLarge(tooLarge, bytes, environment.maxRequestBytes());
     } else if (environment.large().exceedsFrame(bytes)) {

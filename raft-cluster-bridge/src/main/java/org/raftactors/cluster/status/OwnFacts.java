@@ -84,8 +84,7 @@ record OwnFacts(
   long overloaded() {
     ClientCounters clients = ClientCounters.get(system);
     return Monitor.get(system).rejections(RejectReason.OVERLOADED)
-        + clients.rejectedWrites(RejectReason.OVERLOADED)
-        + clients.rejectedReads(RejectReason.OVERLOADED);
+        + clients.rejections(RejectReason.OVERLOADED);
   }
 
   /**

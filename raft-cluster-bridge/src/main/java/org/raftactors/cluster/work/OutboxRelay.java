@@ -72,7 +72,7 @@ public final class OutboxRelay<C, Q, R> {
    */
   public RaftLeaders.Registration run(
       RaftNode node, String name, RaftApplication<C, Q, R> application) {
-    RaftClient<C, Q, R> client = node.client(application);
+    RaftClient<C, Q, R> client = node.client(application).internal();
     offerAudit(node, name, Optional.empty(), application.codecs());
     return node.leaders().run(name, leader -> rounds(name, client, leader.partition()));
   }
@@ -87,7 +87,7 @@ public final class OutboxRelay<C, Q, R> {
    */
   public RaftLeaders.Registration run(
       RaftNode node, String name, NamedApplication<C, Q, R> application) {
-    RaftClient<C, Q, R> client = node.client(application);
+    RaftClient<C, Q, R> client = node.client(application).internal();
     offerAudit(node, name, Optional.of(application.name()), application.application().codecs());
     return node.leaders()
         .run(name, application, leader -> rounds(name, client, leader.partition()));

@@ -33,6 +33,7 @@ public final class ClientOfCluster implements JournalCluster {
   private static final long LIST_AGAIN_NANOS = Duration.ofMillis(100).toNanos();
 
   private final RaftClient<Command, Query, Answer> client;
+  private final RaftClient<Command, Query, Answer> internal;
   private final Supplier<List<ClusterPartition>> partitions;
   private final boolean isNamed;
   private final JournalSetup setup;
@@ -53,10 +54,11 @@ public final class ClientOfCluster implements JournalCluster {
       boolean isNamed,
       JournalSetup setup) {
     this.client = client;
+    this.internal = client.internal();
     this.partitions = partitions;
     this.isNamed = isNamed;
     this.setup = setup;
-    this.notes = new RestoreNotes(client);
+    this.notes = new RestoreNotes(internal);
   }
 
   @Override
@@ -75,15 +77,14 @@ public final class ClientOfCluster implements JournalCluster {
         no ->
             no.isPresent()
                 ? completedStage(no.get().asProposalResult())
-                : client.propose(Slices.key(command.slice()), command, within));
+                : clientFor(command).propose(Slices.key(command.slice()), command, within));
   }
 
   @Override
   public CompletionStage<ReadResult<Answer>> read(Query query, ReadLevel level, Duration within) {
     String key = Slices.key(query.slice());
     if (!hasReached && !isMisdirected()) {
-      return client
-          .read(key, query, level, within)
+      return clientFor(query).read(key, query, level, within)
           .thenCompose(
               first -> {
                 if (first instanceof Rejection) {
@@ -95,7 +96,7 @@ public final class ClientOfCluster implements JournalCluster {
                     : completedStage(first);
               });
     } else if (!(query instanceof Query.Poll)) {
-      return isMisdirected() ? misdirected() : client.read(key, query, level, within);
+      return isMisdirected() ? misdirected() : clientFor(query).read(key, query, level, within);
     }
     // A full disk must not stop queries.
     return afterNote(
@@ -103,7 +104,14 @@ public final class ClientOfCluster implements JournalCluster {
         no ->
             no.isPresent() && no.get().reason() != RejectReason.NO_SPACE
                 ? completedStage(no.get().asReadResult())
-                : client.read(key, query, level, within));
+                : clientFor(query).read(key, query, level, within));
+  }
+
+  /** The journal sends some requests by itself, also while the application is idle. */
+  private RaftClient<Command, Query, Answer> clientFor(Object request) {
+    boolean isPolling = request instanceof Query.Poll || request instanceof Command.Advance;
+    boolean isCleaning = request instanceof Query.FindLeftovers || request instanceof Command.Sweep;
+    return isPolling || isCleaning ? internal : client;
   }
 
   private <T> CompletionStage<T> afterNote(
