@@ -338,8 +338,13 @@ final class HostedRequests<C, R> {
     int bytes = (int) Math.min(sum, Integer.MAX_VALUE);
     HostedScope owned = sender == withIds ? scope.ownedBy(RequestId.hash(key)) : scope;
     boolean isRenewal = body.equals(Body.NONE) && entry.apply(0) instanceof HostedEntry.Once;
-    return (isRenewal ? engine.internal() : engine).submit(
-        sender, owned, keys -> entry.apply(keys.position(key)), bytes, RaftClient.checked(within));
+    return (isRenewal ? engine.internal() : engine)
+        .submit(
+            sender,
+            owned,
+            keys -> entry.apply(keys.position(key)),
+            bytes,
+            RaftClient.checked(within));
   }
 
   private Body body(String key, C command) {

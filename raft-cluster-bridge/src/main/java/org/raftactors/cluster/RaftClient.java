@@ -1,6 +1,5 @@
 package org.raftactors.cluster;
 
-import org.apache.pekko.annotation.InternalApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;

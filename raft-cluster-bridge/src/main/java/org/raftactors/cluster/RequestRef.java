@@ -1,6 +1,5 @@
 package org.raftactors.cluster;
 
-import org.raftactors.cluster.client.ClientCounters;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.UnknownReason;
+import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.client.RequestKeys;
 import org.raftactors.cluster.pekko.Internals;
 import org.raftactors.monitoring.ApplicationFailures;

@@ -1,6 +1,5 @@
 package org.raftactors.cluster;
 
-import com.typesafe.config.ConfigRenderOptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.cluster.TestCluster.LONG;
@@ -8,6 +7,7 @@ import static org.raftactors.cluster.TestCluster.done;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -41,7 +41,8 @@ class RestoreChecklistTest {
     assertThat(checklist())
         .contains("(projections.md", "(streams.md", "(leader-work.md", "(reads.md", "(lease.md")
         .contains("(erasure.md", "(own-storage.md", "(transfers.md", "(journal-restore.md");
-    for (String page : List.of("log-archive.md", "recovery.md", "standby.md", "../deploy/README.md")) {
+    for (String page :
+        List.of("log-archive.md", "recovery.md", "standby.md", "../deploy/README.md")) {
       assertThat(MANUAL.resolve(page)).content(UTF_8).contains("backup.md#after-a-restore");
     }
   }
@@ -92,7 +93,12 @@ class RestoreChecklistTest {
     cluster.awaitIntroduced();
     String clusterId = done(cluster.get("n1").started()).clusterId();
     cluster.down("n2");
-    edit("n4", cluster.nodes(List.of("n1", "n3")), backups, NODE + "join = on", NODE + "replaces = n2");
+    edit(
+        "n4",
+        cluster.nodes(List.of("n1", "n3")),
+        backups,
+        NODE + "join = on",
+        NODE + "replaces = n2");
     for (String id : TODAY) {
       edit(id, NODE + "bootstrap = off", NODE + "cluster-id = \"" + clusterId + "\"");
     }
@@ -104,7 +110,8 @@ class RestoreChecklistTest {
   /** Each setting in the checklist gets its new value, or is removed if it has none. */
   private void followTheChecklist(String... values) throws IOException {
     Config fresh = ConfigFactory.parseString(String.join("\n", values));
-    for (var found : Pattern.compile("raft-actors\\.[\\w.-]+").matcher(checklist()).results().toList()) {
+    for (var found :
+        Pattern.compile("raft-actors\\.[\\w.-]+").matcher(checklist()).results().toList()) {
       String path = found.group();
       files.replaceAll((id, old) -> old.withoutPath(path).withFallback(fresh.withOnlyPath(path)));
     }
@@ -119,7 +126,9 @@ class RestoreChecklistTest {
     cluster.up(
         id,
         files.getOrDefault(id, ConfigFactory.empty()).entrySet().stream()
-            .map(each -> each.getKey() + " = " + each.getValue().render(ConfigRenderOptions.concise()))
+            .map(
+                each ->
+                    each.getKey() + " = " + each.getValue().render(ConfigRenderOptions.concise()))
             .toArray(String[]::new));
   }
 

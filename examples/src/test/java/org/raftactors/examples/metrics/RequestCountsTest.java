@@ -1,6 +1,5 @@
 package org.raftactors.examples.metrics;
 
-import org.raftactors.post.Posts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -21,6 +20,7 @@ import org.raftactors.cluster.RaftRequest;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.metrics.RaftMetrics;
+import org.raftactors.post.Posts;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
@@ -56,7 +56,8 @@ class RequestCountsTest {
 
   @Test
   void requests_countByTheirCause_withoutDeliveries() {
-    try (var cluster = TestCluster.builderPerSystem(RequestCountsTest::application).nodes(1).start();
+    try (var cluster =
+            TestCluster.builderPerSystem(RequestCountsTest::application).nodes(1).start();
         var metrics = RaftMetrics.of(cluster.system(cluster.nodes().get(0)))) {
       metrics.bindTo(registry);
       var node = cluster.nodes().get(0);
@@ -64,7 +65,8 @@ class RequestCountsTest {
 
       cluster.await(client.proposeOnce("a sends", RequestId.forCommand("1"))).resultOrThrow();
       cluster.await(client.proposeOnce("a throws", RequestId.forCommand("2")));
-      assertThatThrownBy(() -> cluster.await(client.proposeOnce("a differs", RequestId.forCommand("1"))))
+      assertThatThrownBy(
+              () -> cluster.await(client.proposeOnce("a differs", RequestId.forCommand("1"))))
           .hasStackTraceContaining("RequestIdReusedException");
       cluster.await(client.read("a", ReadLevel.LINEARIZABLE));
       client.ref().tell(RaftRequest.write("", cluster.system(node).ignoreRef()));

@@ -56,6 +56,8 @@ class LimitsPageTest {
       | Size of a result that goes to another node | {MessagePart#MAX_PAYLOAD_BYTES bytes} | A write gets `RESULT_LOST`, and a read gets `answer-too-large`. |
       | Large results on their way to other nodes | the [share](#the-heap) `large_results`; reads may use a quarter of that | A write gets `RESULT_LOST`, and a read is retried. |
       | Results that fit a frame and wait for the network | the share `queued_results`, and half of it for each receiving process | A plain write gets `RESULT_LOST`, and a request with an id or in a session is retried. |
+      | Changes that one recorded request makes | {post/Changes#MAX_CHANGES}, and {post/Changes#MAX_BYTES bytes} together with its results | The request is rejected as `command-failed`. |
+      | Size of a message between keys, with both keys | {post/Letter#MAX_WEIGHT bytes} | The sending command is rejected as `message-too-large`. |
       | Size of one write to the store | {raft-actors.persistence.rocksdb.store.max-queued-bytes} (`max-queued-bytes`) | The store fails the write with `TOO_LARGE`. |
       | Type name of a command | {hosted/Command#MAX_TYPE_BYTES} bytes of UTF-8 | The name is refused. |
       | Deadline of a request | {RaftClient#LONGEST} | The deadline is shortened to the limit. |

@@ -98,7 +98,10 @@ final class NodeMeters {
   static void registerOfAnyProcess(Meters meters, ActorSystem<?> system) {
     ClientMeters.register(meters, ClientCounters.get(system));
     JournalMeters.register(meters, Monitor.get(system)::journal);
-    meters.gauge("raft.resident.memory.bytes", "Resident memory of the process, including RocksDB; NaN except on Linux", ResidentMemory::bytes);
+    meters.gauge(
+        "raft.resident.memory.bytes",
+        "Resident memory of the process, including RocksDB; NaN except on Linux",
+        ResidentMemory::bytes);
     Security security = Security.get(system);
     meters.time(
         "raft.certificate.remaining",

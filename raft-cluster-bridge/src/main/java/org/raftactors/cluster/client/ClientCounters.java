@@ -1,9 +1,5 @@
 package org.raftactors.cluster.client;
 
-import org.raftactors.Rejection;
-import org.raftactors.RejectCause;
-import java.util.stream.Collectors;
-import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -12,13 +8,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadResult;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
+import org.raftactors.Rejection;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.client.once.HostedEnd;
 import org.raftactors.cluster.client.routing.Rejections;
@@ -28,8 +27,9 @@ import org.raftactors.monitoring.Monitor;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
- * Outcomes that the clients of a node have given to the application, after all retries. The library's own
- * requests are counted apart, so that they neither hide nor cause a rate of failures. Thread-safe.
+ * Outcomes that the clients of a node have given to the application, after all retries. The
+ * library's own requests are counted apart, so that they neither hide nor cause a rate of failures.
+ * Thread-safe.
  */
 public final class ClientCounters implements Extension {
 

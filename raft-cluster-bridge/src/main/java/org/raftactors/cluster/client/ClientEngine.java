@@ -204,7 +204,8 @@ public final class ClientEngine {
     long now = environment.now();
     Rejection refusal = admit(owner, command.length, RejectCause.COMMAND_TOO_LARGE);
     if (refusal != null) {
-      return CompletableFuture.completedFuture(counted(owner, refusal.<byte[]>asProposalResult(), AT_ONCE))
+      return CompletableFuture.completedFuture(
+              counted(owner, refusal.<byte[]>asProposalResult(), AT_ONCE))
           .thenApply(decoder);
     }
     CompletableFuture<T> stage = new CompletableFuture<>();

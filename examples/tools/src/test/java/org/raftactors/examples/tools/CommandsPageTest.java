@@ -283,7 +283,7 @@ class CommandsPageTest {
   }
 
   private static String prose(String text) {
-    return CODE.matcher(text).replaceAll("`$0`");
+    return CODE.matcher(text.replace(" The default is now: none", "")).replaceAll("`$0`");
   }
 
   private static String script(String name, String... command) throws Exception {

@@ -84,7 +84,8 @@ public final class ClientOfCluster implements JournalCluster {
   public CompletionStage<ReadResult<Answer>> read(Query query, ReadLevel level, Duration within) {
     String key = Slices.key(query.slice());
     if (!hasReached && !isMisdirected()) {
-      return clientFor(query).read(key, query, level, within)
+      return clientFor(query)
+          .read(key, query, level, within)
           .thenCompose(
               first -> {
                 if (first instanceof Rejection) {
