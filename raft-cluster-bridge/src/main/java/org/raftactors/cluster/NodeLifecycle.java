@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -97,6 +98,9 @@ final class NodeLifecycle {
   /** The longest time for a last restore point and the hand-over after it. */
   private static final Duration LAST_STEPS = Duration.ofSeconds(10);
 
+  /** The longest time for which {@link #stop} waits until the application's servers have closed. */
+  private static final Duration LAST_REQUESTS = Duration.ofSeconds(10);
+
   private static final String PHASES = "pekko.coordinated-shutdown.phases.";
 
   /** The phase that raft-persistence.conf adds after all phases of the application. */
@@ -117,6 +121,7 @@ final class NodeLifecycle {
   private final LeaderBalancing balancing;
   private final AtomicBoolean startCalled = new AtomicBoolean();
   private final Set<ClientEngine> clients;
+  private final List<ApplicationServer> servers = new CopyOnWriteArrayList<>();
   private volatile @Nullable NodeApplications applications;
   private volatile @Nullable MapChanges changes;
   private volatile @Nullable RocksDbStore store;
@@ -222,9 +227,31 @@ final class NodeLifecycle {
   /** A shutdown may stop the node sooner than these steps, and then end the process. */
   CompletionStage<Done> stop() {
     return handOver()
+        .thenCompose(done -> closeServers())
         .thenCompose(
             done ->
                 finishStop(LAST_STEPS, Duration.ZERO).applyToEither(state.stopped(), any -> done));
+  }
+
+  CompletionStage<Done> serve(ApplicationServer server) {
+    servers.add(server);
+    CompletionStage<Done> end =
+        hasBegunToStop() ? CompletableFuture.completedStage(Done.getInstance()) : state.stopped();
+    var unused = end.thenCompose(done -> server.close());
+    return server.openWhenReady();
+  }
+
+  private synchronized boolean hasBegunToStop() {
+    return handOver != null;
+  }
+
+  private CompletionStage<Done> closeServers() {
+    var closing =
+        servers.stream().map(ApplicationServer::close).toArray(CompletableFuture<?>[]::new);
+    var closed = CompletableFuture.allOf(closing).thenApply(all -> Done.getInstance());
+    return closed.isDone()
+        ? closed
+        : process.completeOnTimeout(closed, Done.getInstance(), LAST_REQUESTS);
   }
 
   /** Closes a client when the node stops, at once if it has. */

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
@@ -262,6 +263,30 @@ public final class RaftNode implements Extension {
   public CompletionStage<Started> start(
       RaftApplication<?, ?, ?> application, List<? extends NamedApplication<?, ?, ?>> named) {
     return lifecycle.start(new NodeApplications(application, named), local::health);
+  }
+
+  /**
+   * Runs a server of the application, such as an HTTP server, while this node can serve. Callers
+   * that use any open port then do not reach a node that is still starting or has already stopped.
+   *
+   * <p>The node calls {@code opener} when it is {@link #ready} for the first time. It closes the
+   * result after it has handed over its leaderships, and before its clients and replicas stop. So
+   * {@code close} should stop listening, and then wait for the requests in progress. The node waits
+   * for that during the phases service-unbind and service-requests-done of Pekko's coordinated
+   * shutdown, which take at most ten seconds by default. {@link #stop} waits for ten seconds. Both
+   * calls run on a thread of their own, and may block.
+   *
+   * <p>The server stays open if a partition later loses its leader or its majority, because the
+   * other partitions still serve. If {@code opener} throws, for example because its port is in use,
+   * the actor system is shut down as after a wrong setting, unless {@code terminate-when-refused}
+   * is off.
+   *
+   * @param opener binds the port, and returns what closes the server
+   * @return completes when the server is open; fails with {@link NodeStartException} if {@code
+   *     opener} throws, or the node stops first
+   */
+  public CompletionStage<Done> serve(Callable<? extends AutoCloseable> opener) {
+    return lifecycle.serve(new ApplicationServer(system, opener, this::health));
   }
 
   /**
