@@ -121,6 +121,7 @@
     <maven-site-plugin.version>3.21.0</maven-site-plugin.version>
     <maven-enforcer-plugin.version>3.6.2</maven-enforcer-plugin.version>
     <maven-dependency-plugin.version>3.9.0</maven-dependency-plugin.version>
+    <build-helper-maven-plugin.version>3.6.1</build-helper-maven-plugin.version>
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
     <flatten-maven-plugin.version>1.8.0</flatten-maven-plugin.version>
     <pitest-maven.version>1.22.0</pitest-maven.version>

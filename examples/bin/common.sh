@@ -10,6 +10,7 @@ modules=(raft-actors raft-persistence-rocksdb raft-cluster-bridge raft-cluster-b
 build_options=()
 builder=kv-cluster # the script that builds them
 more_jars=
+options_file="$bin/java-options"
 java_found=
 # The JVM options that every node needs, as a list of words.
 required_options="$(grep '^-' "$project/deploy/jvm.options" | tr -s '\r\n' ' ')"
@@ -50,13 +51,15 @@ is_built() {
 
 # True if a jar is missing, or a source is younger than what was built from it, by Maven or by build below.
 is_stale() {
-  local module jar younger
+  local module jar younger sources
   for module in "${modules[@]}"; do
     jar="$(jar_of "$module")"
     [ -n "$jar" ] || return 0
     younger=(-newer "$jar")
     if [ -e "$target/built" ]; then younger+=(-newer "$target/built"); fi
-    [ -z "$(find "$project/pom.xml" "$project/$module/src/main" "$project/$module/pom.xml" -type f "${younger[@]}" -print -quit)" ] || return 0
+    sources=("$project/pom.xml" "$project/$module/src/main" "$project/$module/pom.xml")
+    [ "$module" != examples ] || sources+=("$project/examples/wallet/src/main")
+    [ -z "$(find "${sources[@]}" -type f "${younger[@]}" -print -quit)" ] || return 0
   done
   return 1
 }
@@ -127,5 +130,5 @@ run_program() {
   find_java
   need_built
   # shellcheck disable=SC2086 # JAVA_OPTS is a list of words
-  exec "$java" "@$bin/java-options" ${JAVA_OPTS:-} -cp "$(own_jar):$target/lib/*${with_tools:+:$(jar_of examples/tools)}${with_ca:+:$target/lib/ca/*}${more_jars:+:$more_jars}" "$@"
+  exec "$java" "@$options_file" ${JAVA_OPTS:-} -cp "$(own_jar):$target/lib/*${with_tools:+:$(jar_of examples/tools)}${with_ca:+:$target/lib/ca/*}${more_jars:+:$more_jars}" "$@"
 }

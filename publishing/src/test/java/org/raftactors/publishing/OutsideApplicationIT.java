@@ -77,19 +77,13 @@ class OutsideApplicationIT {
   }
 
   @Test
-  void firstService_passesItsTest_asTheManualPrintsIt() throws Exception {
-    copyFromPage(
-        "first-service.md",
-        "pom.xml",
-        "src/main/resources/logback.xml",
-        "src/main/java/Wallet.java",
-        "src/test/java/WalletTest.java",
-        "src/main/resources/wallet.conf");
+  void starterProject_passesItsTestsOutsideTheCheckout() throws Exception {
+    copyProject(PROJECT.resolve("examples/wallet"));
 
-    assertThat(maven("test", "dependency:copy-dependencies"))
+    assertThat(maven("package", "-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"))
         .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
     String jar = "raft-cluster-state-" + property("raft.version") + ".jar";
-    assertThat(application.resolve("target/dependency").resolve(jar))
+    assertThat(application.resolve("target/lib").resolve(jar))
         .hasSameBinaryContentAs(PROJECT.resolve("raft-cluster-bridge/state/target").resolve(jar));
   }
 
@@ -170,14 +164,18 @@ class OutsideApplicationIT {
     }
   }
 
-  /** Compiles a copy of {@code src/outside}, and returns the class path of its libraries. */
-  private String build(String profiles, String version) throws Exception {
-    Path sources = Path.of("src/outside");
-    try (Stream<Path> files = Files.walk(sources)) {
-      for (Path file : files.skip(1).toList()) {
-        Files.copy(file, application.resolve(sources.relativize(file)));
+  private void copyProject(Path project) throws IOException {
+    Files.copy(project.resolve("pom.xml"), application.resolve("pom.xml"));
+    try (Stream<Path> files = Files.walk(project.resolve("src"))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, application.resolve(project.relativize(file)));
       }
     }
+  }
+
+  /** Compiles a copy of {@code src/outside}, and returns the class path of its libraries. */
+  private String build(String profiles, String version) throws Exception {
+    copyProject(Path.of("src/outside"));
     maven(
         "compile",
         "dependency:build-classpath",

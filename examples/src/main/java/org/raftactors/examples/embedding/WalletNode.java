@@ -1,7 +1,5 @@
 package org.raftactors.examples.embedding;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.ReadLevel;
@@ -9,6 +7,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.examples.wallet.Wallet;
 import org.raftactors.state.StateStore;
 
 /** A node of the first service without its HTTP server, for the project's tools. */
@@ -52,7 +51,7 @@ public final class WalletNode {
 
   private CompletionStage<Long> write(String id, String request, Wallet.Command command) {
     return client
-        .proposeOnce(command, RequestId.of(id, request.getBytes(UTF_8)))
+        .proposeOnce(command, RequestId.of(id, request))
         .thenApply(
             outcome -> {
               Wallet.Result result = outcome.resultOrThrow();

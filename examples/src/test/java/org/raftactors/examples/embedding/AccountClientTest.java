@@ -16,6 +16,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.examples.wallet.Wallet;
 
 /** The client without a replica that the manual shows. */
 @Tag("long")

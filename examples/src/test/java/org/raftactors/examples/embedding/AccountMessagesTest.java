@@ -29,9 +29,10 @@ import org.raftactors.cluster.RaftFlow;
 import org.raftactors.cluster.RaftRequest;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
-import org.raftactors.examples.embedding.Wallet.Command;
-import org.raftactors.examples.embedding.Wallet.Deposit;
-import org.raftactors.examples.embedding.Wallet.Result;
+import org.raftactors.examples.wallet.Wallet;
+import org.raftactors.examples.wallet.Wallet.Command;
+import org.raftactors.examples.wallet.Wallet.Deposit;
+import org.raftactors.examples.wallet.Wallet.Result;
 
 /** Requests as messages and as a stream, as {@code src-docs/messages.md} shows them. */
 @Tag("long")

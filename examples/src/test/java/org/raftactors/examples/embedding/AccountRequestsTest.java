@@ -33,11 +33,12 @@ import org.raftactors.cluster.RequestIdReusedException;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.examples.NodeConfig;
-import org.raftactors.examples.embedding.Wallet.Command;
-import org.raftactors.examples.embedding.Wallet.Deposit;
-import org.raftactors.examples.embedding.Wallet.Result;
-import org.raftactors.examples.embedding.Wallet.Withdraw;
 import org.raftactors.examples.process.FreePorts;
+import org.raftactors.examples.wallet.Wallet;
+import org.raftactors.examples.wallet.Wallet.Command;
+import org.raftactors.examples.wallet.Wallet.Deposit;
+import org.raftactors.examples.wallet.Wallet.Result;
+import org.raftactors.examples.wallet.Wallet.Withdraw;
 
 /** The requests that the pages requests, sessions, reads and streams of src-docs show. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -138,7 +138,8 @@ class ReadmeTest {
   @Test
   void serviceVersions_equalThoseOfTheBuild() throws IOException {
     assertThat(Files.readString(MANUAL.resolve("first-service.md")))
-        .contains("built with Pekko " + versionOf("pekko") + ":")
+        .contains("built with Pekko " + versionOf("pekko") + ":");
+    assertThat(Files.readString(Path.of("wallet/pom.xml")).replaceAll("\\s", ""))
         .contains(artifact("logback-classic", "logback"))
         .contains(artifact("junit-jupiter", "junit"))
         .contains(artifact("awaitility", "awaitility"))

@@ -23,6 +23,7 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.NodeConfig;
 import org.raftactors.examples.embedding.Balances.Deposit;
 import org.raftactors.examples.process.FreePorts;
+import org.raftactors.examples.wallet.Wallet;
 import org.raftactors.state.StateStore;
 
 /** The example of src-docs/applications.md: two state machines on one node. */

@@ -21,9 +21,7 @@ class LogSettingsTest {
 
   @Test
   void fileThatTheManualHasUsersCopy_needsNoClassOfTheExamples() throws Exception {
-    String page = Files.readString(Path.of("../src-docs/first-service.md"));
-    String end = "</configuration>";
-    String file = page.substring(page.indexOf("<configuration>"), page.indexOf(end)) + end;
+    String file = Files.readString(Path.of("wallet/src/main/resources/logback.xml"));
     LoggerContext service = new LoggerContext();
     JoranConfigurator settings = new JoranConfigurator();
     settings.setContext(service);

@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.raftactors.examples.process.TestCluster.awaiting;
 
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,7 +68,7 @@ class ScriptsIT {
 
   @Test
   void scripts_showHelpAndRefuseBadLines() throws Exception {
-    for (String script : List.of("demo", "kv", "kv-admin", "kv-node", "kv-cluster")) {
+    for (String script : List.of("demo", "kv", "kv-admin", "kv-node", "kv-cluster", "wallet")) {
       Ended help = run(Map.of(), script, "--help");
       assertThat(help.status()).as(help.output()).isZero();
       assertThat(help.output()).startsWith("Usage: " + script);
@@ -175,6 +180,53 @@ class ScriptsIT {
       started.forEach(ProcessHandle::destroyForcibly);
       nodes.forEach(ProcessHandle::destroyForcibly);
     }
+  }
+
+  @Test
+  @Tag("long")
+  void wallet_keepsATransfer_throughTheStepsThatItPrints() throws Exception {
+    int port = FreePorts.findBlock(9);
+    Path output = ROOT.resolve("wallet-cluster.out");
+    List<String> line = new ArrayList<>(List.of(BIN.resolve("wallet").toString(), "--fresh"));
+    Collections.addAll(line, "--data-dir", "wallet data", "--port", "" + port);
+    Collections.addAll(line, "--http-port", "" + (port + 3), "--admin-port", "" + (port + 6));
+    Process cluster = start(output, Map.of("JAVA_OPTS", "-XX:TieredStopAtLevel=1"), line);
+    try {
+      awaiting("the wallet is ready")
+          .until(() -> !cluster.isAlive() || Files.readString(output).contains("Ctrl-C stops"));
+      List<String> steps =
+          Files.readAllLines(output).stream().filter(each -> each.startsWith("  curl ")).toList();
+      assertThat(steps).as(Files.readString(output)).hasSize(4);
+      List<ProcessHandle> nodes = nodes(Files.readString(output));
+
+      repeatUntilAnswered(steps.get(0), "balance 100");
+      repeatUntilAnswered(steps.get(1), "balance 5");
+      repeatUntilAnswered(steps.get(2), "balance 70");
+      nodes.get(0).destroyForcibly();
+      repeatUntilAnswered(steps.get(3), "balance 35");
+
+      cluster.destroy();
+      assertThat(cluster.waitFor(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(nodes).hasSize(3).noneMatch(ProcessHandle::isAlive);
+    } finally {
+      List<ProcessHandle> started = cluster.descendants().toList();
+      cluster.destroyForcibly();
+      started.forEach(ProcessHandle::destroyForcibly);
+    }
+  }
+
+  /** Sends what a printed line of curl would send. */
+  private static void repeatUntilAnswered(String curl, String answer) {
+    String[] words = curl.strip().split(" ", -1);
+    var request = HttpRequest.newBuilder(URI.create("http://" + words[words.length - 1]));
+    if (words[1].equals("-X")) {
+      request.method(words[2], BodyPublishers.noBody()).headers(words[4].split(":", 2));
+    }
+    HttpClient http = HttpClient.newHttpClient();
+    awaiting(curl)
+        .until(
+            () -> http.send(request.build(), BodyHandlers.ofString()).body().strip(),
+            answer::equals);
   }
 
   @Test

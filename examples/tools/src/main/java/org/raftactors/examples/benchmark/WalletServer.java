@@ -40,7 +40,7 @@ final class WalletServer {
   public static void main(String[] arguments) throws Exception {
     Sayings sayings = new Sayings();
     Config place = BenchmarkServer.configuration(arguments);
-    Config config = ConfigFactory.parseResources("wallet.conf");
+    Config config = ConfigFactory.parseResources("wallet.conf").withoutPath("raft-actors.admin");
     for (String path :
         List.of(
             "raft-actors.node.node-id",

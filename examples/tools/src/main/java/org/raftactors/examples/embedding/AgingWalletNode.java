@@ -21,6 +21,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ApplyContext;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.examples.wallet.Wallet;
+import org.raftactors.examples.wallet.WalletApi;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
@@ -68,7 +70,7 @@ public final class AgingWalletNode {
     var application = RaftApplication.of(Wallet.CODECS, StateStore.get(system).recording(build));
     RaftNode node = RaftNode.get(system);
     node.start(application);
-    var client = node.client(application);
+    var api = new WalletApi(node.client(application));
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     http.setExecutor(threads);
     http.createContext(
@@ -76,15 +78,17 @@ public final class AgingWalletNode {
         exchange -> {
           String request = exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
           String id = exchange.getRequestHeaders().getFirst("Idempotency-Key");
-          send(exchange, Wallet.answer(client, request, Objects.requireNonNullElse(id, "")));
+          var reply = api.answer(request, Objects.requireNonNullElse(id, ""));
+          send(exchange, reply.toCompletableFuture().join());
         });
-    http.createContext("/-/process", exchange -> send(exchange, new Wallet.Reply(200, process())));
+    http.createContext(
+        "/-/process", exchange -> send(exchange, new WalletApi.Reply(200, process())));
     http.createContext("/-/classes", exchange -> send(exchange, classes()));
     http.start();
     system.getWhenTerminated().thenRun(() -> http.stop(0)).thenRun(threads::shutdown);
   }
 
-  private static void send(HttpExchange exchange, Wallet.Reply reply) throws IOException {
+  private static void send(HttpExchange exchange, WalletApi.Reply reply) throws IOException {
     try (exchange) {
       byte[] body = reply.text().getBytes(UTF_8);
       exchange.sendResponseHeaders(reply.status(), body.length);
@@ -119,7 +123,7 @@ public final class AgingWalletNode {
         .orElseThrow();
   }
 
-  private static Wallet.Reply classes() throws IOException {
+  private static WalletApi.Reply classes() throws IOException {
     try {
       Object histogram =
           ManagementFactory.getPlatformMBeanServer()
@@ -128,7 +132,7 @@ public final class AgingWalletNode {
                   "gcClassHistogram",
                   new Object[] {new String[0]},
                   new String[] {String[].class.getName()});
-      return new Wallet.Reply(200, histogram.toString());
+      return new WalletApi.Reply(200, histogram.toString());
     } catch (JMException e) {
       throw new IOException("this JVM gives no histogram of its heap", e);
     }

@@ -89,6 +89,7 @@ class CommandsPageTest {
 
       | Script | Use it to |
       |---|---|
+      | [`wallet`](#wallet) | start three nodes of the starter project on one machine |
       | [`kv-cluster`](#kv-cluster) | start three nodes of the example key-value service on one machine |
       | [`kv-node`](#kv-node) | run one node of that service |
       | [`kv`](#kv) | read and write keys |
@@ -102,7 +103,7 @@ class CommandsPageTest {
       | [`simulate`](#simulate) | test the protocol in a simulation |
       | [`run-test`](#run-test) | run one test of the project |
 
-      `kv-cluster`, `shop`, `demo` and `run-test` build the project if necessary. The other scripts need a finished build, and end with status 1
+      `wallet`, `kv-cluster`, `shop`, `demo` and `run-test` build the project if necessary. The other scripts need a finished build, and end with status 1
       if the build or Java 17 is missing. The environment variable `JAVA_HOME` chooses the Java installation, `JAVA_OPTS` passes
       options to the JVM, and `KV_LOG_LEVEL` sets the level of the log. With `KV_BUILD=never`, no script builds anything.
       """;
@@ -153,6 +154,7 @@ class CommandsPageTest {
   @Test
   void examplesPage_showsTheHelpOfEveryOtherScript() throws Throwable {
     page.append(EXAMPLES);
+    section("## wallet", script("wallet"));
     section("## kv-cluster", script("kv-cluster"));
     section("## kv-node", printed(() -> KvNode.main(HELP)));
     section("## kv", printed(KvHelp::kv));

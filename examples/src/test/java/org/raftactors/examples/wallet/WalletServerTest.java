@@ -1,4 +1,4 @@
-package org.raftactors.examples.embedding;
+package org.raftactors.examples.wallet;
 
 import static java.net.http.HttpRequest.BodyPublishers.noBody;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,7 +12,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -26,13 +25,13 @@ import org.raftactors.examples.process.FreePorts;
 class WalletServerTest {
 
   private final HttpClient http = HttpClient.newHttpClient();
-  private final List<Integer> ports = new ArrayList<>(FreePorts.find(2));
+  private final List<Integer> ports = FreePorts.find(3);
 
   @TempDir private Path directory = Path.of("");
 
   @Test
   void requests_areAppliedOnce_acrossARestart() throws Exception {
-    ActorSystem<Void> system = Wallet.start(configuration());
+    ActorSystem<Void> system = start();
     try {
       assertThat(post("alice/deposit/100", "order-1")).isEqualTo("200 balance 100");
       assertThat(post("alice/deposit/100", "order-1")).isEqualTo("200 balance 100");
@@ -42,9 +41,11 @@ class WalletServerTest {
         assertThat(post("alice/" + refused, refused)).isEqualTo("409 balance 70");
       }
       for (String bad : List.of("withdraw/-1", "deposit/4294967297", "steal/1", "transfer/1")) {
-        assertThat(post("alice/" + bad, bad)).startsWith("400");
+        assertThat(post("alice/" + bad, bad)).startsWith("400").contains(bad, "1 to 9 digits");
       }
-      assertThat(send(request("alice/deposit/1").POST(noBody()))).startsWith("400");
+      assertThat(send(request("alice/deposit/1").POST(noBody())))
+          .startsWith("400")
+          .contains("Idempotency-Key");
 
       assertThat(post("alice/transfer/bob/20", "order-3")).isEqualTo("200 balance 50");
       awaitBalance("alice", 70); // Bob has no account yet.
@@ -56,8 +57,7 @@ class WalletServerTest {
       stop(system);
     }
 
-    ports.set(1, FreePorts.find(1).get(0)); // the first server may still be closing
-    system = Wallet.start(configuration());
+    system = start();
     try {
       assertThat(post("alice/deposit/100", "order-1")).isEqualTo("200 balance 100");
       assertThat(send(request("alice"))).isEqualTo("200 balance 40");
@@ -65,6 +65,17 @@ class WalletServerTest {
     } finally {
       stop(system);
     }
+  }
+
+  private ActorSystem<Void> start() throws Exception {
+    ActorSystem<Void> system = WalletService.start(configuration());
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(() -> send(request("")).startsWith("400"));
+    URI readiness = URI.create("http://127.0.0.1:" + ports.get(2) + "/health/ready");
+    assertThat(send(HttpRequest.newBuilder(readiness))).startsWith("200");
+    return system;
   }
 
   private void awaitBalance(String account, int cents) {
@@ -92,10 +103,11 @@ class WalletServerTest {
             pekko.remote.artery.canonical.port = %1$d
             raft-actors.node.initial-nodes = ["n1@127.0.0.1:%1$d"]
             raft-actors.node.client.deadline = 60s
+            raft-actors.admin.server.port = %4$d
             http-port = %2$d
             raft-actors.persistence.rocksdb.store.directory = "%3$s"
             """
-                .formatted(ports.get(0), ports.get(1), directory))
+                .formatted(ports.get(0), ports.get(1), directory, ports.get(2)))
         .withFallback(ConfigFactory.parseResources("wallet.conf"))
         .withFallback(ConfigFactory.defaultReference())
         .resolve();

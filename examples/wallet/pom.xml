@@ -1,0 +1,105 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- The starter project. It has no parent, so that you can copy this folder anywhere. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+
+  <groupId>com.example</groupId>
+  <artifactId>wallet</artifactId>
+  <version>1</version>
+
+  <properties>
+    <maven.compiler.source>17</maven.compiler.source>
+    <maven.compiler.target>17</maven.compiler.target>
+    <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <raft.version>0.6.0-SNAPSHOT</raft.version>
+  </properties>
+
+  <dependencies>
+    <!-- Nodes and their clients. -->
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-bridge</artifactId>
+      <version>${raft.version}</version>
+    </dependency>
+    <!-- State machines with rows on disk. -->
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-state</artifactId>
+      <version>${raft.version}</version>
+    </dependency>
+    <!-- The server and the command line for operators. It also brings Pekko HTTP. -->
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-admin</artifactId>
+      <version>${raft.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-metrics</artifactId>
+      <version>${raft.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <version>1.5.38</version>
+    </dependency>
+    <dependency>
+      <groupId>org.jspecify</groupId>
+      <artifactId>jspecify</artifactId>
+      <version>1.0.0</version>
+    </dependency>
+
+    <dependency>
+      <groupId>org.raftactors</groupId>
+      <artifactId>raft-cluster-testkit</artifactId>
+      <version>${raft.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <version>6.1.3</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <version>4.3.0</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <!-- Without this version, Maven 3.8 skips the tests and reports success. -->
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <version>3.5.4</version>
+      </plugin>
+      <!-- These two put the service and its libraries into target/lib. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <version>3.4.2</version>
+        <configuration>
+          <outputDirectory>${project.build.directory}/lib</outputDirectory>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.9.0</version>
+        <executions>
+          <execution>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
