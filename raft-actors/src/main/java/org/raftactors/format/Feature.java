@@ -72,10 +72,20 @@ public enum Feature {
 
   UNDONE_OFFSETS(
       6, 6, "The replicated journal is used in a cluster that a restore or a recovery has made."),
+
+  /** The command that founds the cluster's map names a level. */
+  FOUNDING_LEVEL(
+      7,
+      6,
+      "An empty cluster is created, and all its initial nodes read this level. An operator runs"
+          + " `raft-admin raise-level 7`."),
   ;
 
   /** The highest format level that this release reads. */
-  public static final int NEWEST_LEVEL = 6;
+  public static final int NEWEST_LEVEL = 7;
+
+  /** No use of a feature raises the level beyond this, so that an upgrade keeps its way back. */
+  public static final int LAST_AUTOMATIC_LEVEL = 6;
 
   /** The peer level that the replicas of this release report. */
   public static final int NEWEST_PEER_LEVEL = 6;

@@ -362,13 +362,31 @@ public final class RaftCluster {
   }
 
   /**
-   * The newest formats that the cluster may write, as far as this node knows. The level rises when
-   * a change first needs it, and never falls.
+   * The newest formats that the cluster may write, as far as this node knows. The level never
+   * falls. Up to level 6, it rises when a change first needs it. Beyond that, it rises by {@link
+   * #raiseLevel}.
    *
    * @return the lowest {@link ClusterNode#level()} that a node must have
    */
   public int level() {
     return state.map().level();
+  }
+
+  /**
+   * Raises the cluster's format level, unless it is that high already. <b>This cannot be
+   * undone</b>, and no node can then go back to a release that cannot read the level.
+   *
+   * @param level from 1 to this node's {@link ClusterNode#level()}
+   * @return the decision; a refusal names the nodes that are not known to read the level
+   */
+  public CompletionStage<ClusterChange> raiseLevel(int level) {
+    if (level < 1 || level > Feature.NEWEST_LEVEL) {
+      return refused(
+          ClusterChange.Reason.INVALID,
+          "the level is %d, but must be from 1 to %d".formatted(level, Feature.NEWEST_LEVEL));
+    }
+    return ChangeOutcomes.of(
+        changes.get(), started -> started.raise(level, "the new formats", ChangeOutcomes.PATIENCE));
   }
 
   /** {@return the data that the application keeps in the system partition} */

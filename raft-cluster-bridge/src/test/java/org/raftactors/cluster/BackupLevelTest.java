@@ -50,6 +50,22 @@ class BackupLevelTest {
     }
   }
 
+  @Test
+  void backup_hasTheNewestLevel_fromTheFirstMomentOfANewCluster() throws Exception {
+    try (TestCluster old = new TestCluster(directory, "old")) {
+      var first =
+          old.up("old", "raft-actors.node { begin-at-newest-level = on, hello-interval = 1s }");
+      done(first.started());
+      assertThat(versionOf(first.node().backup(LONG), "first")).isEqualTo(6);
+    }
+    try (TestCluster restored = new TestCluster(directory, "new")) {
+      Restore.restore(directory.resolve("first"), directory.resolve("new"));
+      var node = restored.up("new").node();
+      restored.awaitReady();
+      assertThat(node.cluster().level()).isEqualTo(7);
+    }
+  }
+
   private int versionOf(InputStream backup, String name) throws IOException {
     try (backup) {
       BackupFile.write(backup, directory.resolve(name));

@@ -35,7 +35,12 @@ class CountersTest {
     String host = "127.0.0.1";
     Config config =
         new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1)
-            .load(Map.of("raft-actors.node.client.deadline", "50s"));
+            .load(
+                Map.of(
+                    "raft-actors.node.client.deadline",
+                    "50s",
+                    "raft-actors.node.begin-at-newest-level",
+                    "off"));
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "counters", config);
     // The key of a command or query selects its partition. Here it is the counter's name.
     RaftApplication<String, String, Long> application =

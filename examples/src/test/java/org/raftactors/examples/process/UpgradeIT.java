@@ -45,7 +45,7 @@ import org.raftactors.examples.released.Released;
 class UpgradeIT {
 
   private static final Path NEW = Path.of("bin", "kv-node");
-  private static final int NEW_LEVEL = 6;
+  private static final int NEW_LEVEL = 7;
   static final boolean ALL_ORDERS = "all".equals(System.getProperty("upgrade.orders"));
 
   /** A node goes back before the last upgrade, because the level may rise after that. */

@@ -84,7 +84,7 @@ class KeyMessageAccidentsTest {
     cluster =
         TestCluster.builderPerSystem(this::application)
             .nodes(1)
-            .settings("raft-actors.node.partitions = 2")
+            .settings("raft-actors.node { partitions = 2, begin-at-newest-level = off }")
             .start();
     node = cluster.nodes().get(0);
     connect();

@@ -80,7 +80,10 @@ class KeyMessagesTest {
   }
 
   private void start(TestClusterBuilder builder) {
-    cluster = builder.settings("raft-actors.node.partitions = 2").start();
+    cluster =
+        builder
+            .settings("raft-actors.node { partitions = 2, begin-at-newest-level = off }")
+            .start();
     use(cluster.nodes().get(0));
   }
 

@@ -105,6 +105,7 @@ class RoutesPageTest {
       POST /cluster/stay | `node` | Cancels the departure of a node that is leaving. | 200, 409, 503, 504
       POST /cluster/drain | `node` | Makes the node hand over its leaderships and lead no partition. | 200, 409, 503, 504
       POST /cluster/undrain | `node` | Lets a drained node lead partitions again. | 200, 409, 503, 504
+      POST /cluster/raise-level | `level` | Raises the cluster's [format level](upgrading.md#format-levels), which cannot be undone. | 200, 409, 503, 504
       POST /cluster/replicate | `factor` | Sets the cluster's replication factor, which is the number of voters of a partition. | 200, 409, 503, 504
       POST /cluster/balance | [`enabled`] | Lets balancing move all partitions again. `enabled=false` stops balancing. | 200, 409, 503, 504
 

@@ -40,7 +40,8 @@ class ModesTest {
   class Alone extends InAnyMode {
     @Override
     JournalNodes start() {
-      return JournalNodes.alone(3, PekkoSuites.SETTINGS);
+      return JournalNodes.alone(
+          3, PekkoSuites.SETTINGS + "\nraft-actors.node.begin-at-newest-level = off");
     }
 
     @Test

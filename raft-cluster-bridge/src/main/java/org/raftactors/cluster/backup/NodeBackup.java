@@ -111,6 +111,7 @@ public final class NodeBackup implements BackupSelection {
    *
    * @param settings of the snapshots on this node
    * @param cluster that is backed up
+   * @param level the format level that the header is to record
    * @param confirmed gives a map with all changes that were decided before it was asked
    * @param own snapshots of the replicas on this node
    * @param within longest time for writing the snapshot of a partition
@@ -119,6 +120,7 @@ public final class NodeBackup implements BackupSelection {
       ActorSystem<?> system,
       SnapshotSettings settings,
       Cluster cluster,
+      int level,
       Supplier<CompletionStage<ClusterMap>> confirmed,
       SnapshotLender.Snapshots own,
       Duration within) {
@@ -127,7 +129,7 @@ public final class NodeBackup implements BackupSelection {
     this.snapshots = new SnapshotFetcher(system, settings, cluster, own, within, true);
     this.within = within;
     this.confirmed = confirmed;
-    this.level = cluster.map().get().level();
+    this.level = level;
     this.covered = confirmed.get().thenApply(Coverage::new);
     this.blocking = SnapshotLimits.get(system).blocking();
     this.ofApplications =

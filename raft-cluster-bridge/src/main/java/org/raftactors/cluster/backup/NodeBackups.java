@@ -74,6 +74,7 @@ public final class NodeBackups {
             system,
             partitionSettings.get().snapshots(),
             cluster(),
+            state.founders().level(state.map()),
             () -> confirmedMap(within),
             own,
             within)

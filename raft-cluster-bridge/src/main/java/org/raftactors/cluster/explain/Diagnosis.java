@@ -23,6 +23,7 @@ import org.raftactors.cluster.explain.Group.Member;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.Plan;
+import org.raftactors.format.Feature;
 
 /** Turns the answers of nodes into an explanation. A pure function. */
 public final class Diagnosis {
@@ -75,11 +76,21 @@ public final class Diagnosis {
     return new Explanation(
         survey.self(),
         survey.time(),
-        summary(survey, counted),
+        summary(survey, counted) + (only.isEmpty() ? hintAtLevel(survey) : ""),
         findings.list(),
         nodes,
         groups.stream().sorted(Comparator.comparing(Group::id)).map(Diagnosis::partition).toList(),
         events(survey));
+  }
+
+  /** This is no finding, because a cluster may keep its way back for as long as it likes. */
+  private static String hintAtLevel(Survey survey) {
+    int newest = Feature.NEWEST_LEVEL;
+    return survey.map().level() < newest
+            && survey.nodes().stream().allMatch(node -> node.level() >= newest)
+        ? " The cluster is at format level %d. The command raise-level %d enables the newest formats, and closes the way back to earlier releases."
+            .formatted(survey.map().level(), newest)
+        : "";
   }
 
   private static Findings ofPartitions(Survey survey, List<Group> groups, Group system) {

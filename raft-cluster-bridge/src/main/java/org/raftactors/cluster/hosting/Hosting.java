@@ -358,7 +358,9 @@ public final class Hosting {
     state
         .replica(ClusterMap.SYSTEM)
         .ifPresent(
-            system -> SystemPartition.found(system, state.map(), context.getSystem().ignoreRef()));
+            system ->
+                SystemPartition.found(
+                    system, state.map(), state.founders(), context.getSystem().ignoreRef()));
   }
 
   private Hosted stop(PartitionId partition, Hosted hosted) {

@@ -10,6 +10,7 @@ import org.raftactors.Propose;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.cluster.state.Founders;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
@@ -60,9 +61,10 @@ public final class SystemPartition {
   public static void found(
       ActorRef<RaftPartition.Command> replica,
       ClusterMap known,
+      Founders founders,
       ActorRef<ProposalResult<SystemAnswer>> ignored) {
     if (known.version() == 0) {
-      SystemCommand found = new SystemCommand.Found(known.initialPartitions(), known.nodes());
+      SystemCommand found = founders.command(known);
       replica.tell(Propose.of(SystemMachine.CODECS.command(), found, ignored));
     }
   }

@@ -64,6 +64,7 @@ final class Hellos {
   private final String replaces;
   private final boolean joins;
   private final long intervalMillis;
+  private final Optional<String> foundingZone;
   private final Addresses addresses;
   private final Supplier<ClusterMap> map;
   private final LongSupplier newestVersion;
@@ -106,6 +107,7 @@ final class Hellos {
     this.replaces = settings.join().replaces();
     this.joins = settings.join().wanted();
     this.intervalMillis = settings.helloInterval().toMillis();
+    this.foundingZone = settings.foundingZone();
     this.map = state::map;
     this.newestVersion = state::newestVersion;
     this.presence = state.presence();
@@ -232,7 +234,8 @@ final class Hellos {
                         Optional.empty(),
                         Optional.empty(),
                         intervalMillis,
-                        Optional.empty())));
+                        Optional.empty(),
+                        foundingZone)));
   }
 
   /**
@@ -305,7 +308,8 @@ final class Hellos {
             Optional.of(
                 presence
                     .connections()
-                    .signalFor(new NodeId(to), links.offerFor(actor.path().address())))));
+                    .signalFor(new NodeId(to), links.offerFor(actor.path().address()))),
+            foundingZone.filter(any -> map.get().version() <= 0)));
   }
 
   /** The partitions whose replicas here are damaged, as this node has found last. */

@@ -102,6 +102,8 @@ final class Launch {
     setup.state().releases().gate().restored(start.positions());
     if (cluster.wasRecovered() || !cluster.origin().isEmpty()) {
       setup.state().markUneven();
+    } else if (setup.state().wasCreated()) {
+      setup.state().founders().beganEmpty(settings.self().value(), settings.foundingZone());
     }
     setup.state().belongsTo(cluster.clusterId());
     cluster.recoveredFrom().ifPresent(setup.state()::supersedes);

@@ -123,6 +123,9 @@ final class Upkeep {
   /** Notes the release of a node, and who goes by the newest map. */
   void heard(NodeCommand.Hello hello, String address) {
     waker.heard(hello);
+    if (hello.map().isEmpty() && !hello.greeting().from().equals(self.value())) {
+      setup.state().founders().heard(hello);
+    }
     MappedNode sender = setup.state().map().named(hello.greeting().from());
     if (sender != null && sender.store().equals(hello.greeting().store())) {
       setup.state().releases().heard(sender.id(), hello);

@@ -3,6 +3,7 @@ package org.raftactors.cluster.settings;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.settings.SettingsReader;
@@ -16,6 +17,7 @@ import org.raftactors.settings.SettingsReader;
  * @param eagerPartitions most partitions with which all replicas start with the node
  * @param backgroundStartsPerSecond pace at which replicas start that nothing has needed
  * @param bootstrap true if this node may take part in creating a cluster
+ * @param beginsAtNewestLevel true if an empty cluster may begin at the newest format level
  * @param clusterId the cluster that this node belongs to, empty if any
  * @param clusterKind the kind that its cluster must have
  * @param helloInterval between two hellos to each other node
@@ -38,6 +40,7 @@ public record NodeSettings(
     int eagerPartitions,
     int backgroundStartsPerSecond,
     boolean bootstrap,
+    boolean beginsAtNewestLevel,
     String clusterId,
     ClusterKind clusterKind,
     Duration helloInterval,
@@ -69,6 +72,7 @@ public record NodeSettings(
     "eager-partitions",
     "background-starts-per-second",
     "bootstrap",
+    "begin-at-newest-level",
     "founding-delay",
     "cluster-id",
     "cluster-kind",
@@ -133,6 +137,7 @@ public record NodeSettings(
         reader.number("eager-partitions", 0, 100_000),
         reader.number("background-starts-per-second", 1, 100_000),
         reader.flag("bootstrap"),
+        reader.flag("begin-at-newest-level"),
         reader.text("cluster-id"),
         ClusterKind.parse(reader.path("cluster-kind"), reader.text("cluster-kind")),
         reader.duration("hello-interval", tenMillis, minute),
@@ -205,5 +210,10 @@ public record NodeSettings(
   /** The cluster that this node may belong to. */
   public ExpectedCluster expected() {
     return new ExpectedCluster(bootstrap, clusterId, clusterKind);
+  }
+
+  /** Returns this node's zone if the node offers to begin a new cluster at the newest level. */
+  public Optional<String> foundingZone() {
+    return beginsAtNewestLevel ? Optional.of(zone) : Optional.empty();
   }
 }

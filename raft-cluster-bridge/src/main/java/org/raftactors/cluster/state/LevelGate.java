@@ -72,7 +72,9 @@ public final class LevelGate implements HostedGate {
 
   /** Notes that a replica holds data of a feature, as after a restore into a new cluster. */
   public void dataNeeds(Feature feature) {
-    neededByData.accumulateAndGet(feature.level(), Math::max);
+    if (feature.isIn(Feature.LAST_AUTOMATIC_LEVEL)) {
+      neededByData.accumulateAndGet(feature.level(), Math::max);
+    }
   }
 
   /** Notes the states that a backup has brought. Called at each start, before any replica runs. */
@@ -133,10 +135,14 @@ public final class LevelGate implements HostedGate {
    * Takes the next step towards the level of a feature, without blocking. The feature calls this
    * again and again until the map has the level, and uses its older form until then.
    *
-   * @return false if a node is not known to read the level, so that waiting is of no use
+   * @return false if waiting is of no use, because a node is not known to read the level or only an
+   *     operator may raise it
    */
   public boolean request(Feature feature) {
-    return askFor(feature.level());
+    Node started = node;
+    return (started == null || feature.isIn(Feature.LAST_AUTOMATIC_LEVEL))
+        ? askFor(feature.level())
+        : started.map().get().allows(feature);
   }
 
   /** The same for a level that a client names. */

@@ -57,6 +57,8 @@ public sealed interface NodeCommand {
    * @param condition of the sender; releases up to 0.3.0 leave it out
    * @param intervalMillis the sender's {@code hello-interval}; 0 from releases before 0.4.0
    * @param signal about the sender's connections; releases up to 0.3.0 leave it out
+   * @param foundingZone the sender's zone, if it offers to begin a new cluster at its newest level;
+   *     releases up to 0.5.0 leave it out
    */
   record Hello(
       int version,
@@ -75,7 +77,8 @@ public sealed interface NodeCommand {
       Optional<Map<String, Integer>> applications,
       Optional<NodeCondition> condition,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) long intervalMillis,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Connections.Signal> signal)
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Connections.Signal> signal,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<String> foundingZone)
       implements NodeCommand, NodeMessage {
 
     /** Of a node without damaged replicas. */
@@ -105,6 +108,7 @@ public sealed interface NodeCommand {
           Optional.empty(),
           Optional.empty(),
           0,
+          Optional.empty(),
           Optional.empty());
     }
   }

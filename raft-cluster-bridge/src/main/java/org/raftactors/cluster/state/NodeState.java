@@ -84,6 +84,7 @@ public final class NodeState {
   private final CompletableFuture<NodeRefusal> refused = new CompletableFuture<>();
   private final Presence presence;
   private final Releases releases;
+  private final Founders founders = new Founders();
   private final int eagerPartitions;
   private final DeferredReplicas deferred = new DeferredReplicas(this);
   private final Arrivals arrivals = new Arrivals();
@@ -185,6 +186,10 @@ public final class NodeState {
   /** The nodes that are leaving according to this node's durable notes. Changed by one thread. */
   public Set<NodeId> notedAsLeaving() {
     return notedAsLeaving;
+  }
+
+  public Founders founders() {
+    return founders;
   }
 
   /** The cluster has become active on this node in this run. */

@@ -48,8 +48,15 @@ public sealed interface SystemCommand {
    *
    * @param partitions number of partitions that the cluster was created with
    * @param nodes its initial nodes
+   * @param level the format level to begin with, which is at least 7; empty for level 0
    */
-  record Found(int partitions, List<MappedNode> nodes) implements SystemCommand {
+  record Found(int partitions, List<MappedNode> nodes, Optional<Integer> level)
+      implements SystemCommand {
+
+    /** Begins at level 0. */
+    public Found(int partitions, List<MappedNode> nodes) {
+      this(partitions, nodes, Optional.empty());
+    }
 
     /** Copies the nodes. */
     public Found {

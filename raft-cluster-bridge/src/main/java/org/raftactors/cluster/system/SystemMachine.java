@@ -87,7 +87,9 @@ public final class SystemMachine implements StateMachine<SystemCommand, SystemQu
               .formatted(MOST_INITIAL_PARTITIONS, command.partitions(), ids.size(), count));
     }
     ClusterMap founded =
-        InitialMap.of(command.partitions(), command.nodes()).withVersion(version() + 1);
+        InitialMap.of(command.partitions(), command.nodes())
+            .withLevel(command.level().orElse(0))
+            .withVersion(version() + 1);
     map = founded;
     return new SystemAnswer.Done(founded.version(), 0);
   }

@@ -347,6 +347,7 @@ class BorrowedSnapshotTest {
         settings.snapshots(),
         new NodeBackup.Cluster(
             new NodeId("n1"), "c", () -> stale, node -> true, node -> lender(snapshot)),
+        stale.level(),
         () -> CompletableFuture.completedStage(confirmed.get()),
         (partition, within) -> {
           confirmed.set(stale.withLevel(5));

@@ -28,6 +28,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.settings.Roster;
+import org.raftactors.cluster.state.Founders;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
@@ -120,7 +121,10 @@ public class SystemPartitionTest {
     replicas.forEach(
         (self, replica) ->
             SystemPartition.found(
-                replica, Objects.requireNonNull(maps.get(self)), system.ignoreRef()));
+                replica,
+                Objects.requireNonNull(maps.get(self)),
+                new Founders(),
+                system.ignoreRef()));
   }
 
   private void propose(SystemCommand command) {

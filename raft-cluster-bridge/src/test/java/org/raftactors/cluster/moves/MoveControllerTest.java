@@ -35,6 +35,7 @@ import org.raftactors.cluster.hosting.SystemPartitionTest;
 import org.raftactors.cluster.placement.Intent;
 import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.placement.Planner;
+import org.raftactors.cluster.state.Founders;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedPartition;
@@ -124,7 +125,7 @@ class MoveControllerTest {
         .until(
             () -> {
               SystemPartition.found(
-                  leader(ClusterMap.SYSTEM), newestMap(), kit.system().ignoreRef());
+                  leader(ClusterMap.SYSTEM), newestMap(), new Founders(), kit.system().ignoreRef());
               return newestMap().version() > 0;
             });
     MappedNode joining = new MappedNode(N4, "s4", "four", 4, "", 0, true, NodeStanding.JOINING);

@@ -105,6 +105,7 @@ class FollowingNodesTest {
             Optional.empty(),
             Optional.empty(),
             0,
+            Optional.empty(),
             Optional.empty()));
   }
 

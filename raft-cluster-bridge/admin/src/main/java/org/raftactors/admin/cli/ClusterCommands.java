@@ -73,6 +73,14 @@ final class ClusterCommands {
         .change("replicate?factor=" + factor, "each partition is to have " + factor + " replicas");
   }
 
+  @Command(name = "raise-level")
+  static boolean raiseLevel(@Parameters(paramLabel = "LEVEL") long level, @Mixin Target.Json target)
+      throws InterruptedException {
+    return new ClusterCommands(target)
+        .change(
+            "raise-level?level=" + level, "the cluster may write the formats of level " + level);
+  }
+
   /** Returns an argument if it is a node id. */
   static String nodeId(String argument) {
     if (!argument.matches("[A-Za-z0-9_-]{1,64}")) {

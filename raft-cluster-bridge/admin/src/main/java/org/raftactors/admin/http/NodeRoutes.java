@@ -40,6 +40,7 @@ final class NodeRoutes {
         path("stay", () -> post(() -> change(node::stay))),
         path("drain", () -> post(() -> change(node::drain))),
         path("undrain", () -> post(() -> change(node::undrain))),
+        path("raise-level", () -> post(this::raiseLevel)),
         path("replicate", () -> post(this::replicate)));
   }
 
@@ -61,6 +62,14 @@ final class NodeRoutes {
             node.replicate(given.factor())
                 .thenApply(
                     change -> answer(Reports.object().put("factor", given.factor()), change)));
+  }
+
+  private Route raiseLevel() {
+    return Parameters.answer(
+        List.of("level"),
+        given ->
+            node.raiseLevel(given.level())
+                .thenApply(change -> answer(Reports.object().put("level", given.level()), change)));
   }
 
   private Route nodes() {

@@ -102,4 +102,7 @@ interface OperatedNode {
 
   /** Changes the number of replicas of each partition. */
   CompletionStage<ClusterChange> replicate(int factor);
+
+  /** Raises the cluster's format level. */
+  CompletionStage<ClusterChange> raiseLevel(int level);
 }

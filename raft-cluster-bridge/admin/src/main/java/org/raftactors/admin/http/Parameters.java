@@ -84,6 +84,10 @@ final class Parameters {
     return Integer.parseInt(matching("factor", "[0-9]{1,9}", "a number of replicas"));
   }
 
+  int level() {
+    return Integer.parseInt(matching("level", "[0-9]{1,9}", "the number of a format level"));
+  }
+
   long position(String name) {
     return Long.parseUnsignedLong(
         matching(name, "[0-9a-fA-F]{16}", "a position of 16 hexadecimal digits"), 16);

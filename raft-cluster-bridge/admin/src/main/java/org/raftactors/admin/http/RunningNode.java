@@ -165,4 +165,9 @@ final class RunningNode implements OperatedNode {
   public CompletionStage<ClusterChange> replicate(int factor) {
     return node.cluster().replicate(factor);
   }
+
+  @Override
+  public CompletionStage<ClusterChange> raiseLevel(int level) {
+    return node.cluster().raiseLevel(level);
+  }
 }

@@ -285,6 +285,7 @@ class AdminRoutesTest {
         "stay?node= | node id '' must be",
         "drain?node=n%202 | node id 'n 2' must be",
         "leave?node=n2&force=yes | parameter force is 'yes', but must be true or false",
+        "raise-level?level=new | parameter level is 'new', but must be the number",
         "replicate | parameter factor is missing",
         "replicate?factor=-1 | parameter factor is '-1', but must be a number"
       })

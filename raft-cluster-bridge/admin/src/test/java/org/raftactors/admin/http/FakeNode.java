@@ -299,6 +299,11 @@ public final class FakeNode implements OperatedNode {
     return changed("replicate " + factor);
   }
 
+  @Override
+  public CompletionStage<ClusterChange> raiseLevel(int level) {
+    return changed("raise-level " + level);
+  }
+
   private CompletionStage<ClusterChange> changed(String request) {
     changes.add(request);
     return CompletableFuture.completedFuture(nextChange);

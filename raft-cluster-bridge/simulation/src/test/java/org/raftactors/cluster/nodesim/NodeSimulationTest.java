@@ -18,9 +18,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.network.SimulatedLinks;
 import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.state.OnDisk;
 import org.raftactors.cluster.nodesim.state.Recording;
 
@@ -72,8 +74,7 @@ class NodeSimulationTest {
     List<String> failures = new ArrayList<>();
     Path journal = Files.writeString(output("schedules-from-" + firstSeed + ".txt"), "");
     for (long seed = firstSeed; seed < firstSeed + schedules; seed++) {
-      Schedule schedule =
-          chosenSteps(Scarcity.addTo(archive.apply(Recording.addTo(Run.draw(seed)))));
+      Schedule schedule = chosenSteps(Scarcity.addTo(archive.apply(Recording.addTo(draw(seed)))));
       if (schedule.steps().stream().noneMatch(step -> step.action().name().matches(WITH))
           && STEPS == null) {
         continue;
@@ -99,6 +100,16 @@ class NodeSimulationTest {
     assertThat(failures).isEmpty();
     assertThat(reached).containsKey("request Committed");
     return reached;
+  }
+
+  /** A third of the clusters begin at the newest level, and the others as upgraded clusters do. */
+  private static Schedule draw(long seed) {
+    Schedule drawn = Run.draw(seed);
+    Shape old = drawn.shape();
+    Map<String, Object> settings = new TreeMap<>(old.settings());
+    settings.put(NodeConfiguration.NEWEST_LEVEL, seed % 3 == 2);
+    Shape shape = new Shape(old.nodes(), old.zones(), old.networkNanos(), settings);
+    return new Schedule(seed, shape, drawn.rounds(), drawn.steps());
   }
 
   private static Schedule chosenSteps(Schedule schedule) {

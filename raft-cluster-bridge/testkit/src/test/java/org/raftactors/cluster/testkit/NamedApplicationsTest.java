@@ -285,7 +285,8 @@ class NamedApplicationsTest {
   void application_isRolledOutRetiredAndRemoved_whileTheMainApplicationServes() {
     deployed.put(N1, List.of(COUNTERS));
     deployed.put(N2, List.of(COUNTERS));
-    try (TestCluster cluster = builder().start()) {
+    try (TestCluster cluster =
+        builder().settings("raft-actors.node.begin-at-newest-level = off").start()) {
       var counters = cluster.client(N1, COUNTERS);
       Add one = new Add("k0", 1);
       assertThat(

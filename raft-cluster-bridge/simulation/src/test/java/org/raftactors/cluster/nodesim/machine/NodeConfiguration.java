@@ -15,6 +15,9 @@ public final class NodeConfiguration {
   /** The directory of the node on each simulated machine. */
   public static final String DIRECTORY = "/data/node";
 
+  /** This is off unless a test sets it, so that most runs also cover the rises of the level. */
+  public static final String NEWEST_LEVEL = "raft-actors.node.begin-at-newest-level";
+
   private static final Config BASE = base(RaftNode.defaults());
   private static final Config GUEST = base(ConfigFactory.parseResources("raft-guest.conf"));
 
@@ -40,7 +43,9 @@ public final class NodeConfiguration {
                             "raft-actors.persistence.rocksdb.store.directory",
                             DIRECTORY,
                             "raft-actors.security.plain-text",
-                            "allowed")))
+                            "allowed",
+                            NEWEST_LEVEL,
+                            false)))
                 .withFallback(included)
                 .withFallback(ConfigFactory.defaultReferenceUnresolved())
                 .resolve()));
