@@ -86,8 +86,8 @@ public final class IdLifetime implements Extension {
   /** Describes the latest caller with a shorter time, unless that was long ago. */
   public Optional<String> problem() {
     String text =
-        "%s is %d s here, but a caller has its request ids or tickets kept for only %d s, so a"
-            + " later retry can be applied again";
+        "%s is %d s at the leader, but a caller has its request ids or tickets kept for only %d s,"
+            + " so a later retry can be applied again";
     return recent().map(it -> text.formatted(SETTING, ownMillis / 1000, it.millis() / 1000));
   }
 

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.system.MappedNode;
 
-/** Finds settings that should be the same on all nodes, and are not. */
+/** Finds settings that should be the same on all nodes and clients, and are not. */
 record AgreementRules(Survey survey, Findings findings) {
 
   void apply() {
@@ -16,6 +16,11 @@ record AgreementRules(Survey survey, Findings findings) {
     for (MappedNode node : survey.nodes()) {
       Map<String, String> own =
           survey.facts(node.id()).settings().map(SettingFacts::values).orElse(Map.of());
+      survey
+          .facts(node.id())
+          .settings()
+          .flatMap(SettingFacts::shortIds)
+          .ifPresent(text -> shortIds(node.id(), text));
       own.forEach(
           (path, value) ->
               bySetting
@@ -24,6 +29,15 @@ record AgreementRules(Survey survey, Findings findings) {
                   .add(node.id()));
     }
     bySetting.forEach(this::compare);
+  }
+
+  private void shortIds(NodeId leader, String text) {
+    findings
+        .warning(Code.IDS_EXPIRE_EARLY, text)
+        .at(leader)
+        .remedy(
+            "Give every process that proposes the same value, including clients without a"
+                + " replica.");
   }
 
   private void compare(String path, Map<String, List<NodeId>> nodesByValue) {

@@ -155,6 +155,11 @@ enum Code {
    */
   SETTINGS_DIFFER,
   /**
+   * In the last ten minutes, a caller had a shorter {@code id-time-to-live} than the leader. Its
+   * tickets, and its request ids on the heap, are forgotten after that shorter time.
+   */
+  IDS_EXPIRE_EARLY,
+  /**
    * A setting of the node is probably a slip: a very short retention, a tiny reserve, a missing
    * unit, an unknown name, or a place for backups that overlaps with another place.
    */

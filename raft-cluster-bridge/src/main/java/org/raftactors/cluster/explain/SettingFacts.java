@@ -13,9 +13,13 @@ import java.util.TreeMap;
  *     reports
  * @param values by the path of the setting, in a form that does not depend on the spelling
  * @param doubts the warnings about any of its settings; empty from releases before 0.5.0
+ * @param shortIds describes a recent caller whose ids expire earlier than this node promises
  */
 public record SettingFacts(
-    long helloMillis, Map<String, String> values, Optional<List<String>> doubts) {
+    long helloMillis,
+    Map<String, String> values,
+    Optional<List<String>> doubts,
+    Optional<String> shortIds) {
 
   private static final String ROOT = "raft-actors.";
 
@@ -38,7 +42,7 @@ public record SettingFacts(
           "reshaping.automatic.cool-down");
 
   /** Reads the settings of a node, which has checked them already. */
-  public static SettingFacts of(Config config, List<String> doubts) {
+  public static SettingFacts of(Config config, List<String> doubts, Optional<String> shortIds) {
     Map<String, String> values = new TreeMap<>();
     TIMES.forEach(key -> values.put(ROOT + key, config.getDuration(ROOT + key).toMillis() + " ms"));
     String entry = ROOT + "partition.max-entry-bytes";
@@ -46,6 +50,9 @@ public record SettingFacts(
     String comparison = ROOT + "partition.compare-state-every";
     values.put(comparison, String.valueOf(config.getLong(comparison)));
     return new SettingFacts(
-        config.getDuration(ROOT + "node.hello-interval").toMillis(), values, Optional.of(doubts));
+        config.getDuration(ROOT + "node.hello-interval").toMillis(),
+        values,
+        Optional.of(doubts),
+        shortIds);
   }
 }

@@ -56,6 +56,7 @@ import org.raftactors.persistence.rocksdb.RocksDbCounters;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.persistence.rocksdb.StoreVerdict;
+import org.raftactors.post.IdLifetime;
 import org.raftactors.post.Post;
 import org.raftactors.post.Posts;
 import org.raftactors.process.ProcessEnvironment;
@@ -122,7 +123,10 @@ record OwnFacts(
                                 new NodeFacts.StateStore(
                                     each.directory(), each.condition().name(), each.problem())),
                     Optional.of(
-                        SettingFacts.of(system.settings().config(), state.doubtfulSettings())),
+                        SettingFacts.of(
+                            system.settings().config(),
+                            state.doubtfulSettings(),
+                            IdLifetime.get(system).problem())),
                     Optional.of(messages()),
                     ArchiveWatch.get(system).facts(),
                     Monitor.get(system).backupFailure(),

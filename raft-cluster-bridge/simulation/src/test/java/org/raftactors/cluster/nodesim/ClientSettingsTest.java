@@ -46,6 +46,9 @@ class ClientSettingsTest {
 
       assertThat(write(cluster, client, "first")).isNotEqualTo(first);
       assertThat(cluster.warnings(SHORTER)).isOne();
+      assertThat(cluster.findings("ids-expire-early")).singleElement().asString().contains(SHORTER);
+      cluster.pass(601);
+      assertThat(cluster.findings("ids-expire-early")).isEmpty();
     }
   }
 

@@ -26,6 +26,7 @@ import org.raftactors.cluster.nodesim.operator.Advice;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 import org.raftactors.cluster.nodesim.state.OnDisk;
+import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.Monitor;
@@ -123,6 +124,9 @@ final class Claims {
         "setting-doubtful",
         (claims, of) ->
             claims.isAbout(of, at -> claims.hasTheDefault(at, of.text().split(" ", -1)[5])));
+    refute(
+        "ids-expire-early",
+        (claims, finding) -> !claims.site.world().counters().containsKey(Recording.SHORT_IDS));
     refute("preferred-zone-unknown", Claims::hasTheZone);
 
     PlanClaims.CODES.forEach(code -> refute(code, Claims::fitsNoMap));

@@ -15,6 +15,9 @@ public final class Recording {
   /** The state machines come from {@code StateStore.recording} if the settings have this path. */
   public static final String SETTING = "simulation.recording";
 
+  /** Counts the clients that have a shorter time for their ids than the nodes may have. */
+  public static final String SHORT_IDS = "client with short ids";
+
   private static final String LIFE_OF_IDS = "raft-actors.node.client.exactly-once.id-time-to-live";
 
   private Recording() {}

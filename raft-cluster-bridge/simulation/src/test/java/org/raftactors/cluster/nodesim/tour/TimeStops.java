@@ -223,6 +223,7 @@ final class TimeStops {
 
   /** An id or the outcome of a ticket stays for its time to live, or for twice its deadline. */
   void ids() {
+    visit.world().count(Recording.SHORT_IDS);
     visit.withRemote(Map.of(CLIENT + "exactly-once.id-time-to-live", "1m"), this::ids);
   }
 
