@@ -9,6 +9,7 @@ import org.raftactors.ReadBack;
 import org.raftactors.StateMachine;
 import org.raftactors.actor.machine.BatchContext;
 import org.raftactors.actor.machine.EntryContext;
+import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -163,6 +164,9 @@ public final class LocalPartition<C, Q, R> {
     try {
       byte[] bytes = codec.encode(value);
       decode(codec, bytes);
+      if (value != null) {
+        ValueCheck.REFUSE.verify(codec, value, bytes);
+      }
       return bytes;
     } catch (RuntimeException e) {
       throw new Mistake(value + " does not come back from its codec: " + e.getMessage(), e);

@@ -220,7 +220,7 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
       public StateMachine<C, Q, R> create(ReplicaContext replica) {
         var recorder = new ObservedRecorder<>(cluster, command);
         var context =
-            new ObservedContext<>(
+            new ObservedContext(
                 (Post.Context) replica,
                 cluster.plan().codecs(),
                 cluster::storageKeepsResults,

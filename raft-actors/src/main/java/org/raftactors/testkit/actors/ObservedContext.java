@@ -1,6 +1,5 @@
 package org.raftactors.testkit.actors;
 
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
@@ -15,19 +14,13 @@ import org.raftactors.post.Post;
  * @param codecs as the application has given them, with their keys
  * @param observer may wrap the post of the state machine
  */
-record ObservedContext<C>(
-    Post.Context real, Codecs<C, ?, ?> codecs, Runnable keepsResults, UnaryOperator<Post> observer)
+record ObservedContext(
+    Post.Context real, Codecs<?, ?, ?> codecs, Runnable keepsResults, UnaryOperator<Post> observer)
     implements Post.Context {
 
   @Override
   public Codec<?> commands() {
     return codecs.command();
-  }
-
-  @Override
-  @SuppressWarnings("unchecked") // The key function throws at a command of another type.
-  public Optional<String> keyOf(Object command) {
-    return codecs.keyOfCommand((C) command);
   }
 
   @Override

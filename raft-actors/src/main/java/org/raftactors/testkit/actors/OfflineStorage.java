@@ -59,7 +59,7 @@ public final class OfflineStorage<C, Q, R> {
   }
 
   private StateMachine<C, Q, R> open(OfflinePost context) {
-    var withKeys = new ObservedContext<>(context, codecs, () -> {}, post -> post);
+    var withKeys = new ObservedContext(context, codecs, () -> {}, post -> post);
     return new Instance(factory.create(withKeys), context);
   }
 

@@ -14,6 +14,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachine;
+import org.raftactors.codec.CodecException;
 import org.raftactors.core.post.Letter;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.testkit.Fault;
@@ -192,14 +193,14 @@ public final class Races<C, Q, R, M extends StateMachine<C, Q, R>> {
     try {
       note(line(message, request, String.valueOf(call.get())));
       return true;
+    } catch (Error | CodecException e) {
+      note(line(message, request, "fails"));
+      throw e;
     } catch (Exception e) {
       if (message == null || stalled.put(message.pair(), e) == null) {
         note(line(message, request, "throws " + e));
       }
       return false;
-    } catch (Error e) {
-      note(line(message, request, "fails"));
-      throw e;
     }
   }
 

@@ -234,6 +234,10 @@ public final class Run<C, Q, R, M extends StateMachine<C, Q, R>> {
         findings.violated(Checks.LIVENESS, follower + " gets no further although all is healed");
       }
     }
+    if (!cluster.log().thrown.isEmpty()) {
+      converge(
+          limit); // A late copy or the timer of a command that was given up may have succeeded.
+    }
   }
 
   /** A new leader may find messages, whose delivery makes the replicas differ again. */

@@ -21,13 +21,13 @@ import org.raftactors.testkit.actors.OfflineStorage;
  * <pre>{@code
  * var kit = MachineTestKit.of(CODECS, new Warehouse());
  * kit.run(new Receive("bolt", 10));
- * kit.run(new Place("order-17", Map.of("bolt", 2)));
+ * kit.run(new Place("order-17", List.of(new Line("bolt", 2))));
  * kit.advance(Duration.ofMinutes(15));
  * assertEquals(new Stock(10, 0, 0), kit.query(new GetStock("bolt")));
  * }</pre>
  *
  * <p>The kit runs the code of {@link StateStore#recording} on a store in memory. Commands, queries,
- * results and rows all pass through their codecs.
+ * results and rows all pass through their codecs, and must come back unchanged.
  *
  * <p>An exception of the machine reaches the test unchanged, and its command has no effect. If a
  * message or a scheduled command throws, the call that delivers it ends with that exception. As in

@@ -223,7 +223,7 @@ public interface Rows {
    * @param command a command for this key, which weighs at most 64 KiB as a message
    * @throws IllegalArgumentException if an argument breaks its rule. Nothing is changed then
    * @throws IllegalStateException in a query, and unless the state machine runs in {@link
-   *     StateStore#recording} or a {@link DiskSimulation}
+   *     StateStore#recording} or in a {@link MachineTestKit} or {@link DiskSimulation}
    */
   default void schedule(String name, Instant time, Object command) {
     throw new UnsupportedOperationException(getClass().getName() + " does not implement schedule");

@@ -7,6 +7,7 @@ import static org.raftactors.PlainCodecs.TEXT;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
+import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
 
 class MachineTestKitTest {
@@ -90,6 +91,29 @@ class MachineTestKitTest {
     kit.run("a send b null");
 
     assertThatThrownBy(() -> kit.run("a null")).hasMessageContaining("null does not come back");
+  }
+
+  record Boxed(Object value) {}
+
+  @Test
+  void result_isRefusedAsOnANode_ifItWouldArriveChanged() {
+    var boxing =
+        new DiskMachine<String, String, Boxed>() {
+          @Override
+          public Boxed apply(ApplyContext context, String key, DiskState state) {
+            state.of(key).put("row", TEXT, "written");
+            return new Boxed(new Boxed(key));
+          }
+
+          @Override
+          public Boxed query(String key, DiskState state) {
+            return new Boxed(state.of(key).get("row", TEXT).orElse("none"));
+          }
+        };
+    var boxes = MachineTestKit.of(Codecs.of(String.class, String.class, Boxed.class), boxing);
+
+    assertThatThrownBy(() -> boxes.run("a")).hasMessageContaining("does not come back");
+    assertThat(boxes.query("a")).isEqualTo(new Boxed("none"));
   }
 
   @Test
