@@ -11,9 +11,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
-import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftGroup;
@@ -21,12 +19,13 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRequest;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.state.DiskSimulation;
+import org.raftactors.state.MachineTestKit;
 import org.raftactors.state.StateStore;
 import org.raftactors.testkit.Operation;
 
 class BalancesTest {
   static final Codecs<Balances.Deposit, String, Long> CODECS =
-      new Codecs<>(CborCodec.evolving(Balances.Deposit.class), PlainCodecs.TEXT, CborCodec.of(Long.class))
+      Codecs.of(Balances.Deposit.class, String.class, Long.class)
           .withKeys(Balances.Deposit::account, account -> account);
 
   @TempDir Path data;
@@ -58,15 +57,25 @@ class BalancesTest {
 
     TestProbe<ProposalResult<Long>> probe = kit.createTestProbe();
     var deposit = new Balances.Deposit("alice", 100);
-    group.ref().tell(RaftRequest.writeOnce(deposit, RequestId.forCommand("order-17"), probe.ref()));
+    var id = RequestId.of("order-17", "deposit 100");
+    group.ref().tell(RaftRequest.writeOnce(deposit, id, probe.ref()));
     assertEquals(100, probe.receiveMessage(Duration.ofMinutes(1)).resultOrThrow());
     // #spawn
   }
 
   @Test
+  void unitTest() {
+    // #unit
+    var balances = MachineTestKit.of(CODECS, new Balances());
+    balances.run(new Balances.Deposit("alice", 100));
+    assertEquals(100, balances.query("alice"));
+    // #unit
+  }
+
+  @Test
   void simulation() {
     // #simulate
-    DiskSimulation.of(CODECS, new Balances(),
+    DiskSimulation.recording(CODECS, new Balances(),
             (random, number) -> Operation.command(new Balances.Deposit("alice", random.nextInt(100))))
         .seeds(1, 3)
         .run();
@@ -88,7 +97,8 @@ class BalancesTest {
 
     TestProbe<ProposalResult<Long>> probe = kit.createTestProbe();
     var deposit = new Balances.Deposit("alice", 100);
-    balances.tell(RaftRequest.writeOnce(deposit, RequestId.forCommand("order-17"), probe.ref()));
+    var id = RequestId.of("order-17", "deposit 100");
+    balances.tell(RaftRequest.writeOnce(deposit, id, probe.ref()));
     assertEquals(100, probe.receiveMessage(Duration.ofMinutes(1)).resultOrThrow());
   }
 }

@@ -97,7 +97,7 @@ class OutsideApplicationIT {
         "src/test/java/BalancesTest.java");
 
     assertThat(maven("test", "-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"))
-        .contains("Tests run: 3, Failures: 0, Errors: 0, Skipped: 0")
+        .contains("Tests run: 4, Failures: 0, Errors: 0, Skipped: 0")
         .doesNotContain("at org.raftactors.testkit.");
   }
 

@@ -1,8 +1,6 @@
 package org.raftactors.examples.embedding;
 
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
-import org.raftactors.Codec;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
@@ -12,19 +10,17 @@ import org.raftactors.state.Rows;
 public final class Balances implements DiskMachine<Balances.Deposit, String, Long> {
   public record Deposit(String account, long amount) {}
 
-  private static final Codec<Long> AMOUNT = CborCodec.of(Long.class);
-
   @Override
   public Long apply(ApplyContext context, Deposit deposit, DiskState state) {
     Rows rows = state.of(deposit.account());
-    long balance = Math.addExact(rows.get("balance", AMOUNT).orElse(0L), deposit.amount());
-    rows.put("balance", AMOUNT, balance);
+    long balance = Math.addExact(rows.get("balance", Long.class).orElse(0L), deposit.amount());
+    rows.put("balance", Long.class, balance);
     return balance;
   }
 
   @Override
   public Long query(String account, DiskState state) {
-    return state.of(account).get("balance", AMOUNT).orElse(0L);
+    return state.of(account).get("balance", Long.class).orElse(0L);
   }
 }
 // #balances

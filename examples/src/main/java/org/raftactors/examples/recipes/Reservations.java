@@ -1,12 +1,8 @@
 package org.raftactors.examples.recipes;
 
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.time.Instant;
 import java.util.Optional;
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
-import org.raftactors.Codec;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
@@ -14,13 +10,6 @@ import org.raftactors.state.Rows;
 /** Accounts whose reserved money comes back unless it is captured in time. */
 // #reservations
 public final class Reservations implements DiskMachine<Reservations.Command, String, Long> {
-  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-  @JsonSubTypes({
-    @JsonSubTypes.Type(value = Deposit.class, name = "deposit"),
-    @JsonSubTypes.Type(value = Reserve.class, name = "reserve"),
-    @JsonSubTypes.Type(value = Capture.class, name = "capture"),
-    @JsonSubTypes.Type(value = Expire.class, name = "expire")
-  })
   public sealed interface Command {
     String account();
   }
@@ -35,13 +24,10 @@ public final class Reservations implements DiskMachine<Reservations.Command, Str
 
   record Hold(int cents, long untilMillis) {}
 
-  private static final Codec<Long> CENTS = CborCodec.of(Long.class);
-  private static final Codec<Hold> HOLD = CborCodec.evolving(Hold.class).strict();
-
   @Override
   public Long apply(ApplyContext context, Command command, DiskState state) {
     Rows rows = state.of(command.account());
-    long balance = rows.get("balance", CENTS).orElse(0L);
+    long balance = rows.get("balance", Long.class).orElse(0L);
     long now = context.timestamp().toEpochMilli();
     if (command instanceof Deposit it && it.cents() > 0) {
       balance += it.cents();
@@ -50,7 +36,7 @@ public final class Reservations implements DiskMachine<Reservations.Command, Str
         return -1L;
       }
       Instant until = context.timestamp().plusSeconds(it.seconds());
-      rows.put("hold/" + it.id(), HOLD, new Hold(it.cents(), until.toEpochMilli()));
+      rows.put("hold/" + it.id(), Hold.class, new Hold(it.cents(), until.toEpochMilli()));
       rows.schedule(it.id(), until, new Expire(it.account(), it.id()));
       balance -= it.cents();
     } else if (command instanceof Capture it) {
@@ -69,17 +55,17 @@ public final class Reservations implements DiskMachine<Reservations.Command, Str
     } else {
       return -1L;
     }
-    rows.put("balance", CENTS, balance);
+    rows.put("balance", Long.class, balance);
     return balance;
   }
 
   private static Optional<Hold> hold(Rows rows, String id) {
-    return rows.get("hold/" + id, HOLD);
+    return rows.get("hold/" + id, Hold.class);
   }
 
   @Override
   public Long query(String account, DiskState state) {
-    return state.of(account).get("balance", CENTS).orElse(0L);
+    return state.of(account).get("balance", Long.class).orElse(0L);
   }
 }
 // #reservations

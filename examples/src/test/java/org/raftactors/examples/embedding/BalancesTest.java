@@ -11,9 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
-import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeData;
@@ -33,7 +31,7 @@ class BalancesTest {
 
   // #application
   static final Codecs<Deposit, String, Long> CODECS =
-      new Codecs<>(CborCodec.evolving(Deposit.class), PlainCodecs.TEXT, CborCodec.of(Long.class))
+      Codecs.of(Deposit.class, String.class, Long.class)
           .withKeys(Deposit::account, account -> account);
 
   static RaftApplication<Deposit, String, Long> application(ActorSystem<?> system) {
@@ -47,8 +45,8 @@ class BalancesTest {
   void balance_survivesTheLossOfItsLeader() {
     try (TestCluster cluster = TestCluster.builderPerSystem(BalancesTest::application).start()) {
       var client = cluster.remote().client(CODECS);
-      cluster.await(client.propose(new Deposit("alice", 5))).resultOrThrow();
-      cluster.await(client.propose(new Deposit("alice", 7))).resultOrThrow();
+      var id = RequestId.of("order-17", "deposit 12");
+      cluster.await(client.proposeOnce(new Deposit("alice", 12), id)).resultOrThrow();
       NodeId leader = cluster.leaderOf("alice");
 
       cluster.kill(leader);
@@ -86,7 +84,7 @@ class BalancesTest {
     try (TestCluster cluster = builder.start()) {
       var client = cluster.remote().client(CODECS);
       var deposit = new Deposit("alice", 100);
-      cluster.await(client.proposeOnce(deposit, RequestId.forCommand("1"))).resultOrThrow();
+      cluster.await(client.proposeOnce(deposit, RequestId.of("1", "deposit 100"))).resultOrThrow();
 
       build.set(new BalancesWithFee());
       for (NodeId node : cluster.nodes()) {
@@ -94,7 +92,7 @@ class BalancesTest {
         cluster.awaitReady();
       }
 
-      var second = cluster.await(client.proposeOnce(deposit, RequestId.forCommand("2")));
+      var second = cluster.await(client.proposeOnce(deposit, RequestId.of("2", "deposit 100")));
       assertThat(second.resultOrThrow()).isEqualTo(199);
     }
     // #builds

@@ -12,9 +12,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
-import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.testkit.TestCluster;
@@ -35,10 +33,7 @@ class ReservationsTest {
 
   // #application
   static final Codecs<Command, String, Long> CODECS =
-      new Codecs<>(
-              CborCodec.evolving(Command.class).strict(),
-              PlainCodecs.TEXT,
-              CborCodec.of(Long.class))
+      Codecs.of(Command.class, String.class, Long.class)
           .withKeys(Command::account, account -> account);
 
   static RaftApplication<Command, String, Long> application(ActorSystem<?> system) {

@@ -45,7 +45,6 @@ class VisitsSimulationTest {
     }
   }
 
-  // #disk
   @Test
   void visits_areCounted_despiteAnyFault() {
     SimulationReport report =
@@ -65,8 +64,6 @@ class VisitsSimulationTest {
 
     assertThat(report.committed()).isPositive();
   }
-
-  // #disk
 
   @Test
   void nonDeterministicRow_isFound_whenNoAnswerShowsIt() {
