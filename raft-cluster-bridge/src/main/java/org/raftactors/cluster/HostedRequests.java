@@ -8,12 +8,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
-import org.raftactors.ReadBack;
 import org.raftactors.RejectCause;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.client.ClientEngine;
@@ -24,6 +24,7 @@ import org.raftactors.cluster.client.once.HostedEnd;
 import org.raftactors.cluster.client.once.HostedGate;
 import org.raftactors.cluster.client.once.HostedScope;
 import org.raftactors.cluster.client.once.HostedSender;
+import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -56,6 +57,7 @@ final class HostedRequests<C, R> {
   private final HybridClock clock;
 
   private final Codecs<C, ?, R> codecs;
+  private final Supplier<ValueCheck> check;
 
   private final Function<? super C, String> typeOf;
   private final HostedScope scope;
@@ -67,12 +69,14 @@ final class HostedRequests<C, R> {
   /** Keeps typed commands outside a session in order. They were promised no session. */
   private final HostedSender inOrder;
 
-  HostedRequests(ClientEngine engine, ClientHost host, Codecs<C, ?, R> codecs) {
+  HostedRequests(
+      ClientEngine engine, ClientHost host, Codecs<C, ?, R> codecs, Supplier<ValueCheck> check) {
     this.engine = engine;
     this.host = host;
     this.clock = engine.process().shared(HybridClock.class, HybridClock::new);
     this.gate = host.gate();
     this.codecs = codecs;
+    this.check = check;
 
     this.typeOf = command -> "";
     this.scope = HostedScope.BY_KEY;
@@ -89,6 +93,7 @@ final class HostedRequests<C, R> {
     this.clock = other.clock;
     this.gate = other.gate;
     this.codecs = other.codecs;
+    this.check = other.check;
 
     this.typeOf = typeOf;
     this.withTickets = other.withTickets;
@@ -358,7 +363,7 @@ final class HostedRequests<C, R> {
   private Command encoded(String key, C command) {
     RequestKeys.checkCommand(codecs, command, key, scope.keys());
     String type = typeOf.apply(command);
-    byte[] bytes = ReadBack.encode(codecs.command(), command);
+    byte[] bytes = check.get().encodeCommand(codecs.command(), command);
     host.check(command, bytes);
     return Command.of(type, bytes);
   }

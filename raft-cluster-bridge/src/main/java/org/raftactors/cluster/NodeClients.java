@@ -17,12 +17,12 @@ record NodeClients(
     ActorSystem<?> system, NodeSettings settings, NodeHost host, NodeLifecycle lifecycle) {
 
   <C, Q, R> RaftClient<C, Q, R> of(RaftApplication<C, Q, R> application) {
-    return new RaftClient<>(hostOf(application), engine(host.routes()), application.codecs());
+    return new RaftClient<>(hostOf(application), engine(host.routes()), application);
   }
 
   <C, Q, R> RaftClient<C, Q, R> of(NamedApplication<C, Q, R> named) {
     ApplicationRoutes own = new ApplicationRoutes(host, named.name());
-    return new RaftClient<>(own, engine(own), named.application().codecs());
+    return new RaftClient<>(own, engine(own), named.application());
   }
 
   /** Makes the ways of the node's relays, which have clients of their own. */

@@ -7,12 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
-import org.raftactors.ReadBack;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.client.ApplicationRoutes;
@@ -22,6 +22,7 @@ import org.raftactors.cluster.client.RequestKeys;
 import org.raftactors.cluster.client.ResultDecoding;
 import org.raftactors.cluster.projection.ClientLogs;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.post.Packet;
 import org.raftactors.settings.Determinism;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ final class PlainRequests<C, Q, R> {
   private final ClientHost host;
   private final ClientEngine engine;
   private final Codecs<C, Q, R> codecs;
+  private final Supplier<ValueCheck> check;
   private final ResultDecoding<R> results;
   private final Function<ProposalResult<byte[]>, ProposalResult<R>> outcomes;
   private final RequestKeys<C, Q> keys;
@@ -48,11 +50,13 @@ final class PlainRequests<C, Q, R> {
   /** The partition that gets all requests; null if their keys select the partition. */
   private final @Nullable MappedPartition named;
 
-  PlainRequests(ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs) {
+  PlainRequests(
+      ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs, Supplier<ValueCheck> check) {
     this(
         host,
         engine,
         codecs,
+        check,
         null,
         new AtomicBoolean(Determinism.of(engine.system()) == Determinism.STRICT));
   }
@@ -61,11 +65,13 @@ final class PlainRequests<C, Q, R> {
       ClientHost host,
       ClientEngine engine,
       Codecs<C, Q, R> codecs,
+      Supplier<ValueCheck> check,
       @Nullable MappedPartition named,
       AtomicBoolean warnsOfRetries) {
     this.host = host;
     this.engine = engine;
     this.codecs = codecs;
+    this.check = check;
     this.results = new ResultDecoding<>(codecs.result());
     this.outcomes = results::decoded;
     this.keys = new RequestKeys<>(codecs, named != null || !host.needsKeys());
@@ -89,11 +95,11 @@ final class PlainRequests<C, Q, R> {
       throw new IllegalArgumentException(
           "partition " + partition + " has no name: commands reach it by their keys only");
     }
-    return new PlainRequests<>(host, engine, codecs, found, warnsOfRetries);
+    return new PlainRequests<>(host, engine, codecs, check, found, warnsOfRetries);
   }
 
   PlainRequests<C, Q, R> internal() {
-    return new PlainRequests<>(host, engine.internal(), codecs, named, warnsOfRetries);
+    return new PlainRequests<>(host, engine.internal(), codecs, check, named, warnsOfRetries);
   }
 
   RequestKeys<C, Q> keys() {
@@ -112,7 +118,7 @@ final class PlainRequests<C, Q, R> {
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(refusal.get());
     }
-    byte[] bytes = ReadBack.encode(codecs.command(), command);
+    byte[] bytes = check.get().encodeCommand(codecs.command(), command);
     host.check(command, bytes);
     Duration deadline = RaftClient.checked(within);
     if (named != null) {

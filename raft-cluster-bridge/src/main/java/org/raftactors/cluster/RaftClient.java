@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -20,6 +22,8 @@ import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.client.LevelRequest;
 import org.raftactors.cluster.client.RequestKeys;
+import org.raftactors.codec.ValueCheck;
+import org.raftactors.post.Recorder;
 
 /**
  * Proposes commands to the partitions of their keys, and reads: it finds the leader, follows it,
@@ -106,11 +110,23 @@ public final class RaftClient<C, Q, R> {
   private final HostedRequests<C, R> hosted;
   private final boolean typed;
 
-  RaftClient(ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs) {
+  RaftClient(ClientHost host, ClientEngine engine, RaftApplication<C, Q, R> application) {
+    this(
+        host,
+        engine,
+        application.codecs(),
+        () -> application.factory() instanceof Recorder.Factory known && known.records());
+  }
+
+  /** Unless the application may record, a command that would arrive changed only gets a warning. */
+  RaftClient(
+      ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs, BooleanSupplier mayRecord) {
+    ValueCheck configured = ValueCheck.REFUSE;
+    Supplier<ValueCheck> check = () -> mayRecord.getAsBoolean() ? configured : ValueCheck.WARN;
     this.host = host;
     this.system = engine.system();
-    this.plain = new PlainRequests<>(host, engine, codecs);
-    this.hosted = new HostedRequests<>(engine, host, codecs);
+    this.plain = new PlainRequests<>(host, engine, codecs, check);
+    this.hosted = new HostedRequests<>(engine, host, codecs, check);
     this.typed = false;
   }
 

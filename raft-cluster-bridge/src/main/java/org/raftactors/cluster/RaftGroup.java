@@ -69,7 +69,7 @@ public final class RaftGroup<C, Q, R> {
     this.name = name;
     this.application = application;
     this.directory = shared.directory();
-    this.client = new RaftClient<>(directory, shared.engine(), application.codecs());
+    this.client = new RaftClient<>(directory, shared.engine(), application);
   }
 
   /**

@@ -28,6 +28,7 @@ import org.raftactors.cluster.remote.RemoteHost;
 import org.raftactors.cluster.settings.RemoteSettings;
 import org.raftactors.cluster.state.NodeApplications;
 import org.raftactors.cluster.storage.DoubtfulSettings;
+import org.raftactors.format.Feature;
 import org.raftactors.pekko.Versions;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
@@ -143,7 +144,11 @@ public final class RaftRemote implements Extension {
   }
 
   private <C, Q, R> RaftClient<C, Q, R> clientAt(ClientHost own, Codecs<C, Q, R> codecs) {
-    return new RaftClient<>(own, cluster.newEngine(own.routes()), codecs);
+    return new RaftClient<>(
+        own,
+        cluster.newEngine(own.routes()),
+        codecs,
+        () -> !host.routes().isStarted() || host.map().allows(Feature.RECORDING));
   }
 
   private void onReplaced(String reason) {

@@ -1,6 +1,7 @@
 package org.raftactors.cluster;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +16,7 @@ import org.raftactors.UnknownReason;
 import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.client.RequestKeys;
 import org.raftactors.cluster.pekko.Internals;
+import org.raftactors.codec.CodecException;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
@@ -134,15 +136,19 @@ final class RequestRef<C, Q, R> {
     ApplicationFailures.rethrowIfFatal(thrown);
     RejectCause cause =
         thrown instanceof RequestKeys.WrongKey ? RejectCause.WRONG_KEY : RejectCause.NOT_ENCODED;
-    LOG.about(cause)
+    LOG.about(List.of(cause, request.toString())) // The text names only the class.
         .warn("{} is rejected. {}", request, cause.description(), LogText.redact(thrown));
-    return ProposalResult.Rejected.of(cause, Duration.ZERO);
+    String advice =
+        CodecException.adviceIn(thrown).map(text -> " Reason: " + text + ".").orElse("");
+    return ProposalResult.Rejected.of(
+        cause, cause.description() + advice, Optional.empty(), Duration.ZERO);
   }
 
   private static void logUnreadable(RaftRequest<?, ?, ?> request, Throwable thrown) {
-    LOG.warn(
-        "{} was served, but the client's codec cannot decode its result",
-        request,
-        LogText.redact(thrown));
+    LOG.about(request.toString())
+        .warn(
+            "{} was served, but the client's codec cannot decode its result",
+            request,
+            LogText.redact(thrown));
   }
 }

@@ -2,8 +2,6 @@ package org.raftactors.examples.recipes;
 
 import java.util.Optional;
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
-import org.raftactors.Codec;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
@@ -17,28 +15,26 @@ public final class Ledger implements DiskMachine<Ledger.Order, String, Long> {
   /** Deposits money into an account, or transfers it from there if {@code to} is present. */
   public record Order(String account, int cents, Optional<String> to) {}
 
-  private static final Codec<Long> CENTS = CborCodec.of(Long.class);
-
   @Override
   public Long apply(ApplyContext context, Order order, DiskState state) {
     Rows rows = state.of(order.account());
-    Optional<Long> old = rows.get("balance", CENTS);
+    Optional<Long> old = rows.get("balance", Long.class);
     long balance = old.orElse(0L) + (order.to().isPresent() ? -order.cents() : order.cents());
     if (order.cents() <= 0 || balance < 0) {
       return -1L;
     } else if (old.isEmpty() && context.sender().isPresent()) {
       String payer = context.sender().get(); // There is no such account, so refund the money.
-      rows.send(payer, new Order(payer, order.cents(), Optional.empty()));
+      rows.send(new Order(payer, order.cents(), Optional.empty()));
       return -1L;
     }
-    order.to().ifPresent(to -> rows.send(to, new Order(to, order.cents(), Optional.empty())));
-    rows.put("balance", CENTS, balance);
+    order.to().ifPresent(to -> rows.send(new Order(to, order.cents(), Optional.empty())));
+    rows.put("balance", Long.class, balance);
     return balance;
   }
 
   @Override
   public Long query(String account, DiskState state) {
-    return state.of(account).get("balance", CENTS).orElse(0L);
+    return state.of(account).get("balance", Long.class).orElse(0L);
   }
 }
 // #ledger

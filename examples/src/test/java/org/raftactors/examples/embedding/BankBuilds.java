@@ -6,10 +6,8 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.Optional;
 import java.util.function.Function;
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
-import org.raftactors.PlainCodecs;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
@@ -49,11 +47,7 @@ final class BankBuilds {
 
   private static <C, R> Codecs<C, String, R> codecsOf(
       Class<C> command, Class<R> result, Function<C, String> key) {
-    return new Codecs<>(
-            CborCodec.evolving(command).strict(),
-            PlainCodecs.TEXT,
-            CborCodec.evolving(result).ignoringUnknownFields())
-        .withKeys(key, account -> account);
+    return Codecs.of(command, String.class, result).withKeys(key, account -> account);
   }
 
   private static final class First implements Build<First.Command, First.Result> {
@@ -74,7 +68,7 @@ final class BankBuilds {
 
     record Result(long balance, int payments, int fee) implements Answer {}
 
-    private static final Codec<Account> ROW = CborCodec.evolving(Account.class).strict();
+    private static final Codec<Account> ROW = Codec.of(Account.class);
 
     @Override
     public Codecs<Command, String, Result> codecs() {
@@ -153,7 +147,7 @@ final class BankBuilds {
     record Result(long balance, int payments, int fee, Optional<String> currency)
         implements Answer {}
 
-    private static final Codec<Account> ROW = CborCodec.evolving(Account.class).strict();
+    private static final Codec<Account> ROW = Codec.of(Account.class);
 
     @Override
     public Codecs<Command, String, Result> codecs() {

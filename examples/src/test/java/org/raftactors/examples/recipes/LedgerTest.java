@@ -15,9 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
-import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.StateMachine;
 import org.raftactors.cluster.RaftApplication;
@@ -37,8 +35,7 @@ import org.raftactors.testkit.StateMachineSimulation;
 class LedgerTest {
 
   static final Codecs<Order, String, Long> CODECS =
-      new Codecs<>(CborCodec.evolving(Order.class), PlainCodecs.TEXT, CborCodec.of(Long.class))
-          .withKeys(Order::account, account -> account);
+      Codecs.of(Order.class, String.class, Long.class).withKeys(Order::account, account -> account);
 
   static RaftApplication<Order, String, Long> application(ActorSystem<?> system) {
     return RaftApplication.of(CODECS, StateStore.get(system).recording(new Ledger()));
