@@ -155,6 +155,7 @@ class ValueCheckTest {
   static class WithoutEquals {
     public int number;
     public int listed;
+    public List<WithoutEquals> friends = List.of();
     public @Nullable WithoutEquals next;
     private transient int passing;
     private int cache;
@@ -265,6 +266,8 @@ class ValueCheckTest {
     WithoutEquals value = new WithoutEquals();
     value.listed = value.passing = value.cache = 1;
     value.next = value;
+    value.friends = Stream.generate(WithoutEquals::new).limit(20).toList();
+    value.friends.forEach(friend -> friend.friends = value.friends);
     CachedHash cached = new CachedHash();
     assertThat(cached.hashCode()).isNotZero();
     assertAccepted(value);

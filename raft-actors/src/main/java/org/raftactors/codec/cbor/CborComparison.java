@@ -10,7 +10,7 @@ import java.util.Calendar;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,10 +75,26 @@ public final class CborComparison {
     }
   }
 
+  private record Pair(Object written, Object read) {
+    @Override
+    @SuppressWarnings("ReferenceEquality") // The application's equals may be cyclic itself.
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Pair pair && written == pair.written && read == pair.read;
+    }
+
+    @Override
+    public int hashCode() {
+      return System.identityHashCode(written);
+    }
+  }
+
   private final Consumer<String> doubts;
 
-  /** The objects whose fields are being compared. Meeting one of them again closes a cycle. */
-  private final IdentityHashMap<Object, Object> open = new IdentityHashMap<>(2);
+  /**
+   * The pairs that are the same or still being compared, so that a cyclic graph is walked once.
+   * Nothing iterates over them, so their identity hashes never decide a result.
+   */
+  private final Set<Pair> visited = new HashSet<>();
 
   private CborComparison(Consumer<String> doubts) {
     this.doubts = doubts;
@@ -168,7 +184,7 @@ public final class CborComparison {
 
   private @Nullable Change compareFields(Object written, Object read, @Nullable Field at) {
     boolean canBeCyclic = !(written instanceof Record);
-    if (canBeCyclic && open.put(written, read) != null) {
+    if (canBeCyclic && !visited.add(new Pair(written, read))) {
       return null;
     }
     Change first = null;
@@ -182,8 +198,8 @@ public final class CborComparison {
       }
       doubts.accept(new Change(field, NOT_STORED).text()); // It is probably a cache.
     }
-    if (canBeCyclic) {
-      open.remove(written);
+    if (first != null) {
+      visited.remove(new Pair(written, read));
     }
     return first;
   }
