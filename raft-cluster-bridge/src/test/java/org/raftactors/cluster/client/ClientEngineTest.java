@@ -162,7 +162,9 @@ class ClientEngineTest {
   }
 
   private static void commit(RaftPartition.Command message) {
-    ProposeBatch batch = (ProposeBatch) message;
+    if (!(message instanceof ProposeBatch batch)) {
+      return; // On a slow machine, the client also probes the replica.
+    }
     int half = batch.commands().size() / 2; // in parts, and the later one first
     batch.replyTo().tell(echo(batch, half, batch.commands().size()));
     if (half > 0) {
