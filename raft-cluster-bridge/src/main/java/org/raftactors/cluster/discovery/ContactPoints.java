@@ -1,5 +1,6 @@
 package org.raftactors.cluster.discovery;
 
+import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -24,6 +25,10 @@ public final class ContactPoints {
   public record Point(String host, int port) {
     public Point {
       host = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+    }
+
+    private Stream<Point> spellings() {
+      return HostRule.spellings(host).stream().map(each -> new Point(each, port));
     }
 
     @Override
@@ -82,10 +87,10 @@ public final class ContactPoints {
   private void accept(List<Point> answer) {
     var own =
         new Point(system.address().getHost().orElse(""), system.address().getPort().orElse(0));
-    List<Point> others = answer.stream().distinct().filter(it -> !it.equals(own)).toList();
+    List<Point> others = answer.stream().flatMap(Point::spellings).distinct().filter(it -> it.port() != own.port() || !HostRule.isSame(it.host(), own.host())).toList();
     points =
         others.stream()
-            .sorted(Comparator.comparing(Point::host).thenComparing(Point::port))
+            .sorted(Comparator.comparing((Point it) -> HostRule.usual(it.host())).thenComparing(Point::port).thenComparing(Point::host))
             .filter(it -> it.port() > 0 && it.port() <= 65_535 && HostRule.isAddressable(it.host()))
             .limit(MOST)
             .toList();

@@ -343,7 +343,7 @@ final class Entering {
     List<ActorRef<NodeCommand>> contacts =
         Stream.concat(
                 settings.roster().othersThan(settings.self()).stream()
-                    .map(setup.addresses()::actor),
+.flatMap(RosterNode::spellings).map(setup.addresses()::actor),
                 discovery.latest().stream()
                     .map(at -> setup.addresses().actor(at.host(), at.port())))
             .toList();
@@ -387,12 +387,17 @@ final class Entering {
             expectedCluster()));
   }
 
-  /** Discovery may name several clusters. Each would admit a node that had not chosen one first. */
+  /** The contacts may be in several clusters. Each would admit a node that had not chosen one first. */
   private Optional<String> expectedCluster() {
     String configured = settings.expected().id();
-    return configured.isEmpty() && discovery.isOn() && entry.isSeeking()
+    return mustChoose() && entry.isSeeking()
         ? Optional.of(chosen.orElse(NodeCommand.JoinRequest.UNCHOSEN))
         : Optional.of(configured).filter(id -> !id.isEmpty());
+  }
+
+  private boolean mustChoose() {
+    return settings.expected().id().isEmpty()
+        && (discovery.isOn() || settings.roster().othersThan(settings.self()).size() > 1);
   }
 
   /** The cluster has taken the node in. */
@@ -419,16 +424,16 @@ final class Entering {
       isTaken |=
           node.id().value().equals(answer.from())
               && !node.id().equals(contact.id())
-              && node.host().equals(contact.host())
-              && node.port() == contact.port();
+              && contact.isAt(node.host(), node.port());
     }
     return isMember && isTaken;
   }
 
-  /** Discovery may also name nodes of another cluster, whose refusal must not end the search. */
+  /** A contact may be a node of another cluster, whose refusal must not end the search. */
   boolean isFinalRefusal(NodeCommand.JoinAnswer answer) {
     boolean mayBeForeign = answer.reason().equals(Optional.of(JoinRefusal.OTHER.name()));
-    return answer.refused() && !(discovery.isOn() && mayBeForeign);
+    boolean isNotChosen = mustChoose() && EARLIER_NAMING.matcher(answer.text()).find();
+    return answer.refused() && !(mayBeForeign && (discovery.isOn() || isNotChosen));
   }
 
   /** Returns the reason why the node will never be taken in. */
@@ -445,7 +450,14 @@ final class Entering {
   /** Notes why the node was not taken in yet. */
   void waitFor(NodeCommand.JoinAnswer answer) {
     var inText = EARLIER_NAMING.matcher(answer.text()).results().map(found -> found.group(1));
+    boolean hadChosen = chosen.isPresent();
     chosen = chosen.or(() -> answer.cluster().map(NodeRecord::clusterId)).or(inText::findFirst);
+    if (!hadChosen && chosen.isPresent() && entry.isSeeking()) {
+      // The choice must not delay the join by an interval.
+      settings.roster().nodes().stream()
+          .filter(node -> node.id().value().equals(answer.from()))
+          .forEach(node -> ask(setup.addresses().actor(node)));
+    }
     String said = "node " + answer.from() + " says: " + answer.text();
     repeated
         .about(said)

@@ -137,8 +137,8 @@ final class Following {
   }
 
   private Stream<RosterNode> recorded(MappedNode node) {
-    Optional<RosterNode> configured = addresses.configured(node);
-    return configured.isPresent() && isRelocated
+    List<RosterNode> configured = addresses.configured(node).stream().flatMap(RosterNode::spellings).toList();
+    return !configured.isEmpty() && isRelocated
         ? configured.stream()
         : Stream.concat(configured.stream(), Stream.of(Addresses.mapped(node)));
   }

@@ -106,7 +106,7 @@ final class Contacts {
    * @param salt makes different clients prefer different nodes
    */
   Contacts(List<RosterNode> configured, String cluster, int salt) {
-    this.configured = configured;
+    this.configured = configured.stream().flatMap(RosterNode::spellings).toList();
     this.cluster = cluster;
     this.salt = salt;
     this.hasConfiguredId = !cluster.isEmpty();

@@ -132,7 +132,7 @@ public record NodeSettings(
     Duration minute = Duration.ofMinutes(1);
     return new NodeSettings(
         self,
-        roster,
+        roster.spelledLike(self, config.getString("pekko.remote.artery.canonical.hostname")),
         reader.number("partitions", 1, 100_000),
         reader.number("eager-partitions", 0, 100_000),
         reader.number("background-starts-per-second", 1, 100_000),

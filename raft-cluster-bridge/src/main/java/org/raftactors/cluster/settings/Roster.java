@@ -48,7 +48,7 @@ public final class Roster {
       if (!ids.add(node.id())) {
         throw broken(key, entry, "a node id must not occur twice");
       }
-      if (!places.add(node.host() + ":" + node.port())) {
+      if (!places.add(HostRule.usual(node.host()) + ":" + node.port())) {
         throw broken(key, entry, "an address must not occur twice");
       }
       nodes.add(node);
@@ -100,6 +100,23 @@ public final class Roster {
 
   private static IllegalArgumentException broken(String key, String entry, String rule) {
     return new IllegalArgumentException(key + " holds '" + entry + "': " + rule);
+  }
+
+  /**
+   * Corrects a list that spells this node's host otherwise than its remoting does. Such a list
+   * probably does the same to the other hosts, so they get their usual spelling.
+   */
+  Roster spelledLike(NodeId self, String canonical) {
+    String listed = node(self).map(RosterNode::host).orElse(canonical);
+    if (listed.equals(canonical) || !HostRule.spellings(listed).contains(canonical)) {
+      return this;
+    }
+    List<RosterNode> corrected = new ArrayList<>();
+    for (RosterNode each : nodes) {
+      String host = each.id().equals(self) ? canonical : HostRule.usual(each.host());
+      corrected.add(new RosterNode(each.id(), host, each.port()));
+    }
+    return new Roster(List.copyOf(corrected));
   }
 
   /** All nodes, by id. */

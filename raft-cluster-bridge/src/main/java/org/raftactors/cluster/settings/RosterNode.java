@@ -1,5 +1,6 @@
 package org.raftactors.cluster.settings;
 
+import java.util.stream.Stream;
 import org.raftactors.cluster.NodeId;
 
 /**
@@ -10,6 +11,16 @@ import org.raftactors.cluster.NodeId;
  * @param port the port of its remoting
  */
 public record RosterNode(NodeId id, String host, int port) {
+
+  /** Tells whether this node has an address, however its host is spelled. */
+  public boolean isAt(String otherHost, int otherPort) {
+    return port == otherPort && HostRule.isSame(host, otherHost);
+  }
+
+  /** Returns this node under each spelling that its canonical host is likely to have. */
+  public Stream<RosterNode> spellings() {
+    return HostRule.spellings(host).stream().map(each -> new RosterNode(id, each, port));
+  }
 
   @Override
   public String toString() {

@@ -68,7 +68,7 @@ public final class CertifiedNodes implements NodeDirectory {
     List<RosterNode> all = addresses.nodes(state.map());
     List<RosterNode> listed =
         all.stream()
-            .filter(node -> node.port() == port && node.host().equalsIgnoreCase(host))
+            .filter(node -> node.isAt(host, port))
             .toList();
     boolean mayBeTaken =
         !listed.isEmpty()

@@ -74,7 +74,13 @@ class ContactPointsTest {
         new ResolvedTarget("pod", Option.empty(), Option.apply(InetAddress.getAllByName("::1")[0]));
     provider.script = () -> CompletableFuture.completedFuture(List.of(target));
 
-    assertThat(lookUp()).isEqualTo("[[0:0:0:0:0:0:0:1]:2551, pod:2551]");
+    assertThat(lookUp()).isEqualTo("[[0:0:0:0:0:0:0:1]:2551, [::1]:2551, pod:2551]");
+  }
+
+  @Test
+  void name_isAlsoTriedInItsUsualSpelling() {
+    provider.answer(List.of("A.Test:1", "b.test.:1"));
+    assertThat(lookUp()).isEqualTo("[A.Test:1, a.test:1, b.test:1, b.test.:1]");
   }
 
   @Test
