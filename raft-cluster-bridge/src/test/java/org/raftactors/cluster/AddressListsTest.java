@@ -38,7 +38,8 @@ class AddressListsTest {
 
       var system = cluster.remote(capitals.replace("node.initial-nodes", "remote.nodes"));
       var client = RaftRemote.get(system).client(Register.APPLICATION.codecs());
-      assertThat(done(client.read("a", "a", ReadLevel.LINEARIZABLE)).resultOrThrow()).isEqualTo("1");
+      assertThat(done(client.read("a", "a", ReadLevel.LINEARIZABLE)).resultOrThrow())
+          .isEqualTo("1");
       assertThat(cluster.all()).allMatch(each -> each.node().alarms().stateDifferences() == 0);
     }
   }
@@ -46,7 +47,8 @@ class AddressListsTest {
   @Test
   void node_isAdmittedByOneCluster_whenItsListNamesTwo() {
     try (TestCluster cluster = new TestCluster(directory, "a", "b", "joiner")) {
-      var founders = List.of(cluster.founder("a", List.of("a")), cluster.founder("b", List.of("b")));
+      var founders =
+          List.of(cluster.founder("a", List.of("a")), cluster.founder("b", List.of("b")));
       cluster.put("a", "k", "1");
       cluster.put("b", "k", "1");
       done(cluster.join("joiner", "", "a", "b").started());

@@ -34,7 +34,7 @@ final class ShippedJvm {
         .collect(toMap(pair -> pair[0], pair -> pair[1]));
   }
 
-  private static List<String> linesOf(String file) throws IOException {
+  static List<String> linesOf(String file) throws IOException {
     return Files.readAllLines(DEPLOY.resolve(file)).stream()
         .filter(line -> !line.isBlank() && !line.startsWith("#"))
         .toList();

@@ -37,6 +37,13 @@ class ShippedJvmTest {
     assertThat(java.waitFor()).isZero();
   }
 
+  /** People copy the starter project away, so it needs files of its own. */
+  @ParameterizedTest
+  @ValueSource(strings = {"jvm.options", "jvm.env"})
+  void starterProject_repeatsTheFile(String file) throws IOException {
+    assertThat(Files.readAllLines(Path.of("wallet", file))).containsAll(ShippedJvm.linesOf(file));
+  }
+
   /** The manifests run the user's image, which lacks both files. */
   @Test
   void manifests_repeatBothFiles_forEveryContainer() throws IOException {

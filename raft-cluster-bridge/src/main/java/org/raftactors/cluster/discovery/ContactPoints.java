@@ -1,12 +1,12 @@
 package org.raftactors.cluster.discovery;
 
-import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
@@ -87,10 +87,18 @@ public final class ContactPoints {
   private void accept(List<Point> answer) {
     var own =
         new Point(system.address().getHost().orElse(""), system.address().getPort().orElse(0));
-    List<Point> others = answer.stream().flatMap(Point::spellings).distinct().filter(it -> it.port() != own.port() || !HostRule.isSame(it.host(), own.host())).toList();
+    List<Point> others =
+        answer.stream()
+            .flatMap(Point::spellings)
+            .distinct()
+            .filter(it -> it.port() != own.port() || !HostRule.isSame(it.host(), own.host()))
+            .toList();
     points =
         others.stream()
-            .sorted(Comparator.comparing((Point it) -> HostRule.usual(it.host())).thenComparing(Point::port).thenComparing(Point::host))
+            .sorted(
+                Comparator.comparing((Point it) -> HostRule.usual(it.host()))
+                    .thenComparing(Point::port)
+                    .thenComparing(Point::host))
             .filter(it -> it.port() > 0 && it.port() <= 65_535 && HostRule.isAddressable(it.host()))
             .limit(MOST)
             .toList();

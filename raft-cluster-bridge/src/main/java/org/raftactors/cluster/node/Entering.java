@@ -343,7 +343,8 @@ final class Entering {
     List<ActorRef<NodeCommand>> contacts =
         Stream.concat(
                 settings.roster().othersThan(settings.self()).stream()
-.flatMap(RosterNode::spellings).map(setup.addresses()::actor),
+                    .flatMap(RosterNode::spellings)
+                    .map(setup.addresses()::actor),
                 discovery.latest().stream()
                     .map(at -> setup.addresses().actor(at.host(), at.port())))
             .toList();
@@ -387,7 +388,9 @@ final class Entering {
             expectedCluster()));
   }
 
-  /** The contacts may be in several clusters. Each would admit a node that had not chosen one first. */
+  /**
+   * The contacts may be in several clusters. Each would admit a node that had not chosen one first.
+   */
   private Optional<String> expectedCluster() {
     String configured = settings.expected().id();
     return mustChoose() && entry.isSeeking()

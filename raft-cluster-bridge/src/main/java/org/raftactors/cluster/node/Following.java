@@ -137,7 +137,8 @@ final class Following {
   }
 
   private Stream<RosterNode> recorded(MappedNode node) {
-    List<RosterNode> configured = addresses.configured(node).stream().flatMap(RosterNode::spellings).toList();
+    List<RosterNode> configured =
+        addresses.configured(node).stream().flatMap(RosterNode::spellings).toList();
     return !configured.isEmpty() && isRelocated
         ? configured.stream()
         : Stream.concat(configured.stream(), Stream.of(Addresses.mapped(node)));

@@ -255,8 +255,7 @@ public final class RemoteRoutes implements Routes, NodeDirectory {
   public Set<String> nodesAt(String host, int port) {
     List<RosterNode> all =
         Stream.concat(addresses().stream(), map().nodes().stream().map(Addresses::mapped)).toList();
-    List<RosterNode> listed =
-        all.stream().filter(at -> at.isAt(host, port)).toList();
+    List<RosterNode> listed = all.stream().filter(at -> at.isAt(host, port)).toList();
     boolean answers =
         view.ways().values().stream()
             .anyMatch(way -> way.session() >= 0 && way.place().equals(new Place(host, port)));

@@ -1,11 +1,11 @@
 package org.raftactors.cluster.settings;
 
-import java.util.stream.Stream;
-import java.util.Locale;
-import java.util.List;
-import java.net.UnknownHostException;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.AddressFromURIString;
 import scala.Option;

@@ -66,10 +66,7 @@ public final class CertifiedNodes implements NodeDirectory {
   @Override
   public Set<String> nodesAt(String host, int port) {
     List<RosterNode> all = addresses.nodes(state.map());
-    List<RosterNode> listed =
-        all.stream()
-            .filter(node -> node.isAt(host, port))
-            .toList();
+    List<RosterNode> listed = all.stream().filter(node -> node.isAt(host, port)).toList();
     boolean mayBeTaken =
         !listed.isEmpty()
             && listed.stream().noneMatch(node -> state.presence().isPresent(node.id()));

@@ -22,7 +22,8 @@ class HostRuleTest {
   void host_isTheSame_inItsUsualSpelling(String typed, String usual) {
     assertThat(HostRule.usual(typed)).isEqualTo(usual);
     assertThat(HostRule.spellings(typed)).startsWith(typed).contains(usual).doesNotHaveDuplicates();
-    assertThatThrownBy(() -> Roster.parse("nodes", List.of("a@" + typed + ":1", "b@" + usual + ":1")))
+    assertThatThrownBy(
+            () -> Roster.parse("nodes", List.of("a@" + typed + ":1", "b@" + usual + ":1")))
         .hasMessageContaining("an address must not occur twice");
   }
 }
