@@ -19,6 +19,7 @@ import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.post.IdLifetime;
 import org.raftactors.post.Recordings;
+import org.raftactors.settings.BackgroundWork;
 
 /**
  * The shell's part in sessions, request ids, tickets and timers: all that comes before the log.
@@ -38,6 +39,7 @@ public final class HostedWork {
   private final ProposalIntake plain;
   private final Recordings shown;
   private final String persistenceId;
+  private final boolean standsStill;
   private Recordings.@Nullable Replica replica;
 
   public HostedWork(
@@ -56,6 +58,7 @@ public final class HostedWork {
     this.admission =
         new TableAdmission(incarnation, core, peers, TableBudget.get(context.getSystem()), host);
     this.plain = plain;
+    this.standsStill = BackgroundWork.isOff(context.getSystem().settings().config());
     this.shown = Recordings.get(context.getSystem());
     this.persistenceId = incarnation.blueprint().spec().persistenceId();
     this.recording = new RecordingMode(incarnation.blueprint().environment().lookup(), core, peers);
@@ -126,7 +129,7 @@ public final class HostedWork {
     intake.stepEnded(now);
     HostedProgress progress = progress();
     recording.follow(progress, now);
-    if (holdsTimers || recording.lacksLevel()) {
+    if (holdsTimers || standsStill || recording.lacksLevel()) {
       timers.stop();
     } else {
       timers.advance(Math.min(progress.nextDueMillis(), host.scheduledMillis()), now);

@@ -31,6 +31,7 @@ import org.raftactors.post.Post;
 import org.raftactors.post.Posts;
 import org.raftactors.post.Relay;
 import org.raftactors.process.Stages;
+import org.raftactors.settings.BackgroundWork;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -48,6 +49,7 @@ final class HostPost implements Relay.Host, Carrier {
   private final ReplicaBlueprint<?, ?, ?> blueprint;
   private final Tenancy tenancy;
   private final boolean takesBatches;
+  private final boolean standsStill;
   private final HostTasks tasks;
   private final BooleanSupplier leads;
   private @Nullable Carrier carrier;
@@ -68,6 +70,7 @@ final class HostPost implements Relay.Host, Carrier {
     this.tenancy = start.tenancy();
     this.takesBatches = start.traits().takesBatches();
     this.tasks = tasks;
+    this.standsStill = BackgroundWork.isOff(actor.getSystem().settings().config());
     this.leads = leads;
   }
 
@@ -91,7 +94,7 @@ final class HostPost implements Relay.Host, Carrier {
       carrier = Objects.requireNonNullElse(shared.carrierOf(blueprint.spec()), this);
       shell.tell(ShellMessage.UsesMessages.INSTANCE);
     }
-    if (held || backlog.messages() == 0 || !leads()) {
+    if (held || standsStill || backlog.messages() == 0 || !leads()) {
       stop();
       return;
     } else if (relay == null) {

@@ -12,6 +12,7 @@ import org.raftactors.cluster.state.SystemLeadership;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
+import org.raftactors.settings.BackgroundWork;
 import org.raftactors.settings.SettingsReader;
 
 /**
@@ -33,7 +34,7 @@ public final class ScheduledBackups {
   public static void planIfSet(ActorSystem<?> system, NodeState state, NodeBackups backups) {
     var reader = SettingsReader.of(system.settings().config(), "raft-actors.periodic-backups");
     String location = reader.text("directory");
-    if (location.isBlank()) {
+    if (location.isBlank() || BackgroundWork.isOff(system.settings().config())) {
       return;
     }
     Duration every = reader.duration("every", Duration.ofSeconds(1), Duration.ofDays(365));

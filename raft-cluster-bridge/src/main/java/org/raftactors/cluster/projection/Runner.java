@@ -35,6 +35,7 @@ import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.Stages;
+import org.raftactors.settings.BackgroundWork;
 import org.raftactors.stream.FollowedCommand;
 import org.raftactors.stream.FollowedPage;
 import org.raftactors.stream.LogFeed;
@@ -122,7 +123,23 @@ public final class Runner {
   /** Returns the behavior of a runner. Its only message from outside is {@link #STOP}. */
   public static Behavior<Runnable> create(Setup setup) {
     return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new Runner(setup, context, timers).begin()));
+        context ->
+            BackgroundWork.isOff(context.getSystem().settings().config())
+                ? idle(setup)
+                : Behaviors.withTimers(timers -> new Runner(setup, context, timers).begin()));
+  }
+
+  /** Only waits for its stop, because the store may belong to the cluster that was copied. */
+  private static Behavior<Runnable> idle(Setup setup) {
+    return Behaviors.receive(Runnable.class)
+        .onMessageEquals(STOP, Behaviors::stopped)
+        .onSignal(
+            PostStop.class,
+            signal -> {
+              setup.ended().complete(Done.getInstance());
+              return Behaviors.same();
+            })
+        .build();
   }
 
   private Behavior<Runnable> begin() {

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import org.raftactors.archive.WriteGate;
 import org.raftactors.backup.BackupStore;
+import org.raftactors.settings.BackgroundWork;
 import org.raftactors.settings.SettingsReader;
 
 /**
@@ -31,10 +32,13 @@ public record ArchiveSettings(
   public static ArchiveSettings read(Config config) {
     SettingsReader in = SettingsReader.of(config, PATH);
     Duration every = in.duration("every", Duration.ofSeconds(1), Duration.ofSeconds(30));
+    String directory = in.text("directory").strip();
+    String store = in.text("store").strip();
+    boolean standsStill = BackgroundWork.isOff(config);
     var settings =
         new ArchiveSettings(
-            in.text("directory").strip(),
-            in.text("store").strip(),
+            standsStill ? "" : directory,
+            standsStill ? "" : store,
             every,
             in.duration("keep", every.multipliedBy(10), Duration.ofDays(400)),
             in.duration("base-every", every, Duration.ofDays(30)),
