@@ -193,6 +193,24 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'raft_scheduled_delay_seconds', values: 1x20 100x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftScheduledCommandsLate"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'raft_messages_cycling_pairs', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftMessagesCycle"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'raft_messages_differing_pairs', values: 0x20 3x40}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 19m, exp_samples: []}

@@ -174,6 +174,24 @@ groups:
             Messages between keys have waited for more than a minute on {{ $labels.node }}, so run explain to find the
             partition that cannot write, or the pair that has stalled.
 
+      - alert: RaftScheduledCommandsLate
+        expr: raft_scheduled_delay_seconds > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Scheduled commands are more than a minute late on {{ $labels.node }}, so run explain, and find their keys with
+            the command stalled-pairs.
+
+      - alert: RaftMessagesCycle
+        expr: raft_messages_cycling_pairs > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            Messages or scheduled commands go round in a cycle on {{ $labels.node }}, so find their keys with the command
+            stalled-pairs, and stop them with hold-pair.
+
       - alert: RaftMessagesDiffer
         expr: raft_messages_differing_pairs > 0
         labels: {severity: critical}

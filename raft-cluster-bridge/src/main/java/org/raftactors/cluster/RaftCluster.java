@@ -177,6 +177,18 @@ public final class RaftCluster {
   }
 
   /**
+   * Lists examples of the pairs whose messages have waited for ten seconds. A key whose scheduled
+   * command has been due for that long is listed as a pair with itself.
+   *
+   * @return up to 16 pairs from each node; fails if one of their partitions does not answer
+   */
+  public CompletionStage<List<StalledPair>> latePairs() {
+    return reports
+        .survey(Optional.of(ClusterMap.SYSTEM))
+        .thenCompose(survey -> post.audit().describe(survey.latePairs()));
+  }
+
+  /**
    * Holds back the messages that one key sends to another from now on, until {@link #redeliver} or
    * {@link #dropMessage} lets the pair go on. The hold is durable, and loses no message. It raises
    * the format level to 6. A pair that has stalled is held at that message.

@@ -11,9 +11,9 @@ import org.raftactors.PartitionId;
  * @param partition the partition of the sender
  * @param from the sender's key
  * @param to the target's key
- * @param refused true if the target has refused message {@code next}, and in the lists of held and
- *     cycling pairs. False if the numbers of the two keys do not fit, because a restore or a
- *     recovery has taken one key further back than the other
+ * @param refused true if the target has refused message {@code next}, and in the lists of held,
+ *     late and cycling pairs. False if the numbers of the two keys do not fit, because a restore or
+ *     a recovery has taken one key further back than the other
  * @param sent the last message that the sender has sent
  * @param settled the last message that the sender knows to have arrived. If it is above {@code
  *     received}, the target has lost the effects of messages

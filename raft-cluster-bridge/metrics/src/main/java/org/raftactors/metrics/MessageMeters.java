@@ -1,9 +1,10 @@
 package org.raftactors.metrics;
 
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.post.Forwarding;
 import org.raftactors.post.Posts;
 
-/** The messages between keys, in the partitions that a node leads. */
+/** The messages between keys and the scheduled commands, in the partitions that a node leads. */
 final class MessageMeters {
   private MessageMeters() {}
 
@@ -25,5 +26,13 @@ final class MessageMeters {
         "raft.messages.differing.pairs",
         "Pairs of keys whose numbers do not fit, as the audit of this node has found",
         () -> posts.misfitPairs().get());
+    meters.gauge(
+        "raft.messages.cycling.pairs",
+        "Pairs of keys whose messages or scheduled commands go round in a cycle within this node",
+        () -> Forwarding.inCycles(posts.forwarding().busy()).size());
+    meters.gauge(
+        "raft.scheduled.delay.seconds",
+        "Longest wait of a due scheduled command in the partitions that this node leads",
+        () -> posts.scheduledDelayMillis(System.currentTimeMillis()) / 1000.0);
   }
 }

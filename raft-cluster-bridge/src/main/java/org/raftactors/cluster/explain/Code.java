@@ -116,11 +116,18 @@ enum Code {
    */
   PROJECTION_BEHIND,
   /**
-   * Messages between keys wait to be delivered. The finding gives their number and the age of the
-   * oldest, and is a warning from an age of 10 s on.
+   * Messages between keys have waited for 10 s or more. The finding gives the number of waiting
+   * messages and the age of the oldest.
    */
   MESSAGES_WAITING,
-  /** Some keys keep passing messages to each other, and hardly any come from a caller. */
+  /**
+   * A scheduled command has been due for 10 s or more, and its key has not yet sent it to itself.
+   */
+  SCHEDULED_COMMANDS_LATE,
+  /**
+   * Some keys keep passing messages to each other, and hardly any come from a caller. Or a command
+   * keeps scheduling itself for a time that has already come.
+   */
   MESSAGES_CYCLE,
   /**
    * The log archive has had no new restore point for five minutes, its newest point cannot be

@@ -1,13 +1,11 @@
 package org.raftactors.cluster.explain;
 
-import java.time.Duration;
 import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.post.Posts;
 
-/** Reports the messages between keys that wait, or that need an operator. */
+/** Reports the messages and scheduled commands that are late, or that need an operator. */
 record MessageRules(NodeId node, Findings findings) {
-
-  private static final Duration LONG_WAIT = Duration.ofSeconds(10);
 
   private static final String LIST =
       "List the pairs with the command `stalled-pairs`, or with RaftCluster.stalledPairs. ";
@@ -22,7 +20,8 @@ record MessageRules(NodeId node, Findings findings) {
           .figure("pairs", pairs)
           .remedy(
               "List the pairs with the command `stalled-pairs`. If the cycle is not intended, stop"
-                  + " it with `hold-pair`, which loses no message.");
+                  + " it with `hold-pair`, which loses no message. A key that is its own target may"
+                  + " keep scheduling a command for a time that has already come.");
     }
   }
 
@@ -62,6 +61,24 @@ record MessageRules(NodeId node, Findings findings) {
           .remedy("Wait. The audit needs an answer from every partition.");
     }
     backlog(facts);
+    scheduled(facts.scheduledDelayMillis());
+  }
+
+  private void scheduled(long delayMillis) {
+    if (delayMillis >= Posts.LATE_MILLIS) {
+      findings
+          .warning(
+              Code.SCHEDULED_COMMANDS_LATE,
+              "A scheduled command is %s late in a partition that %s leads"
+                  .formatted(Words.time(delayMillis), node))
+          .at(node)
+          .figure("delayMillis", delayMillis)
+          .remedy(
+              "The command `stalled-pairs` names its key, and `rows KEY` shows the key's commands."
+                  + " If the key's pair is refused or held, repair that. Otherwise its partition"
+                  + " cannot write, or has more due commands than it can run, which a split"
+                  + " helps.");
+    }
   }
 
   private void backlog(NodeFacts.Messages facts) {
@@ -80,11 +97,9 @@ record MessageRules(NodeId node, Findings findings) {
                   + " keys from your own records first. A recording leader retries refused messages"
                   + " every minute, so refund one only after a successful drop.");
     }
-    if (facts.waiting() > 0) {
-      boolean isLong = facts.oldestMillis() >= LONG_WAIT.toMillis();
+    if (facts.oldestMillis() >= Posts.LATE_MILLIS) {
       findings
-          .of(
-              isLong ? Severity.WARNING : Severity.INFO,
+          .warning(
               Code.MESSAGES_WAITING,
               "%s between keys %s in the partitions that %s leads, the oldest for %s"
                   .formatted(
@@ -98,9 +113,8 @@ record MessageRules(NodeId node, Findings findings) {
           .remedy(
               "They are delivered as soon as the partitions of both keys can write, unless their"
                   + " pair is stalled. See to any findings about partitions, replicas and pairs."
-                  + (isLong
-                      ? " If there are none, check that all nodes run release 0.4.0 or later."
-                      : ""));
+                  + " If there are none, `stalled-pairs` names some keys with the cause `late`."
+                  + " Also check that all nodes run release 0.4.0 or later.");
     }
   }
 }

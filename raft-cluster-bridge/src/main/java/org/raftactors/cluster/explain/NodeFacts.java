@@ -70,6 +70,8 @@ public record NodeFacts(
    * @param unaudited true until the node has audited all pairs after a restore or a recovery
    * @param outboxFields the fields of state machines on disk that hold an outbox
    * @param forwarding has keys, which no finding may show; release 0.4.0 leaves it out
+   * @param scheduledDelayMillis the time for which the oldest due command has waited to be sent
+   * @param late some pairs whose messages or scheduled commands are late; empty before 0.6.0
    */
   public record Messages(
       long waiting,
@@ -78,7 +80,9 @@ public record NodeFacts(
       long misfitPairs,
       boolean unaudited,
       List<String> outboxFields,
-      Optional<List<Forwarding.Pair>> forwarding) {}
+      Optional<List<Forwarding.Pair>> forwarding,
+      long scheduledDelayMillis,
+      Optional<List<Forwarding.Pair>> late) {}
 
   /**
    * The trouble of the database that holds the rows of the node's state machines.

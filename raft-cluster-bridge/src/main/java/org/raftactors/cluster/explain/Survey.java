@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.placement.PlanWait;
 import org.raftactors.cluster.system.ClusterMap;
@@ -93,11 +94,20 @@ public record Survey(
 
   /** Returns the pairs of keys whose messages seem to go round in a cycle. */
   public List<Forwarding.Pair> cyclingPairs() {
-    return Forwarding.inCycles(
-        nodes.stream()
-            .flatMap(node -> facts(node.id()).messages().stream())
-            .flatMap(messages -> messages.forwarding().orElse(List.of()).stream())
-            .distinct()
-            .toList());
+    return Forwarding.inCycles(pairs(NodeFacts.Messages::forwarding));
+  }
+
+  /** Returns some pairs of keys whose messages or scheduled commands are late. */
+  public List<Forwarding.Pair> latePairs() {
+    return pairs(NodeFacts.Messages::late);
+  }
+
+  private List<Forwarding.Pair> pairs(
+      Function<NodeFacts.Messages, Optional<List<Forwarding.Pair>>> list) {
+    return nodes.stream()
+        .flatMap(node -> facts(node.id()).messages().flatMap(list).stream())
+        .flatMap(List::stream)
+        .distinct()
+        .toList();
   }
 }

@@ -175,14 +175,17 @@ record OwnFacts(
   private NodeFacts.Messages messages() {
     Posts posts = Posts.get(system);
     Post.Backlog backlog = posts.backlog();
+    long now = ProcessEnvironment.of(system).currentTimeMillis();
     return new NodeFacts.Messages(
         backlog.messages(),
-        backlog.ageMillis(ProcessEnvironment.of(system).currentTimeMillis()),
+        backlog.ageMillis(now),
         backlog.stalledPairs(),
         posts.misfitPairs().get(),
         posts.unaudited().get(),
         List.copyOf(posts.outboxFields()),
-        Optional.of(posts.forwarding().busy()));
+        Optional.of(posts.forwarding().busy()),
+        posts.scheduledDelayMillis(now),
+        Optional.of(posts.latePairs(now)));
   }
 
   /**

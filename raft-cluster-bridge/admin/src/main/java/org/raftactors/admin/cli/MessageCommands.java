@@ -33,7 +33,8 @@ final class MessageCommands {
     List<List<String>> rows = new ArrayList<>();
     rows.add(COLUMNS.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
     List<JsonNode> pairs = new ArrayList<>();
-    List.of("pairs", "held", "cycling").forEach(list -> answer.path(list).forEach(pairs::add));
+    List.of("pairs", "held", "cycling", "late")
+        .forEach(list -> answer.path(list).forEach(pairs::add));
     for (JsonNode pair : pairs) {
       rows.add(
           COLUMNS.stream()

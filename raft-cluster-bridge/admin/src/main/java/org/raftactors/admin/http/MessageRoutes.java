@@ -59,6 +59,7 @@ record MessageRoutes(RaftCluster cluster) {
         .thenCombine(cluster.heldPairs(), (report, held) -> add(report, "held", held, "held"))
         .thenCombine(
             cluster.cyclingPairs(), (report, busy) -> add(report, "cycling", busy, "cycle"))
+        .thenCombine(cluster.latePairs(), (report, late) -> add(report, "late", late, "late"))
         .thenApply(report -> AdminRoutes.json(StatusCodes.OK, report))
         .exceptionally(
             failure ->

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
+import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.Ticket;
 
@@ -110,6 +111,38 @@ class RecordedCommandsTest {
     assertThat(KEYS).filteredOn(key -> node.countOf(key) != 1).containsExactly("k0");
     List<StalledPair> stalled = node.cluster.ask(node.machine, at -> at.cluster().stalledPairs());
     assertThat(stalled).extracting(StalledPair::to).containsExactly("k0");
+  }
+
+  @Test
+  void scheduledCommand_isReportedWithItsKey_whileItIsLate() {
+    node.code =
+        (context, key, verb, state) -> {
+          if (verb.equals("add")) {
+            throw new ArithmeticException();
+          }
+          state.of(key).schedule("first", context.timestamp(), "a add");
+          state.of(key).schedule("second", context.timestamp().plusSeconds(1), "a add");
+        };
+    node.propose("a", "subscribe").resultOrThrow();
+    node.cluster.pass(3);
+    assertThat(findings()).doesNotContain("messages-waiting", "scheduled-commands-late");
+
+    node.cluster.pass(30);
+    assertThat(findings()).contains("messages-waiting");
+    assertThat(node.cluster.findings("scheduled-commands-late"))
+        .singleElement()
+        .matches(late -> late.figures().getOrDefault("delayMillis", 0L) >= 30_000);
+    List<StalledPair> late = node.cluster.ask(node.machine, at -> at.cluster().latePairs());
+    assertThat(late).extracting(StalledPair::from).containsExactly("a");
+
+    node.code = (context, key, verb, state) -> {};
+    node.cluster.pass(45);
+    assertThat(node.countOf("a")).isEqualTo(2);
+    assertThat(findings()).doesNotContain("messages-waiting", "scheduled-commands-late");
+  }
+
+  private List<String> findings() {
+    return node.cluster.explain().findings().stream().map(Finding::code).toList();
   }
 
   @Test

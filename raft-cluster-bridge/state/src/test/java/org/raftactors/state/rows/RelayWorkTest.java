@@ -24,6 +24,7 @@ import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
 import org.raftactors.post.Carrier;
+import org.raftactors.post.Forwarding;
 import org.raftactors.post.OfflinePost;
 import org.raftactors.post.Post;
 import org.raftactors.post.Posts;
@@ -79,6 +80,7 @@ class RelayWorkTest {
     boolean refuses = true;
     boolean losesSettlements;
     int largestMailbox;
+    final ArrayDeque<Integer> nextVerdicts = new ArrayDeque<>();
 
     Scene(int partitionBits) {
       this(partitionBits, false);
@@ -167,7 +169,9 @@ class RelayWorkTest {
     @Override
     public CompletionStage<Integer> propose(String key, Body body) {
       Packet packet = Objects.requireNonNull(body.packet());
-      if (stallsMisfit && packet.kind() == Kind.STALL) {
+      if (!nextVerdicts.isEmpty()) {
+        return completedStage(nextVerdicts.remove());
+      } else if (stallsMisfit && packet.kind() == Kind.STALL) {
         return completedStage(Post.MISFIT);
       } else if (losesSettlements && packet.kind() == Kind.SETTLE) {
         return CompletableFuture.failedStage(new IllegalStateException("lost"));
@@ -219,6 +223,19 @@ class RelayWorkTest {
   }
 
   @Test
+  void restOfADividedDelivery_arrives_whenItsFirstPartFailsOnlyOnce() {
+    Scene scene = new Scene(0);
+    scene.sender.send("payer", "payee", "ends the first scan");
+    scene.drain();
+    IntStream.range(0, 5).forEach(i -> scene.sender.send("k" + i, "payee", "m" + i));
+    scene.nextVerdicts.addAll(List.of(Post.MISFIT - 2, 0));
+
+    scene.drain();
+
+    assertThat(scene.applied).hasSize(6).doesNotHaveDuplicates();
+  }
+
+  @Test
   void healthyMessages_areDelivered_whileRefusedMessagesKeepComing() {
     Scene scene = new Scene(0);
     for (int round = 0; round < 300; round++) {
@@ -249,6 +266,21 @@ class RelayWorkTest {
     scene.stallsMisfit = false;
     IntStream.range(0, 20).forEach(i -> scene.step());
     assertThat(scene.stalls).isOne();
+  }
+
+  @Test
+  void pair_isNamedAsLate_untilItsMessageHasArrived() {
+    Posts posts = Posts.get(KIT.system());
+    Forwarding.Pair pair = new Forwarding.Pair(1, "patient", "slow");
+    Scene scene = new Scene(0);
+    scene.sender.replica.millis = 1_000;
+    scene.sender.send(pair.from(), pair.to(), "m");
+    scene.endBatch();
+
+    assertThat(posts.latePairs(10_999)).doesNotContain(pair);
+    assertThat(posts.latePairs(11_000)).contains(pair);
+    scene.drain();
+    assertThat(posts.latePairs(11_000)).doesNotContain(pair);
   }
 
   @Test

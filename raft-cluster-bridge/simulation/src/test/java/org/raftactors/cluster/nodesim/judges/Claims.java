@@ -112,7 +112,9 @@ final class Claims {
     refute("messages-unaudited", (claims, finding) -> claims.isTheOnlyCluster());
     refute("messages-cycle", (claims, finding) -> true); // No account returns a refund.
     refute("messages-stalled", (claims, finding) -> !claims.mayStall());
-    refute("messages-waiting", (claims, finding) -> !claims.mayStall() && claims.isAllWell());
+    refute(
+        "messages-waiting scheduled-commands-late",
+        (claims, finding) -> !claims.mayStall() && claims.isAllWell());
 
     refuteAt("application-missing", (claims, at) -> claims.runsWith(at, SecondLedger.SETTING));
     refuteAt("application-differs", (claims, at) -> !sets(at, SecondLedger.COUNT_SETTING));
