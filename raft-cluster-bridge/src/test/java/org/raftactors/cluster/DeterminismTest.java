@@ -58,6 +58,7 @@ class DeterminismTest {
           calls(
               "java.lang.System.(nanoTime|currentTimeMillis)",
               "java.time.\\w+.(now|system\\w*|tick\\w*)"),
+          "state.MachineTestKit", // begins at the time of day, and runs only in unit tests
           "monitoring.ThrottledLog"); // decides only which lines are logged
 
   @ArchTest
