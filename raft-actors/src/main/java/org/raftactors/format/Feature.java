@@ -79,6 +79,8 @@ public enum Feature {
       6,
       "An empty cluster is created, and all its initial nodes read this level. An operator runs"
           + " `raft-admin raise-level 7`."),
+  REPLACED_EVENTS(
+      7, 6, "An operator [replaces an event](journal.md#repair-an-entity) of the journal."),
   ;
 
   /** The highest format level that this release reads. */

@@ -7,25 +7,25 @@ import org.raftactors.journal.admin.JournalTool;
 
 /**
  * The command line for operators of the replicated journal. It has all commands of the operators'
- * tool, and also {@code events} and {@code erase}. Run it with the class path, the configuration
- * and the environment of the application, and with {@code raft-cluster-admin}:
+ * tool, and also the commands for entities: {@code ids}, {@code events}, {@code state}, {@code
+ * repair}, {@code delete-snapshots} and {@code erase}. Run it with the class path, the
+ * configuration and the environment of the application, and with {@code raft-cluster-admin}:
  *
  * <pre>{@code
  * java -cp 'lib/*' org.raftactors.journal.JournalAdmin events 'Cart|42'
  * }</pre>
  *
- * <p>The program never starts a node. For {@code events} and {@code erase}, it reaches the cluster
- * as a client without a replica. The other commands use the nodes' routes for operators.
+ * <p>The program never starts a node. For the commands for entities, it reaches the cluster as a
+ * client without a replica. The other commands use the nodes' routes for operators.
  *
  * <p>Those other commands do not read the configuration. Give them the servers for operators in
  * {@code --nodes} or {@code RAFT_NODES}, as in {@code http://127.0.0.1:8558}.
  *
- * <p>{@code events} and {@code erase} work in every mode of the journal, and use the member's
- * certificate. They take the name of the actor system from {@code --system}, the variable {@code
- * RAFT_SYSTEM} or {@code pekko.cluster.seed-nodes}. The nodes must be able to connect to the
- * program. So on another machine, set {@code -Dpekko.remote.artery.canonical.hostname}, and choose
- * a port with {@code --port} if a firewall needs that. The events go to stdout, and the log goes to
- * stderr.
+ * <p>The commands for entities work in every mode of the journal, and use the member's certificate.
+ * They take the name of the actor system from {@code --system}, the variable {@code RAFT_SYSTEM} or
+ * {@code pekko.cluster.seed-nodes}. The nodes must be able to connect to the program. So on another
+ * machine, set {@code -Dpekko.remote.artery.canonical.hostname}, and choose a port with {@code
+ * --port} if a firewall needs that. The events go to stdout, and the log goes to stderr.
  *
  * <p>{@code events} reads each event with its own serializer, and then writes it with the
  * application's settings for {@code jackson-json}. A protobuf message shows its fields, and an
@@ -33,6 +33,12 @@ import org.raftactors.journal.admin.JournalTool;
  * journal stores. If an event adapter of the configuration changes it, the field {@code adapted}
  * lists the results. An event that cannot be read has the fields {@code error} and {@code base64}
  * instead, and the command then ends with status 1, as it does for an unknown id.
+ *
+ * <p>{@code state} shows snapshots and durable states in the same way. {@code repair} keeps an
+ * event's number, time, tags, offset and metadata, so a projection that has passed the event does
+ * not get it again. Snapshots and running instances keep the effect of the old event. A repaired
+ * durable state gets the next revision, which fences a running instance. The old bytes stay in
+ * backups and in the log archive, so a restore of an earlier point undoes the repair.
  *
  * <p>{@code erase} raises the cluster to format level 5, and fails for an unknown id. It skips one
  * sequence number and one revision, so a running instance fails at its next write, and cannot save

@@ -22,6 +22,7 @@ import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -112,6 +113,32 @@ class RestoredJournalTest {
         assertThat(kept).hasSize(20 * round).extracting(EventEnvelope::event).containsOnly("new");
         assertThat(tagged(user, kept.get(0).offset())).hasSize(kept.size() - 1);
       }
+    }
+  }
+
+  @Test
+  void readModel_getsAllEvents_ifItsOffsetIsAfterTheDeletedEvents(@TempDir Path folder)
+      throws IOException {
+    try (JournalNodes one = start(true)) {
+      Entity entity = new Entity(one.system(1), "cart|0");
+      IntStream.rangeClosed(1, 6).forEach(i -> await(entity.persist(new Tagged(i, Set.of("tag")))));
+      List<EventEnvelope> handled = tagged(one.system(1), Offset.noOffset());
+      await(entity.deleteTo(4));
+      Path backup = folder.resolve("journal.backup");
+      try (InputStream bytes = one.node(1).backup(PATIENCE)) {
+        BackupFile.write(bytes, backup);
+      }
+
+      one.wipe(1);
+      Restore.restore(backup, one.directory(1));
+      one.start(1, "raft-actors.node.bootstrap = on");
+
+      Offset justBefore = handled.get(4).offset();
+      Offset ofANightlyDump = handled.get(0).offset();
+      assertThat(tagged(one.system(1), justBefore)).map(EventEnvelope::event).containsExactly(6);
+      assertThat(tagged(one.system(1), ofANightlyDump))
+          .map(EventEnvelope::event)
+          .containsExactly(5, 6);
     }
   }
 

@@ -191,7 +191,8 @@ public final class CommandLines {
       return name(e.getArgSpec()) + refusal.getMessage();
     } else if (e instanceof OverwrittenOptionException twice) {
       return name(twice.getOverwritten()) + " is given twice";
-    } else if (e instanceof MissingParameterException missing) {
+    } else if (e instanceof MissingParameterException missing
+        && missing.getMissing().get(0).group() == null) {
       ArgSpec first = missing.getMissing().get(0);
       return first.isOption() ? name(first) + " is missing" : name(spec) + " needs " + wanted;
     } else if (e instanceof UnmatchedArgumentException) {

@@ -16,15 +16,18 @@ import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.EventAdapters;
 import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
+import org.apache.pekko.util.ByteString;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.connection.Bodies;
 import org.raftactors.journal.connection.Connection;
+import org.raftactors.journal.machine.Snapshot;
 import org.raftactors.journal.machine.Stored;
+import org.raftactors.journal.plugin.SnapshotCalls;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Turns stored events into JSON. The event's own serializer makes an object of the bytes, and the
- * application's settings for Jackson then decide how that object is written.
+ * Turns stored events, snapshots and states into JSON. The value's own serializer makes an object
+ * of the bytes, and the application's settings for Jackson then decide how that object is written.
  */
 final class EventLines {
 
@@ -46,30 +49,58 @@ final class EventLines {
             .without(SerializationFeature.INDENT_OUTPUT);
   }
 
-  /** Gives the number of events that could not be deserialized or adapted. */
+  /** Gives the number of values that could not be deserialized or adapted. */
   long failures() {
     return failures;
   }
 
-  ObjectNode of(Stored stored) {
-    ObjectNode line = JsonNodeFactory.instance.objectNode().put("sequenceNr", stored.number());
-    line.put("timestamp", Instant.ofEpochMilli(stored.change().millis()).toString());
-    stored.change().tags().forEach(line.putArray("tags")::add);
+  ObjectNode of(Stored event) {
+    ObjectNode line = begin("sequenceNr", event.number(), event.change().millis());
+    event.change().tags().forEach(line.putArray("tags")::add);
+    return decode(line, event.change().body(), () -> add(bodies.event(event), line));
+  }
+
+  ObjectNode ofSnapshot(SnapshotCalls.Loaded loaded) {
+    Snapshot snapshot = loaded.snapshot();
+    ObjectNode line = begin("sequenceNr", snapshot.sequenceNr(), snapshot.timestamp());
+    return withValue(line, "snapshot", loaded.bytes());
+  }
+
+  ObjectNode ofState(Stored state) {
+    ObjectNode line = begin("revision", state.number(), state.change().millis());
+    state.change().tags().forEach(line.putArray("tags")::add);
+    ByteString body = state.change().body();
+    return state.deleted() ? line.put("deleted", true) : withValue(line, "state", body);
+  }
+
+  private static ObjectNode begin(String field, long number, long millis) {
+    ObjectNode line = JsonNodeFactory.instance.objectNode().put(field, number);
+    return line.put("timestamp", Instant.ofEpochMilli(millis).toString());
+  }
+
+  private ObjectNode withValue(ObjectNode line, String field, ByteString body) {
+    return decode(line, body, () -> add(field, bodies.value(body).value(), line));
+  }
+
+  private ObjectNode decode(ObjectNode line, ByteString body, Runnable addValue) {
     try {
-      add(bodies.event(stored), line);
+      addValue.run();
+      return line;
     } catch (Exception | LinkageError e) { // Code written in Scala throws checked exceptions, too.
       failures++;
-      Bodies.Serialized raw = Bodies.serializedEvent(stored);
-      line.put("error", e.toString()).put("serializerId", raw.serializer());
-      line.put("serializerManifest", raw.manifest()).put("base64", raw.bytes().toArray());
+      return withBytes(line.put("error", e.toString()), Bodies.serialized(body));
     }
-    return line;
+  }
+
+  static ObjectNode withBytes(ObjectNode line, Bodies.Serialized raw) {
+    line.put("serializerId", raw.serializer()).put("serializerManifest", raw.manifest());
+    return line.put("base64", raw.bytes().toArray());
   }
 
   // An adapter may drop or change an event, so the line always shows what is stored, too.
   private void add(PersistentRepr event, ObjectNode line) {
     Object payload = event.payload();
-    add(payload, line);
+    add("event", payload, line);
     if (event.metadata().isDefined()) {
       put(line, "metadata", event.metadata().get());
     }
@@ -77,12 +108,12 @@ final class EventLines {
     List<Object> adapted = CollectionConverters.asJava(events);
     if (!adapted.equals(List.of(payload))) {
       ArrayNode all = line.putArray("adapted");
-      adapted.forEach(each -> add(each, all.addObject()));
+      adapted.forEach(each -> add("event", each, all.addObject()));
     }
   }
 
-  private void add(Object event, ObjectNode into) {
-    put(into.put("type", event.getClass().getName()), "event", event);
+  private void add(String field, Object value, ObjectNode into) {
+    put(into.put("type", value.getClass().getName()), field, value);
   }
 
   // A tree of JSON nodes would change the scale of decimal numbers, such as amounts of money.

@@ -1,6 +1,5 @@
 package org.raftactors.journal.admin;
 
-import java.nio.charset.StandardCharsets;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Query;
@@ -47,13 +46,10 @@ final class EventsCommand extends EntityCommand {
       }
       last = Math.min(last, page.highest()); // A busy entity must not keep the command running.
       for (Stored event : page.events()) {
-        tool.out().writeBytes((lines.of(event) + "\n").getBytes(StandardCharsets.UTF_8));
+        print(lines.of(event));
         next = event.number() + 1;
       }
     } while (page.more() && !tool.out().checkError());
-    if (tool.out().checkError()) {
-      return fail("the output cannot be written");
-    }
     return lines.failures() == 0
         || fail(
             "%d of the events cannot be read: see their field error".formatted(lines.failures()));

@@ -27,7 +27,11 @@ public record JournalTool(Supplier<Config> settings, PrintStream out, PrintStrea
       NamedApplication<?, ?, ?> journal = Modes.forReplay(replayed);
       return new AdminTool(NAME, NODES, System.getenv().getOrDefault(NODES, ""))
           .withApplications(journal.application(), List.of(journal, LeaseMachine.APPLICATION))
+          .withCommand(new IdsCommand(this))
           .withCommand(new EventsCommand(this))
+          .withCommand(new StateCommand(this))
+          .withCommand(new RepairCommand(this))
+          .withCommand(new DeleteSnapshotsCommand(this))
           .withCommand(new EraseCommand(this))
           .run(arguments, out, err);
     }

@@ -93,9 +93,16 @@ public final class Bodies {
     return body.metadata.map(this::deserialize).map(event::withMetadata).orElse(event);
   }
 
-  /** Gives an event as its serializer has written it. */
-  public static Serialized serializedEvent(Stored stored) {
-    return decode(stored.change().body()).value;
+  /** Gives an event, a snapshot or a state as its serializer has written it. */
+  public static Serialized serialized(ByteString body) {
+    return decode(body).value;
+  }
+
+  /** Exchanges the value, and keeps the writer, the adapter's manifest and the metadata. */
+  public static ByteString withValue(ByteString body, Serialized value) {
+    Body old = decode(body);
+    Body changed = new Body(old.writer, old.adapterManifest, value, old.metadata);
+    return ByteString.fromArrayUnsafe(Body.CODEC.encode(changed));
   }
 
   /** Deserializes a snapshot or a durable state. */

@@ -1,6 +1,7 @@
 package org.raftactors.journal.machine;
 
 import java.util.List;
+import java.util.UUID;
 import org.apache.pekko.util.ByteString;
 
 /**
@@ -18,6 +19,11 @@ public record Change(long millis, List<String> tags, ByteString body) {
   /** Gives an upper bound of its encoded size. */
   public int size() {
     return 20 + tags.stream().mapToInt(tag -> 3 * tag.length() + 5).sum() + body.size();
+  }
+
+  /** Gives a digest of the body. It decides how commands are applied, so it must never change. */
+  UUID digest() {
+    return UUID.nameUUIDFromBytes(body.toArrayUnsafe());
   }
 
   static Out write(Out out, Change change) {

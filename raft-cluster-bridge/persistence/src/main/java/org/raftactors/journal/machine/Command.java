@@ -45,6 +45,7 @@ public sealed interface Command {
       case 11 -> DropSave.read(in);
       case 12 -> new Erase(in.text(), in.number(), in.number());
       case 13 -> new NoteRestore(in.upTo(Slices.COUNT - 1), in.text());
+      case 14 -> new ReplaceEvent(in.text(), in.number(), in.id(), in.bytes());
       default -> throw new IllegalArgumentException("its kind is unknown to this release");
     };
   }
@@ -236,6 +237,24 @@ public sealed interface Command {
     @Override
     public void writeTo(Out out) {
       out.number(12).text(id).number(highest).number(revision);
+    }
+  }
+
+  /**
+   * Exchanges the bytes of an event, which keeps its number, time, tags and offset. It needs {@link
+   * Feature#REPLACED_EVENTS}. The answer is {@code Done}. It is {@code Missing} if the event is
+   * deleted, or if it has neither the new bytes nor those with the digest {@code replaces}.
+   */
+  record ReplaceEvent(String id, long number, UUID replaces, ByteString body) implements OfEntity {
+
+    /** Makes the command for an event that the sender has read. */
+    public ReplaceEvent(Stored old, ByteString body) {
+      this(old.id(), old.number(), old.change().digest(), body);
+    }
+
+    @Override
+    public void writeTo(Out out) {
+      out.number(14).text(id).number(number).id(replaces).bytes(body);
     }
   }
 

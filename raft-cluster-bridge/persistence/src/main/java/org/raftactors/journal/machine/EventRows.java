@@ -55,6 +55,20 @@ final class EventRows {
     return Answer.Plain.DONE;
   }
 
+  static Answer replace(Command.ReplaceEvent repair, Rows rows) {
+    String id = repair.id();
+    Stored old = get(id, repair.number(), rows).orElse(null);
+    if (old == null || old.number() <= head(id, rows).deletedTo) {
+      return Answer.Plain.MISSING;
+    } else if (!old.change().digest().equals(repair.replaces())) {
+      return old.change().body().equals(repair.body()) ? Answer.Plain.DONE : Answer.Plain.MISSING;
+    }
+    Change change = new Change(old.change().millis(), old.change().tags(), repair.body());
+    Stored event = new Stored(id, old.number(), old.stamp(), old.writeId(), false, change);
+    rows.put(Names.event(id, old.number()), Stored.CODEC, event);
+    return Answer.Plain.DONE;
+  }
+
   static Answer delete(Command.DeleteEvents deletion, Rows rows) {
     String id = deletion.id();
     Head head = head(id, rows);

@@ -25,6 +25,8 @@ public final class JournalMachine implements DiskMachine<Command, Query, Answer>
       return EventRows.append(append, rows, new Stamper(context, state, rows));
     } else if (command instanceof Command.DeleteEvents deletion) {
       return EventRows.delete(deletion, rows);
+    } else if (command instanceof Command.ReplaceEvent repair) {
+      return EventRows.replace(repair, rows);
     } else if (command instanceof Command.SavePart part) {
       return SnapshotRows.save(part, rows);
     } else if (command instanceof Command.PublishSnapshot publication) {

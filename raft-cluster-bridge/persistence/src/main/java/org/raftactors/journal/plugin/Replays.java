@@ -16,8 +16,8 @@ import org.raftactors.journal.machine.Stored;
 
 /**
  * Replays the events of entities. Pekko first asks for the highest number, and then for the events.
- * One read fetches both, so most recoveries need no second read. Events never change, so the page
- * of that read is right for any replay that ends at or below its highest number.
+ * One read fetches both, so most recoveries need no second read. Only an operator changes events,
+ * so the page of that read is right for any replay that ends at or below its highest number.
  */
 final class Replays {
 

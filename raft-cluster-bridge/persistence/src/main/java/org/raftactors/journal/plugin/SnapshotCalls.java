@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.SelectedSnapshot;
@@ -30,6 +31,9 @@ public final class SnapshotCalls {
   private static final int LOAD_ATTEMPTS = 5;
   private static final int PUBLISH_ATTEMPTS = 3;
 
+  /** A snapshot that has not been deserialized. */
+  public record Loaded(Snapshot snapshot, ByteString bytes) {}
+
   private final Connection connection;
   private final WaitingSaves waiting = new WaitingSaves();
 
@@ -45,8 +49,13 @@ public final class SnapshotCalls {
 
   /** Saves a snapshot under a write id that has never been used. */
   public CompletionStage<Done> save(SnapshotMetadata metadata, Object value, UUID writeId) {
+    return saveBytes(metadata, serialize(metadata, value), writeId);
+  }
+
+  /** Saves a snapshot that is serialized already. */
+  public CompletionStage<Done> saveBytes(
+      SnapshotMetadata metadata, ByteString bytes, UUID writeId) {
     String id = metadata.persistenceId();
-    ByteString bytes = serialize(metadata, value);
     if (bytes.size() > MAX_BYTES) {
       String text = "the snapshot of '%s' has %d bytes, but a snapshot may have only 64 MiB";
       throw connection.counters().unusable(text.formatted(id, bytes.size()), null);
@@ -124,6 +133,13 @@ public final class SnapshotCalls {
     return findInTurn(id, criteria).thenCompose(found -> finishInTurn(id, criteria, found));
   }
 
+  /** Loads the newest snapshot for an operator, who also needs one that cannot be deserialized. */
+  public CompletionStage<Optional<Loaded>> loadBytes(String id) {
+    SnapshotSelectionCriteria criteria = SnapshotSelectionCriteria.latest();
+    return findNewest(id, criteria)
+        .thenCompose(found -> finish(id, criteria, found, LOAD_ATTEMPTS, Loaded::new));
+  }
+
   private CompletionStage<Answer.Snapshots> findInTurn(
       String id, SnapshotSelectionCriteria criteria) {
     return connection.inTurnOfSnapshots(
@@ -133,14 +149,18 @@ public final class SnapshotCalls {
   private CompletionStage<Optional<SelectedSnapshot>> finishInTurn(
       String id, SnapshotSelectionCriteria criteria, Answer.Snapshots found) {
     Supplier<CompletionStage<Optional<SelectedSnapshot>>> rest =
-        () -> finish(id, criteria, found, LOAD_ATTEMPTS);
+        () -> finish(id, criteria, found, LOAD_ATTEMPTS, (at, bytes) -> selected(id, at, bytes));
     return found.snapshots().stream().allMatch(snapshot -> snapshot.parts() == 1)
         ? rest.get()
         : connection.inTurnOfSnapshots(id, () -> connection.replaying(id, rest));
   }
 
-  private CompletionStage<Optional<SelectedSnapshot>> finish(
-      String id, SnapshotSelectionCriteria criteria, Answer.Snapshots found, int attempts) {
+  private <T> CompletionStage<Optional<T>> finish(
+      String id,
+      SnapshotSelectionCriteria criteria,
+      Answer.Snapshots found,
+      int attempts,
+      BiFunction<Snapshot, ByteString, T> reader) {
     if (found.snapshots().isEmpty()) {
       return completedStage(Optional.empty());
     }
@@ -149,14 +169,14 @@ public final class SnapshotCalls {
         .thenComposeAsync(
             bytes -> {
               if (bytes.isPresent()) {
-                return completedStage(Optional.of(selected(id, snapshot, bytes.get())));
+                return completedStage(Optional.of(reader.apply(snapshot, bytes.get())));
               } else if (attempts == 1) {
                 String text =
                     "each snapshot of '%s' was deleted while it was loaded; two instances may run";
                 throw new JournalException(text.formatted(id), null);
               }
               return findNewest(id, criteria)
-                  .thenCompose(next -> finish(id, criteria, next, attempts - 1));
+                  .thenCompose(next -> finish(id, criteria, next, attempts - 1, reader));
             },
             connection.system().executionContext());
   }

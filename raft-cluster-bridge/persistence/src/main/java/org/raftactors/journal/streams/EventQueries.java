@@ -127,10 +127,12 @@ public final class EventQueries {
       var events = adapters.get(payload.getClass()).fromJournal(payload, event.manifest());
       adapted = CollectionConverters.asJava(events.events());
     } catch (Exception e) { // Code written in Scala throws checked exceptions, too.
-      throw new JournalException(
-          "event %d of '%s', at the offset %d, cannot be deserialized or adapted: %s"
-              .formatted(stored.number(), stored.id(), stored.offset(), e),
-          e);
+      throw connection
+          .counters()
+          .unusable(
+              "event %d of '%s', at the offset %d, cannot be deserialized or adapted: %s"
+                  .formatted(stored.number(), stored.id(), stored.offset(), e),
+              e);
     }
     List<EventEnvelope> envelopes = new ArrayList<>(1);
     int left = adapted.size();

@@ -6,7 +6,6 @@ import org.apache.pekko.persistence.query.DurableStateChange;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.UpdatedDurableState;
 import org.apache.pekko.stream.javadsl.Source;
-import org.raftactors.journal.JournalException;
 import org.raftactors.journal.machine.Index;
 import org.raftactors.journal.machine.Stored;
 import org.raftactors.journal.reading.Selection;
@@ -56,10 +55,13 @@ public final class StateQueries<A> {
       A value = (A) queries.connection().bodies().value(stored.change().body()).value();
       return new UpdatedDurableState<>(stored.id(), stored.number(), value, offset, millis);
     } catch (Exception e) { // Serializers written in Scala throw checked exceptions, too.
-      throw new JournalException(
-          "revision %d of '%s', at the offset %d, cannot be deserialized: %s"
-              .formatted(stored.number(), stored.id(), stored.offset(), e),
-          e);
+      throw queries
+          .connection()
+          .counters()
+          .unusable(
+              "revision %d of '%s', at the offset %d, cannot be deserialized: %s"
+                  .formatted(stored.number(), stored.id(), stored.offset(), e),
+              e);
     }
   }
 }

@@ -88,7 +88,7 @@ class JournalAdminTest {
     }
   }
 
-  private record Run(int status, String out, String err) {}
+  record Run(int status, String out, String err) {}
 
   private static final String APPLICATION =
       """
@@ -228,7 +228,7 @@ class JournalAdminTest {
     assertThat(Files.readString(err)).contains("lacks org.raftactors:raft-cluster-admin");
   }
 
-  private static Run run(Config settings, String... arguments) throws InterruptedException {
+  static Run run(Config settings, String... arguments) throws InterruptedException {
     var out = new ByteArrayOutputStream();
     var err = new ByteArrayOutputStream();
     var tool =

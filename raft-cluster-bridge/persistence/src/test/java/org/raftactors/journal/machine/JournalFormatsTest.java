@@ -52,7 +52,8 @@ class JournalFormatsTest {
             new Command.HideSnapshots(ID, SNAPSHOT, RANGE),
             new Command.Sweep(ID, 7),
             new Command.DropSave(ID, WRITE),
-            new Command.Erase(ID, 7, 8));
+            new Command.Erase(ID, 7, 8),
+            new Command.ReplaceEvent(ID, 7, CHANGE.digest(), BYTES));
     List<Command> commands = Stream.concat(WRITES.stream(), others).toList();
     List<String> bytes =
         List.of(
@@ -67,7 +68,8 @@ class JournalFormatsTest {
             "010903547c610506000000000000000100000000000000020201090208",
             "010a03547c6107",
             "010b03547c6100000000000000010000000000000002",
-            "010c03547c610708");
+            "010c03547c610708",
+            "010e03547c610792eb5ffee6ae3fecbad71c777531578f0162");
 
     assertThat(commands).map(each -> HEX.formatHex(Command.CODEC.encode(each))).isEqualTo(bytes);
     assertThat(bytes).map(each -> decode(Command.CODEC, each)).isEqualTo(commands);

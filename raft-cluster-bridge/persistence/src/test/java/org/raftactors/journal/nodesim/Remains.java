@@ -70,7 +70,9 @@ record Remains(long highest, long deletedTo, long snapshot, List<Seen> changes) 
 
   private static Seen seen(Stored stored) {
     String name =
-        stored.deleted() ? History.DELETED : Bodies.serializedEvent(stored).bytes().utf8String();
+        stored.deleted()
+            ? History.DELETED
+            : Bodies.serialized(stored.change().body()).bytes().utf8String();
     return new Seen(stored.id(), stored.number(), name, stored.offset());
   }
 
