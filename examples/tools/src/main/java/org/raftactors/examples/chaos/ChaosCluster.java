@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.examples.process.FreePorts;
 import org.raftactors.examples.process.NodeClient;
@@ -23,26 +24,34 @@ import org.raftactors.examples.process.Reply;
 /**
  * The nodes, each at a {@link Place} of its own, and proxies in front of the remoting and of the
  * replication links of each. Clients are not behind the proxies. Where members change, there are
- * more places than nodes. The wallet's nodes have a bucket, and no proxies.
+ * more places than nodes. The wallet's nodes have a bucket, and no proxies. The journal also has
+ * members without a disk, and a database for their projection.
  */
 final class ChaosCluster implements AutoCloseable {
+
+  private static final int DISKLESS_MEMBERS = 2;
 
   private final ChaosOptions options;
   private final List<Place> places = new ArrayList<>();
   private final List<ChaosNode> nodes = new ArrayList<>();
+  private final List<Place> disklessPlaces = new ArrayList<>();
+  private final List<ChaosNode> diskless = new ArrayList<>();
   private final Map<Fault.Direction, Link> links = new HashMap<>();
   private final List<Proxy> proxies = new ArrayList<>();
   private final List<OwnDisk> disks = new ArrayList<>();
   private final NodeClient client = new NodeClient();
   private final @Nullable VersionedBucket bucket;
+  private final @Nullable BookingsDatabase database;
 
   ChaosCluster(ChaosOptions options, Path root) throws IOException {
     this.options = options;
-    int count = options.places();
+    this.database = options.runsJournal() ? new BookingsDatabase() : null;
+    int count = options.places() + (options.runsJournal() ? DISKLESS_MEMBERS : 0);
     boolean ages = options.workload() == ChaosOptions.Workload.WALLET;
     List<Integer> ports = FreePorts.find(3 * count + (ages ? VersionedBucket.PORTS : 0));
     for (int i = 0; i < count; i++) {
-      places.add(new Place(i, ports.get(i), ports.get(count + i), ports.get(2 * count + i), root));
+      (i < options.places() ? places : disklessPlaces)
+          .add(new Place(i, ports.get(i), ports.get(count + i), ports.get(2 * count + i), root));
     }
     if (ages) {
       bucket = new VersionedBucket(root.resolve("bucket"), ports.subList(3 * count, ports.size()));
@@ -72,12 +81,26 @@ final class ChaosCluster implements AutoCloseable {
               place.home(),
               mount(place.home()),
               place.number() >= options.firstNodes()));
+    }
+    for (Place place : disklessPlaces) {
+      List<String> arguments = List.of("--seeds", seeds, "--database", database().url());
+      NodeProcess process = place.process(options, "m" + (diskless.size() + 1), arguments);
+      diskless.add(new ChaosNode(process, place.home(), null, false));
+    }
+    connect();
+  }
+
+  /** A member without a disk shares the links of a node, so a cut leaves both on one side. */
+  private void connect() throws IOException {
+    List<Place> all = Stream.concat(places.stream(), disklessPlaces.stream()).toList();
+    for (Place place : all) {
       Map<InetAddress, Link> toThis = new HashMap<>();
-      for (Place from : places) {
+      for (Place from : all) {
         if (from.number() != place.number()) {
-          Link link = new Link();
-          links.put(new Fault.Direction(from.number(), place.number()), link);
-          toThis.put(InetAddress.getByName(from.bound()), link);
+          var way =
+              new Fault.Direction(from.number() % places.size(), place.number() % places.size());
+          toThis.put(
+              InetAddress.getByName(from.bound()), links.computeIfAbsent(way, any -> new Link()));
         }
       }
       proxies.addAll(place.proxies(toThis));
@@ -123,6 +146,23 @@ final class ChaosCluster implements AutoCloseable {
     return nodes;
   }
 
+  List<ChaosNode> diskless() {
+    return diskless;
+  }
+
+  List<Place> disklessPlaces() {
+    return disklessPlaces;
+  }
+
+  /** Returns the nodes and the members without a disk. */
+  List<ChaosNode> everyone() {
+    return Stream.concat(nodes.stream(), diskless.stream()).toList();
+  }
+
+  BookingsDatabase database() {
+    return Objects.requireNonNull(database, "only the journal has a database");
+  }
+
   VersionedBucket bucket() {
     return Objects.requireNonNull(bucket, "only the wallet has a bucket");
   }
@@ -162,6 +202,9 @@ final class ChaosCluster implements AutoCloseable {
   void startAll() throws IOException {
     for (ChaosNode node : expected()) {
       node.start();
+    }
+    for (ChaosNode member : diskless) {
+      member.start();
     }
   }
 
@@ -310,7 +353,7 @@ final class ChaosCluster implements AutoCloseable {
     for (OwnDisk disk : disks) {
       disk.stopHanging();
     }
-    for (ChaosNode node : nodes) {
+    for (ChaosNode node : everyone()) {
       try {
         var unused = node.kill(); // counts as struck for good, so nobody starts it again
       } catch (InterruptedException e) {
@@ -318,6 +361,9 @@ final class ChaosCluster implements AutoCloseable {
       }
     }
     Proxy.close(proxies);
+    if (database != null) {
+      database.close();
+    }
     if (bucket != null) {
       bucket.close();
     }

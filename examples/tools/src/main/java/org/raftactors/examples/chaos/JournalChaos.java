@@ -3,6 +3,8 @@ package org.raftactors.examples.chaos;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -59,6 +61,7 @@ final class JournalChaos {
         findings.violations("an account has lost or gained events", load.violations());
         findings.violations("the projection got a wrong event", projected.violations());
         findings.violations("the journal holds a wrong event", stored.violations());
+        findings.violations("the sharded projection has repeated", cluster.database().doubled());
         judgeNodes(strikes);
         return verdict(load.timings(), struck, stored);
       }
@@ -68,8 +71,11 @@ final class JournalChaos {
   }
 
   private boolean isWell() {
-    return cluster.allReady()
-        && clients.stream().allMatch(each -> each.members() == clients.size());
+    return isReadyWith(cluster.everyone().size());
+  }
+
+  private boolean isReadyWith(int members) {
+    return cluster.allReady() && clients.stream().allMatch(each -> each.members() == members);
   }
 
   /** The projection resumes from its offset at the next node whenever its stream breaks. */
@@ -83,10 +89,13 @@ final class JournalChaos {
   private void readAfterARestart(JournalLoad load, ReadModel projected, ReadModel stored)
       throws IOException, InterruptedException {
     System.err.println("chaos: all nodes are killed and started again, and everything is read");
-    cluster.restartAll();
-    if (!waiting.until("all nodes to be ready", this::isWell)) {
+    awaitBookings();
+    int left = cluster.database().hasRowsOf(cluster.disklessPlaces().get(0)) ? 0 : 1;
+    ChaosNode survivor = cluster.diskless().get(left);
+    restartAllBut(survivor);
+    if (!waiting.until("all nodes to be ready", () -> isReadyWith(cluster.everyone().size() - 1))) {
       findings.violation("not all nodes are ready after a restart of all nodes");
-    } else if (!load.readAll(waiting)) {
+    } else if (!load.readAll(waiting) || !load.appendToSome(waiting)) {
       findings.violation("an account does not recover after a restart of all nodes");
     } else if (!waiting.until("all events", () -> clients.get(0).project("current", stored))) {
       findings.violation("a query of all events does not come to its end");
@@ -94,6 +103,51 @@ final class JournalChaos {
       var unused = waiting.until("the projection", () -> projected.offset() >= stored.offset());
       findings.violations("the journal lacks events", stored.differences());
       findings.violations("the projection lacks events", projected.differences());
+      awaitBookings();
+      awaitRefusal(survivor);
+    }
+  }
+
+  /** The survivor stands still, so that the nodes are back before its resolver has decided. */
+  private void restartAllBut(ChaosNode survivor) throws IOException, InterruptedException {
+    List<ChaosNode> others = new ArrayList<>(cluster.everyone());
+    others.remove(survivor);
+    for (ChaosNode other : others) {
+      other.kill();
+    }
+    waiting.pass(2_000); // The survivor finishes the transactions of the events that it has.
+    survivor.pause();
+    for (ChaosNode other : others) {
+      other.mayRun();
+    }
+  }
+
+  /** The survivor wakes up in the old Pekko cluster, and must not project the newest events. */
+  private void awaitRefusal(ChaosNode survivor) throws IOException, InterruptedException {
+    int known = NodeLogs.lines(survivor.process()).size();
+    survivor.goOn();
+    if (!waiting.until("the refusal of " + survivor, () -> hasStopped(survivor, known))) {
+      findings.violation(survivor + " goes on in the old Pekko cluster");
+    }
+  }
+
+  /** On a slow machine, the member's resolver may come first. */
+  private static boolean hasStopped(ChaosNode member, int knownLines) {
+    try {
+      return NodeLogs.lines(member.process()).stream()
+          .skip(knownLines)
+          .anyMatch(
+              line ->
+                  line.contains("left this client behind") || line.contains("SBR took decision"));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void awaitBookings() throws InterruptedException {
+    BookingsDatabase database = cluster.database();
+    if (!waiting.until("the sharded projection", () -> database.incomplete(accounts).isEmpty())) {
+      findings.violations("the sharded projection lacks events", database.incomplete(accounts));
     }
   }
 
@@ -102,7 +156,7 @@ final class JournalChaos {
     findings.violations(
         "a node ended although Pekko had not downed it",
         strikes.endedByThemselves().stream().filter(end -> !end.contains(DOWNED)).toList());
-    NodeLogs.judgeUndamaged(cluster.nodes(), findings);
+    NodeLogs.judgeUndamaged(cluster.everyone(), findings);
   }
 
   private Chaos.Result verdict(

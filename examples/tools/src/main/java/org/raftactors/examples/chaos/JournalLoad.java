@@ -132,6 +132,16 @@ final class JournalLoad implements AutoCloseable {
     return waiting.until("the last requests", () -> timer.isTerminated() && inFlight.get() == 0);
   }
 
+  /** Adds an event to each of some accounts. Returns false if an account has not answered. */
+  boolean appendToSome(Waiting waiting) throws InterruptedException {
+    for (int i = 0; i < accounts.size(); i += 1 + accounts.size() / 40) {
+      if (!ask(i, 1, waiting)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Lets every account recover and answer. Returns false if an account has not answered. */
   boolean readAll(Waiting waiting) throws InterruptedException {
     AtomicInteger next = new AtomicInteger();
@@ -142,7 +152,7 @@ final class JournalLoad implements AutoCloseable {
                 READERS,
                 () -> {
                   for (int i = next.getAndIncrement();
-                      i < accounts.size() && read(i, waiting);
+                      i < accounts.size() && ask(i, 0, waiting);
                       i = next.getAndIncrement()) {
                     read.incrementAndGet();
                   }
@@ -151,11 +161,15 @@ final class JournalLoad implements AutoCloseable {
     return read.get() == accounts.size();
   }
 
-  private boolean read(int account, Waiting waiting) throws InterruptedException {
+  private boolean ask(int account, int newEvents, Waiting waiting) throws InterruptedException {
     AccountClient client = clients.get(account % clients.size());
     return waiting.until(
         "an answer of account " + account,
-        () -> accounts.begin(account, 0, 0, false).filter(read -> send(client, read)).isPresent());
+        () ->
+            accounts
+                .begin(account, 0, newEvents, false)
+                .filter(it -> send(client, it))
+                .isPresent());
   }
 
   List<Timing> timings() {

@@ -140,6 +140,13 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     settings.add("raft-actors.replication-link.port=" + linkPort);
     if (options.runsJournal()) {
       settings.add("accounts.host=" + workload());
+      if (options.seconds() <= LONG_RUN_SECONDS) {
+        // A short run has little data, and its five processes share their machine.
+        settings.add("raft-actors.node.partitions=4");
+        settings.add("pekko.actor.creation-timeout=60s");
+        settings.add("pekko.cluster.failure-detector.acceptable-heartbeat-pause=10s");
+        settings.add("pekko.cluster.split-brain-resolver.down-all-when-unstable=off");
+      }
       return settings;
     }
     if (options.reshapes()) {

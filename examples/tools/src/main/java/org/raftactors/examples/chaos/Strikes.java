@@ -150,7 +150,7 @@ final class Strikes implements AutoCloseable {
   }
 
   private void supervise() {
-    for (ChaosNode node : cluster.nodes()) {
+    for (ChaosNode node : cluster.everyone()) {
       var unused =
           guarded(
               "supervision of " + node,

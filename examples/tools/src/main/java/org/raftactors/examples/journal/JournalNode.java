@@ -17,7 +17,8 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 
 /**
  * One member of the application. Only the chaos runner starts it, with those options of {@code
- * kv-node} that say where a node is and which cluster it belongs to.
+ * kv-node} that say where a node is and which cluster it belongs to. With {@code --database}, the
+ * member has no disk, and runs its share of the {@link Bookings}.
  */
 public final class JournalNode {
 
@@ -34,13 +35,18 @@ public final class JournalNode {
     for (int i = 0; i + 1 < arguments.length; i += 2) {
       options.put(arguments[i].substring("--".length()), arguments[i + 1]);
     }
+    String database = options.get("database");
+    String file = database == null ? "chaos-journal.conf" : "chaos-journal-member.conf";
     Config config =
         ConfigFactory.load(
             settings(ConfigFactory.parseMap(options))
-                .withFallback(ConfigFactory.parseResources("chaos-journal.conf")));
+                .withFallback(ConfigFactory.parseResources(file)));
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "accounts", config);
     ClusterSharding.get(system)
         .init(Entity.of(Account.TYPE, entity -> new Account(entity.getEntityId(), system)));
+    if (database != null) {
+      Bookings.start(system, database);
+    }
     var address =
         new InetSocketAddress(
             config.getString("accounts.host"), config.getInt("raft-actors.admin.server.port"));
@@ -70,9 +76,14 @@ public final class JournalNode {
               }
             });
     settings.put("raft-actors.admin.server.interface", options.getString("bind"));
-    settings.put("raft-actors.node.initial-nodes", nodes);
-    settings.put(joins ? "raft-actors.node.join" : "raft-actors.node.bootstrap", true);
-    // All members have the same list, so only the first address can begin a Pekko cluster.
+    if (options.hasPath("database")) {
+      settings.remove("raft-actors.node.node-id");
+      settings.put("raft-actors.remote.nodes", nodes);
+    } else {
+      settings.put("raft-actors.node.initial-nodes", nodes);
+      settings.put(joins ? "raft-actors.node.join" : "raft-actors.node.bootstrap", true);
+    }
+    // All lists begin with the same address, so only that address can begin a Pekko cluster.
     List<String> seeds =
         Stream.concat(nodes.stream(), Stream.of(own))
             .map(node -> "pekko://accounts" + node.substring(node.indexOf('@')))

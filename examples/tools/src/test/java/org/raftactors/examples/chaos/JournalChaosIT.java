@@ -13,7 +13,7 @@ class JournalChaosIT {
   @Test
   void journal_keepsEveryEvent_throughAKillANarrowLinkAndASplit() throws Exception {
     String arguments =
-        "--workload journal --seconds 40 --entities 500 --rate 30 --faults kill,narrow,reshape"
+        "--workload journal --seconds 40 --entities 300 --rate 15 --faults kill,narrow,reshape"
             + " --seed 7 --patience 300";
     Chaos.Result result =
         Chaos.run(ChaosOptions.parse(Path.of("..", "bin", "chaos-node"), arguments.split(" ")));

@@ -2,6 +2,7 @@ package org.raftactors.examples.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.sql.DriverManager;
 import org.junit.jupiter.api.Test;
 import org.raftactors.examples.journal.History;
 
@@ -62,6 +63,22 @@ class JournalJudgesTest {
     ReadModel later = new ReadModel(accounts);
     later.take("1 " + PLAIN + " 3 12 " + THREE.hash() + " 1");
     assertThat(later.violations()).isEmpty();
+  }
+
+  @Test
+  void database_noticesMissingAndRepeatedRows() throws Exception {
+    assertThat(accounts.answered(begin(10, 2), TWO)).isEmpty();
+    try (BookingsDatabase database = new BookingsDatabase();
+        var connection = DriverManager.getConnection(database.url());
+        var statement = connection.createStatement()) {
+      statement.execute("INSERT INTO bookings VALUES (50, 2, 1), (50, 2, 2)");
+      assertThat(database.doubled()).containsExactly("event 2 of account 50");
+      assertThat(database.incomplete(accounts)).containsExactly("account 50");
+
+      statement.execute("UPDATE bookings SET number = member_port");
+      assertThat(database.doubled()).isEmpty();
+      assertThat(database.incomplete(accounts)).isEmpty();
+    }
   }
 
   private Accounts.Request begin(long token, int count) {
