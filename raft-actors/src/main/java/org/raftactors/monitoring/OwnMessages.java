@@ -34,6 +34,7 @@ final class OwnMessages {
           "cluster.RaftProjection",
           "cluster.projection.ClusterMarks",
           "cluster.projection.Offset",
+          "cluster.projection.RowPages",
           "cluster.projection.Runner",
           "cluster.work.OutboxFormat",
           "journal.machine.Answer",

@@ -39,11 +39,11 @@ public interface OffsetStore<T> {
    * NULL)}.
    *
    * <p>The store uses only plain {@code SELECT}, {@code INSERT} and {@code UPDATE}, and is tested
-   * with SQLite. It returns each connection with the auto-commit mode that the connection had, and
-   * without an open transaction. On MySQL, use InnoDB, and create the table with {@code COLLATE
-   * utf8mb4_bin}, because the default collation would give one offset to two names that differ only
-   * in case. Also use {@code MEDIUMTEXT} there, since {@code TEXT} holds the offsets of only about
-   * 3,000 partitions.
+   * with PostgreSQL and SQLite. It returns each connection with the auto-commit mode that the
+   * connection had, and without an open transaction. On MySQL, use InnoDB, and create the table
+   * with {@code COLLATE utf8mb4_bin}, because the default collation would give one offset to two
+   * names that differ only in case. Also use {@code MEDIUMTEXT} there, since {@code TEXT} holds the
+   * offsets of only about 3,000 partitions.
    *
    * @param database gives a connection for each call, so it should be a pool
    * @param table the name of the table, perhaps with its schema

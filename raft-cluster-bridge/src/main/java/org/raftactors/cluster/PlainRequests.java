@@ -80,8 +80,8 @@ final class PlainRequests<C, Q, R> {
   }
 
   /** Returns the logs of the partitions that these requests can reach. */
-  ClientLogs logs() {
-    return new ClientLogs(host, engine, Optional.ofNullable(named).map(MappedPartition::id));
+  ClientLogs logs(boolean ofRows) {
+    return new ClientLogs(host, engine, Optional.ofNullable(named), ofRows);
   }
 
   Codecs<C, Q, R> codecs() {

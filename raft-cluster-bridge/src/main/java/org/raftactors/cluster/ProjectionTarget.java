@@ -26,7 +26,6 @@ record ProjectionTarget<C, E, Q, R, T>(
     OffsetStore<T> store,
     RaftProjection.Handler<T, E> handler,
     Function<FollowedCommand, E> decoder,
-    boolean outcomes,
     Target.@Nullable Rebuilder rebuild)
     implements Target {
 
@@ -62,7 +61,7 @@ record ProjectionTarget<C, E, Q, R, T>(
             }
           }
         };
-    return new ProjectionTarget<>(name, client, store, handler, decoder, outcomes, rebuilder);
+    return new ProjectionTarget<>(name, client, store, handler, decoder, rebuilder);
   }
 
   private CompletableFuture<ReadResult.Answered<R>> ask(PartitionId partition, Q query) {
@@ -81,6 +80,10 @@ record ProjectionTarget<C, E, Q, R, T>(
 
   @Override
   public String load() throws Exception {
+    return load(store, name);
+  }
+
+  static String load(OffsetStore<?> store, String name) throws Exception {
     return Objects.requireNonNull(
         store.load(name), "OffsetStore.load must return the empty text if it has no offset");
   }

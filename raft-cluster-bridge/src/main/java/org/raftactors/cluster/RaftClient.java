@@ -10,9 +10,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
@@ -22,6 +23,7 @@ import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.client.LevelRequest;
 import org.raftactors.cluster.client.RequestKeys;
+import org.raftactors.cluster.projection.RowPages;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.post.Recorder;
 
@@ -143,7 +145,6 @@ public final class RaftClient<C, Q, R> {
   }
 
   /** {@return a view whose reads and plain proposals count as the library's own requests} */
-  @InternalApi
   public RaftClient<C, Q, R> internal() {
     return new RaftClient<>(this, plain.internal(), hosted, typed);
   }
@@ -579,6 +580,22 @@ public final class RaftClient<C, Q, R> {
   public CompletionStage<ReadResult<R>> read(
       PartitionId partition, Q query, ReadLevel level, Duration within) {
     return plain.read(partition, query, level, within);
+  }
+
+  /**
+   * Lists the rows of a {@code DiskMachine} across all keys. The keys come in the order of their
+   * hashes, and the rows of a key in the order of their names. The listing reads one linearizable
+   * page at a time, so it is no snapshot. Each row that exists throughout appears exactly once,
+   * also across splits and merges. It visits every key, however few rows match.
+   *
+   * <p>For a partition that was created by name, use {@link #forPartition}.
+   *
+   * @param prefix selects the rows whose names begin with it; may be empty
+   * @return a source that may be run many times. It fails with an {@link IllegalStateException} if
+   *     a partition gives no page within 20 seconds, or runs no {@code DiskMachine}.
+   */
+  public Source<KeyedRow, NotUsed> rows(String prefix) {
+    return new RowPages(plain.logs(true), prefix).all().map(KeyedRow::new);
   }
 
   /**

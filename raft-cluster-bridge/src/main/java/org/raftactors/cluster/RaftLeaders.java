@@ -175,7 +175,7 @@ public final class RaftLeaders {
     return run(name, Optional.of(application.name()), work);
   }
 
-  private Registration run(String name, Optional<String> application, LeaderWork work) {
+  Registration run(String name, Optional<String> application, LeaderWork work) {
     if (!NAME.matcher(name).matches()) {
       throw new IllegalArgumentException("name = \"" + name + "\": must match " + NAME);
     }

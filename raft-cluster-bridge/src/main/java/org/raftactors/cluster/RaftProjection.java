@@ -20,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.Applied;
 import org.raftactors.Codec;
 import org.raftactors.Committed;
+import org.raftactors.LeaderWork;
 import org.raftactors.cluster.projection.ClientLogs;
+import org.raftactors.cluster.projection.RowPages;
 import org.raftactors.cluster.projection.Runner;
+import org.raftactors.cluster.projection.Target;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.stream.FollowedCommand;
 
@@ -30,6 +33,8 @@ import org.raftactors.stream.FollowedCommand;
  * Its runner follows all partitions of a client across splits, merges, moves and failovers, passes
  * their commands to a {@link Handler}, and keeps its progress in an {@link OffsetStore}. Instances
  * are immutable, and may be started any number of times.
+ *
+ * <p>For a read model of the rows of a {@code DiskMachine}, use {@link #ofRows} and {@link #runOn}.
  *
  * <p><b>Guarantees.</b> No command is skipped, and the commands of each key are handled in order.
  * Each command is handled exactly once if the handler writes through the store's transaction, and
@@ -130,6 +135,73 @@ public final class RaftProjection<C, Q, R, T> {
     void load(T transaction, R state) throws Exception;
   }
 
+  /**
+   * Keeps a read model equal to the rows of a {@code DiskMachine}. A runner makes one call at a
+   * time, on Pekko's dispatcher for blocking work, and many calls share a transaction. If a method
+   * throws, the transaction is rolled back and tried again.
+   *
+   * <p>{@link #clear} comes first, and before each rebuild. Between two clears, the changes of a
+   * key come in their order, and none repeats or goes back, provided that the handler writes
+   * through the transaction. Otherwise batches can repeat, and overlapping runners need fencing.
+   * The changes of one command share a transaction, but the first copy of a large key may take
+   * several. Different keys have no order, so constraints across keys can fail.
+   *
+   * <p>Deletions name rows by their bytes, which for a text are UTF-8, and may name absent rows.
+   * Keep {@link KeyedRow#nameBytes} in a binary column, because a database sorts text in another
+   * order.
+   *
+   * @param <T> the transaction of the offset store
+   */
+  public interface RowHandler<T> {
+    /**
+     * Adds a row, or replaces the row with the same key and name.
+     *
+     * @param transaction the transaction in which the offset is stored
+     * @param row the row
+     * @throws Exception to be called again later
+     */
+    void put(T transaction, KeyedRow row) throws Exception;
+
+    /**
+     * Deletes one row.
+     *
+     * @param transaction the transaction in which the offset is stored
+     * @param key the key of the row
+     * @param name the name of the row
+     * @throws Exception to be called again later
+     */
+    void delete(T transaction, String key, byte[] name) throws Exception;
+
+    /**
+     * Deletes a range of one key's rows, whose names are compared as unsigned bytes. The range is
+     * cut to the projection's prefix, so the erasure of a whole key arrives here, too.
+     *
+     * @param transaction the transaction in which the offset is stored
+     * @param key the key of the rows
+     * @param from the lowest name to delete
+     * @param to the lowest name to keep, which need not be a text. With the empty prefix, an open
+     *     end is 256 bytes of 0xff, so no name may begin with those.
+     * @throws Exception to be called again later
+     */
+    void deleteRange(T transaction, String key, byte[] from, byte[] to) throws Exception;
+
+    /**
+     * Deletes all projected data. The read model is incomplete until {@link #copied}.
+     *
+     * @param transaction the transaction in which the offset is stored
+     * @throws Exception to be called again later
+     */
+    void clear(T transaction) throws Exception;
+
+    /**
+     * Announces that the read model is complete, once after each {@link #clear}.
+     *
+     * @param transaction the transaction of the last page of rows
+     * @throws Exception to be called again later
+     */
+    default void copied(T transaction) throws Exception {}
+  }
+
   /** A runner that was started. Thread-safe. */
   public static final class Running {
     private final ActorRef<Runnable> runner;
@@ -174,14 +246,26 @@ public final class RaftProjection<C, Q, R, T> {
     }
   }
 
-  private final ClientLogs logs;
-  private final ProjectionTarget<C, ?, Q, R, T> target;
+  /** What a projection follows, which no option changes. */
+  private record Feed(String name, ClientLogs logs, boolean outcomes) {
+    Feed {
+      if (!NAME.matcher(name).matches()) {
+        throw new IllegalArgumentException("name = \"" + name + "\": must match " + NAME);
+      }
+    }
+  }
+
+  private final Feed feed;
+  private final Target target;
   private final int batchSize;
   private final Duration hold;
 
-  private RaftProjection(
-      ClientLogs logs, ProjectionTarget<C, ?, Q, R, T> target, int batchSize, Duration hold) {
-    this.logs = logs;
+  private RaftProjection(Feed feed, Target target) {
+    this(feed, target, 500, Duration.ofMinutes(10));
+  }
+
+  private RaftProjection(Feed feed, Target target, int batchSize, Duration hold) {
+    this.feed = feed;
     this.target = target;
     this.batchSize = batchSize;
     this.hold = hold;
@@ -241,21 +325,46 @@ public final class RaftProjection<C, Q, R, T> {
       Handler<T, E> handler,
       Function<FollowedCommand, E> decoder,
       boolean outcomes) {
-    if (!NAME.matcher(name).matches()) {
-      throw new IllegalArgumentException("name = \"" + name + "\": must match " + NAME);
-    }
+    Objects.requireNonNull(store, "store");
+    Objects.requireNonNull(handler, "handler");
     return new RaftProjection<>(
-        client.plain().logs(),
-        new ProjectionTarget<>(
-            name,
-            client,
-            Objects.requireNonNull(store, "store"),
-            Objects.requireNonNull(handler, "handler"),
-            decoder,
-            outcomes,
-            null),
-        500,
-        Duration.ofMinutes(10));
+        new Feed(name, client.plain().logs(false), outcomes),
+        new ProjectionTarget<>(name, client, store, handler, decoder, null));
+  }
+
+  /**
+   * Describes a read model of rows. Its runner copies the present rows in pages, and follows their
+   * changes. It keeps one page in memory, and continues a copy after a restart, a split or a merge.
+   *
+   * <p>It clears and copies again after a gap, a restore, a recovery, a command that was not
+   * recorded, a change of the prefix, or the deletion of its offset. If the application does not
+   * record, the runner changes nothing, waits, and reports that.
+   *
+   * @param name as for {@link #of}
+   * @param client of an application that uses {@code StateStore.recording}. A partition that was
+   *     created by name needs a projection of its own, with {@link RaftClient#forPartition}.
+   * @param store keeps the offset under the projection's name
+   * @param prefix selects the rows whose names begin with it, in all keys; may be empty
+   * @param handler writes the read model
+   * @param <C> commands
+   * @param <Q> queries
+   * @param <R> results
+   * @param <T> the transaction of the offset store
+   * @return a projection that does not run yet
+   * @throws IllegalArgumentException if the name or the prefix is malformed
+   */
+  public static <C, Q, R, T> RaftProjection<C, Q, R, T> ofRows(
+      String name,
+      RaftClient<C, Q, R> client,
+      OffsetStore<T> store,
+      String prefix,
+      RowHandler<T> handler) {
+    Objects.requireNonNull(store, "store");
+    Objects.requireNonNull(handler, "handler");
+    ClientLogs logs = client.plain().internal().logs(true);
+    return new RaftProjection<>(
+        new Feed(name, logs, true),
+        new RowTarget<>(name, new RowPages(logs, prefix), store, handler));
   }
 
   /**
@@ -293,7 +402,13 @@ public final class RaftProjection<C, Q, R, T> {
       Q first, Function<R, Optional<Q>> next, Rebuild<T, R> rebuild) {
     Objects.requireNonNull(next, "next");
     Objects.requireNonNull(rebuild, "rebuild");
-    return new RaftProjection<>(logs, target.with(first, next, rebuild), batchSize, hold);
+    if (target.rows() != null) {
+      throw new IllegalStateException(
+          "projection " + feed.name() + " is from ofRows, which needs no withRebuild");
+    }
+    @SuppressWarnings("unchecked") // All other projections have such a target, with these types.
+    var commands = (ProjectionTarget<C, ?, Q, R, T>) target;
+    return new RaftProjection<>(feed, commands.with(first, next, rebuild), batchSize, hold);
   }
 
   /**
@@ -307,7 +422,7 @@ public final class RaftProjection<C, Q, R, T> {
     if (time.compareTo(Duration.ofSeconds(30)) < 0 || time.compareTo(Duration.ofDays(7)) > 0) {
       throw new IllegalArgumentException("hold = " + time + ": must be from 30 seconds to 7 days");
     }
-    return new RaftProjection<>(logs, target, batchSize, time);
+    return new RaftProjection<>(feed, target, batchSize, time);
   }
 
   /**
@@ -322,7 +437,26 @@ public final class RaftProjection<C, Q, R, T> {
       throw new IllegalArgumentException(
           "batch size = " + entries + ": must be from 1 to " + LARGEST_BATCH);
     }
-    return new RaftProjection<>(logs, target, entries, hold);
+    return new RaftProjection<>(feed, target, entries, hold);
+  }
+
+  /**
+   * Keeps one runner going somewhere in the cluster. Call this on every node, before or after its
+   * start. The runner is {@linkplain RaftLeaders#run leader work} of the partition that would own
+   * the projection's name as a key. So it moves when its node fails, and is restarted after a
+   * failure.
+   *
+   * @param node the node of the projection's client
+   * @return a handle that withdraws this node; the node's stop does that, too
+   * @throws IllegalArgumentException if this node already runs work with the projection's name
+   */
+  public RaftLeaders.Registration runOn(RaftNode node) {
+    LeaderWork work =
+        led ->
+            led.partition().equals(feed.logs().homeOf(feed.name()))
+                ? behavior()
+                : Behaviors.stopped();
+    return node.leaders().run(feed.name(), feed.logs().application(), work);
   }
 
   /**
@@ -334,15 +468,15 @@ public final class RaftProjection<C, Q, R, T> {
   public Running start(ActorSystem<?> system) {
     CompletableFuture<Done> ended = new CompletableFuture<>();
     AtomicReference<@Nullable Throwable> trouble = new AtomicReference<>();
-    String name = target.name();
+    String name = feed.name();
     Runner.Setup setup =
         new Runner.Setup(
             name,
-            logs,
+            feed.logs(),
             target,
             batchSize,
             hold,
-            target.outcomes(),
+            feed.outcomes(),
             (reached, cause) -> new ProjectionGapException(name, reached, cause),
             trouble::set,
             ended);

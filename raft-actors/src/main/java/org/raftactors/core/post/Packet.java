@@ -50,7 +50,9 @@ public record Packet(Kind kind, List<Letter> letters) {
      */
     ROWS,
     /** Lets each key send its due scheduled commands to itself. Needs format level 6. */
-    DUE;
+    DUE,
+    /** Asks for a {@code RowPage}. Release 0.5.0 cannot read this query. */
+    ROW_PAGE;
 
     public boolean isCommand() {
       return compareTo(RESET) <= 0 || this == HOLD || this == DUE;

@@ -20,7 +20,6 @@ record Ledger(long limit) implements DiskMachine<Ledger.Book, Ledger.After, Ledg
   /** Adds cents to an account, or takes them. A debit can name an account that gets the money. */
   record Book(String account, long cents, Optional<String> payee, String memo) {}
 
-  // #lines
   record Line(String account, long number, long cents, long balance) {}
 
   record After(Optional<Line> line) {} // This query lists a partition's next lines.
@@ -31,9 +30,7 @@ record Ledger(long limit) implements DiskMachine<Ledger.Book, Ledger.After, Ledg
     }
   }
 
-  // #lines
-
-  static final Codec<Line> LINE = CborCodec.evolving(Line.class);
+  static final Codec<Line> LINE = Codec.of(Line.class);
   static final Codecs<Book, After, Lines> CODECS =
       new Codecs<>(
               CborCodec.evolving(Book.class),
@@ -48,6 +45,10 @@ record Ledger(long limit) implements DiskMachine<Ledger.Book, Ledger.After, Ledg
   @Override
   public Lines apply(ApplyContext context, Book book, DiskState state) {
     Rows rows = state.of(book.account());
+    if (book.cents() == 0) {
+      tidy(rows, book.memo());
+      return new Lines(List.of());
+    }
     Line last = rows.get("last", LINE).orElse(new Line(book.account(), 0, 0, 0));
     long balance = Math.addExact(last.balance(), book.cents());
     if (balance < 0 || book.cents() < -limit || (book.cents() > 0 && book.payee().isPresent())) {
@@ -61,7 +62,16 @@ record Ledger(long limit) implements DiskMachine<Ledger.Book, Ledger.After, Ledg
     return new Lines(List.of(line));
   }
 
-  // #pages
+  /** A booking without an amount changes rows as its memo says. */
+  private static void tidy(Rows rows, String memo) {
+    switch (memo) {
+      case "erase" -> rows.deleteRange(RowRange.all());
+      case "drop the first" -> rows.delete(rows.scan(LINES, 1).get(0).name());
+      case "keep the first" -> rows.deleteRange(LINES.after(rows.scan(LINES, 1).get(0).name()));
+      default -> rows.put(memo, String.class, "no line");
+    }
+  }
+
   @Override
   public Lines query(After after, DiskState state) {
     List<Row> page = new ArrayList<>();
@@ -71,7 +81,7 @@ record Ledger(long limit) implements DiskMachine<Ledger.Book, Ledger.After, Ledg
     }
     for (String key : last == null ? state.keys(PAGE) : state.keysAfter(last.account(), PAGE)) {
       if (page.size() < PAGE) {
-        page.addAll(state.of(key).scan(LINES, PAGE)); // Every key has at least one line.
+        page.addAll(state.of(key).scan(LINES, PAGE)); // Fewer keys than that have no line.
       }
     }
     return new Lines(page.stream().map(row -> row.value(LINE)).toList());
@@ -80,5 +90,4 @@ record Ledger(long limit) implements DiskMachine<Ledger.Book, Ledger.After, Ledg
   private static String nameOf(Line line) {
     return String.format(Locale.ROOT, "line/%019d", line.number());
   }
-  // #pages
 }

@@ -1,48 +1,46 @@
 package org.raftactors.statements;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.sql.Connection;
-import java.util.List;
-import java.util.Optional;
-import javax.sql.DataSource;
-import org.raftactors.Applied;
-import org.raftactors.Committed;
-import org.raftactors.cluster.OffsetStore;
-import org.raftactors.cluster.RaftClient;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import org.raftactors.cluster.KeyedRow;
 import org.raftactors.cluster.RaftProjection;
-import org.raftactors.statements.Ledger.After;
-import org.raftactors.statements.Ledger.Book;
-import org.raftactors.statements.Ledger.Lines;
+import org.raftactors.statements.Ledger.Line;
 
-/** Copies the lines of a {@link Ledger} into a table of PostgreSQL. */
-final class Statements implements RaftProjection.Rebuild<Connection, Lines> {
-  private static final ObjectMapper JSON = new ObjectMapper();
-
-  // #recipe
-  RaftProjection<?, ?, ?, ?> projection(RaftClient<Book, After, Lines> client, DataSource db) {
-    var offsets = OffsetStore.jdbc(db, "offsets");
-    return RaftProjection.ofOutcomes("statements", client, offsets, this::handle)
-        .withRebuild(new After(Optional.empty()), Lines::next, this);
-  }
-
-  void handle(Connection sql, List<Committed<Applied<Book, Lines>>> entries) throws Exception {
-    var applied = entries.stream().flatMap(entry -> entry.commands().stream());
-    var rows = applied.flatMap(a -> a.changes().stream()).filter(r -> r.name().startsWith("line/"));
-    load(sql, new Lines(rows.flatMap(row -> row.value(Ledger.LINE).stream()).toList()));
+/** Keeps the lines of all accounts in a table of PostgreSQL. */
+// #recipe
+final class Statements implements RaftProjection.RowHandler<Connection> {
+  @Override
+  public void put(Connection sql, KeyedRow row) throws SQLException {
+    Line line = row.value(Line.class);
+    String upsert =
+        "INSERT INTO statements VALUES (?, ?, ?, ?, ?) ON CONFLICT (account, name) DO UPDATE"
+            + " SET number = EXCLUDED.number, cents = EXCLUDED.cents, balance = EXCLUDED.balance";
+    run(sql, upsert, row.key(), row.nameBytes(), line.number(), line.cents(), line.balance());
   }
 
   @Override
-  public void load(Connection sql, Lines lines) throws Exception {
-    var text = "INSERT INTO statements SELECT * FROM json_populate_recordset(NULL::statements,";
-    try (var insert = sql.prepareStatement(text + " ?::json) ON CONFLICT DO NOTHING")) {
-      insert.setString(1, JSON.writeValueAsString(lines.all()));
-      insert.execute();
+  public void delete(Connection sql, String key, byte[] name) throws SQLException {
+    run(sql, "DELETE FROM statements WHERE account = ? AND name = ?", key, name);
+  }
+
+  @Override
+  public void deleteRange(Connection sql, String key, byte[] from, byte[] to) throws SQLException {
+    run(sql, "DELETE FROM statements WHERE account = ? AND name >= ? AND name < ?", key, from, to);
+  }
+
+  @Override
+  public void clear(Connection sql) throws SQLException {
+    run(sql, "DELETE FROM statements");
+  }
+
+  private static void run(Connection sql, String text, Object... values) throws SQLException {
+    try (PreparedStatement statement = sql.prepareStatement(text)) {
+      for (int i = 0; i < values.length; i++) {
+        statement.setObject(i + 1, values[i]);
+      }
+      statement.executeUpdate();
     }
   }
-
-  @Override
-  public void clear(Connection sql) throws Exception {
-    sql.createStatement().execute("DELETE FROM statements"); // It closes with the connection.
-  }
-  // #recipe
 }
+// #recipe

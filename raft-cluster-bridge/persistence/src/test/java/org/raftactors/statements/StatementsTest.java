@@ -4,16 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.journal.testing.JournalNodes.await;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.Awaitility;
@@ -21,6 +28,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.raftactors.Applied;
 import org.raftactors.Committed;
@@ -32,8 +40,11 @@ import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftLeaders;
+import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.Restore;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.journal.testing.Postgres;
 import org.raftactors.state.StateStore;
@@ -47,17 +58,21 @@ import org.raftactors.statements.Ledger.Lines;
 @SuppressWarnings("NullAway.Init") // The test starts the servers.
 class StatementsTest {
   private static final List<String> ACCOUNTS = List.of("a", "b", "c", "d", "e", "f", "g", "h");
+  private static final List<Integer> NODES = List.of(1, 2, 3);
   private static final String TABLES =
       """
       CREATE TABLE offsets (projection VARCHAR(100) PRIMARY KEY, progress TEXT NOT NULL);
-      CREATE TABLE statements (account TEXT, number BIGINT, cents BIGINT, balance BIGINT, PRIMARY KEY (account, number))
+      CREATE TABLE statements (account TEXT, name BYTEA, number BIGINT NOT NULL, cents BIGINT NOT NULL,
+        balance BIGINT NOT NULL, PRIMARY KEY (account, name))
       """;
+  private static final String TABLE =
+      "SELECT concat_ws(' ', account, number, cents, balance) FROM statements WHERE number > 0";
   private static final String SHORT_LOGS =
       "raft-actors.partition { log-kept-entries = 1, log-kept-bytes = 1,"
           + " log-kept-for-followers-bytes = 1, log-kept-for-readers-bytes = 2MiB }";
 
   private final PGSimpleDataSource database = new PGSimpleDataSource();
-  private final Statements recipe = new Statements();
+  private final Map<Integer, RaftLeaders.Registration> runners = new TreeMap<>();
 
   /** The amounts that the clients know to be booked on each account. */
   private final Map<String, List<Long>> booked = new TreeMap<>();
@@ -76,15 +91,19 @@ class StatementsTest {
   }
 
   @Test
-  void table_agreesWithTheBalances_throughKillsADeploymentASplitAMergeAndAGap() throws IOException {
+  void table_equalsTheRows_throughDeletionsKillsReshapingAGapAndARestore(@TempDir Path scratch)
+      throws IOException {
     postgres = Postgres.start();
     database.setUrl(postgres.url("postgres"));
     sql(TABLES);
     nodes = JournalNodes.withMain(3, SHORT_LOGS + "\nraft-actors.node.partitions = 1", this::build);
-    project(1);
     ACCOUNTS.forEach(account -> book(2, Collections.nCopies(130, deposit(account, 100, ""))));
+    for (String kind : List.of("item ", "note ")) {
+      book(2, IntStream.range(0, 1_500).mapToObj(i -> deposit(kind, 0, kind + i)).toList());
+    }
+    NODES.forEach(this::project);
     assertTableAgrees();
-    sql("INSERT INTO statements VALUES ('until a rebuild', 0, 0, 0)");
+    sql("INSERT INTO statements VALUES ('until a rebuild', '', 0, 0, 0)");
     assertStreamHasOutcomes();
 
     payAround(2);
@@ -94,14 +113,14 @@ class StatementsTest {
       book(2, List.of(deposit("a", 1, "")));
       List.of(2, 3).forEach(this::compact);
     }
-    project(2);
+    deleteLines();
     assertTableAgrees();
 
     limit = 100; // Each node gets this rule at its next start.
     startNode(1);
     payAround(1);
     nodes.kill(2);
-    RaftProjection.Running runner = project(1);
+
     startNode(2);
     payAround(1);
     nodes.stop(3);
@@ -117,16 +136,61 @@ class StatementsTest {
     assertTableAgrees();
     assertThat(sql("SELECT account FROM statements WHERE number = 0")).hasSize(1);
 
-    await(runner.stop());
+    runners.values().forEach(each -> await(each.stop()));
     loseTheLog();
-    runner = project(1);
+    NODES.forEach(this::project);
     payAround(1);
     assertTableAgrees();
     assertThat(sql("SELECT account FROM statements WHERE number = 0")).isEmpty();
 
-    await(runner.stop());
     rebuildWithASplitBetweenPages();
+    restore(scratch.resolve("backup"));
     assertTableAgrees();
+
+    List<String> before = sql(TABLE);
+    NODES.forEach(nodes::wipe);
+    found();
+    patiently()
+        .until(
+            () ->
+                await(nodes.node(1).cluster().explain()).findings().stream()
+                    .anyMatch(each -> each.text().contains("offset belongs to another cluster")));
+    assertThat(sql(TABLE)).isEqualTo(before);
+  }
+
+  private void deleteLines() {
+    for (String memo : List.of("erase", "drop the first", "keep the first")) {
+      String account = "closed: " + memo;
+      book(2, Collections.nCopies(3, deposit(account, 300, "")));
+      book(2, List.of(deposit(account, 0, memo), deposit(account, 5, "")));
+      booked.remove(account);
+    }
+    String left =
+        "SELECT balance FROM statements WHERE account LIKE 'closed%' ORDER BY account, name";
+    patiently()
+        .untilAsserted(
+            () -> assertThat(sql(left)).containsExactly("600", "900", "905", "5", "300", "905"));
+  }
+
+  /** The table has a line that the restore undoes. */
+  private void restore(Path file) throws IOException {
+    try (InputStream backup = nodes.node(1).backup(JournalNodes.PATIENCE)) {
+      Files.copy(backup, file);
+    }
+    book(1, List.of(deposit("undone", 1, "")));
+    assertTableAgrees();
+    booked.remove("undone");
+    for (int node : NODES) {
+      nodes.wipe(node);
+      Restore.restore(file, nodes.directory(node));
+    }
+    found();
+  }
+
+  private void found() {
+    NODES.forEach(node -> nodes.start(node, "raft-actors.node.bootstrap = on"));
+    NODES.forEach(this::project);
+    nodes.awaitReady();
   }
 
   private void assertStreamHasOutcomes() {
@@ -173,22 +237,47 @@ class StatementsTest {
             });
   }
 
-  /** The later pages of the parent lack the keys of its child. */
+  /** In a rebuild by queries, the later pages of the parent lack the keys of its child. */
   private void rebuildWithASplitBetweenPages() {
-    sql("DELETE FROM offsets; DELETE FROM statements");
+    List<Line> lines = new CopyOnWriteArrayList<>();
+    var rebuild =
+        new RaftProjection.Rebuild<Connection, Lines>() {
+          @Override
+          public void clear(Connection sql) {
+            lines.clear();
+          }
+
+          @Override
+          public void load(Connection sql, Lines page) {
+            lines.addAll(page.all());
+          }
+        };
     AtomicBoolean split = new AtomicBoolean();
-    RaftProjection.ofOutcomes(
-            "statements", client(1), OffsetStore.jdbc(database, "offsets"), recipe::handle)
-        .withRebuild(
-            new After(Optional.empty()),
-            page -> {
-              if (!split.getAndSet(true)) {
-                carryOut(() -> partitions().split(ownerOf("a")));
-              }
-              return page.next();
-            },
-            recipe)
-        .start(nodes.system(1));
+    var runner =
+        RaftProjection.ofOutcomes(
+                "queried", client(1), OffsetStore.jdbc(database, "offsets"), (sql, entries) -> {})
+            .withRebuild(
+                new After(Optional.empty()),
+                page -> {
+                  if (!split.getAndSet(true)) {
+                    carryOut(() -> partitions().split(ownerOf("a")));
+                  }
+                  return page.next();
+                },
+                rebuild)
+            .start(nodes.system(1));
+    patiently().untilAsserted(() -> assertThat(Set.copyOf(lines)).isEqualTo(Set.copyOf(lines(1))));
+    await(runner.stop());
+  }
+
+  private List<Line> lines(int node) {
+    RaftClient<Book, After, Lines> client = client(node);
+    ActorSystem<?> system = nodes.system(node);
+    // #listing
+    CompletionStage<List<Line>> lines =
+        client.rows("line/").map(row -> row.value(Line.class)).runWith(Sink.seq(), system);
+    // #listing
+    return await(lines);
   }
 
   private void assertTableAgrees() {
@@ -201,9 +290,16 @@ class StatementsTest {
     String totals =
         """
         SELECT concat_ws(' ', account, count(*), sum(cents), (array_agg(balance ORDER BY number DESC))[1])
-        FROM statements WHERE number > 0 GROUP BY account ORDER BY account
+        FROM statements WHERE number > 0 AND account NOT LIKE 'closed%' GROUP BY account ORDER BY account
         """;
     patiently().untilAsserted(() -> assertThat(sql(totals)).isEqualTo(expected));
+    List<String> rows =
+        lines(2).stream()
+            .map(it -> it.account() + " " + it.number() + " " + it.cents() + " " + it.balance())
+            .sorted()
+            .toList();
+    patiently()
+        .untilAsserted(() -> assertThat(sql(TABLE).stream().sorted().toList()).isEqualTo(rows));
   }
 
   private void payAround(int node) {
@@ -265,11 +361,19 @@ class StatementsTest {
 
   private void startNode(int node) {
     nodes.start(node);
+    project(node);
     nodes.awaitReady();
   }
 
-  private RaftProjection.Running project(int node) {
-    return recipe.projection(client(node), database).start(nodes.system(node));
+  private void project(int number) {
+    RaftNode node = nodes.node(number);
+    RaftClient<Book, After, Lines> client = client(number);
+    // #run
+    var offsets = OffsetStore.jdbc(database, "offsets");
+    var running =
+        RaftProjection.ofRows("statements", client, offsets, "line/", new Statements()).runOn(node);
+    // #run
+    runners.put(number, running);
   }
 
   private RaftApplication<Book, After, Lines> build(ActorSystem<?> system) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Committed;
 import org.raftactors.LogEvent;
 import org.raftactors.PartitionId;
@@ -92,8 +93,31 @@ final class Backlog {
     }
   }
 
-  /** Chooses the next elements. They stay here until they are {@linkplain #remove removed}. */
-  Batch next(Offset offset) {
+  /** Tells whether all entries of a partition up to a token have been committed. */
+  boolean hasReached(Offset offset, Token token) {
+    Token at = offset.tokens().get(token.partition());
+    Optional<Token> next =
+        events.stream()
+            .map(LogEvent::token)
+            .filter(each -> each.partition().equals(token.partition()))
+            .findFirst();
+    // A stream leaves out entries without effect, so it may step over the token.
+    return at != null
+        && (at.index() >= token.index() || (next.isPresent() && isAfter(next.get(), token)));
+  }
+
+  private static boolean isAfter(Token one, @Nullable Token other) {
+    return other != null
+        && one.partition().equals(other.partition())
+        && one.index() > other.index();
+  }
+
+  /**
+   * Chooses the next elements. They stay here until they are {@linkplain #remove removed}.
+   *
+   * @param stop a token that its partition must not pass, if there is one
+   */
+  Batch next(Offset offset, @Nullable Token stop) {
     if (events.isEmpty()) {
       return new Batch(List.of(), offset);
     }
@@ -101,6 +125,9 @@ final class Backlog {
     List<LogEvent<FollowedCommand>> chosen = new ArrayList<>();
     for (int i = 0; i < events.size() && chosen.size() < limit; i++) {
       LogEvent<FollowedCommand> event = events.get(i);
+      if (isAfter(event.token(), stop)) {
+        continue;
+      }
       if (!(event instanceof LogEvent.RangeChanged<FollowedCommand> changed)
           || passes(changed.change(), tokens)) {
         tokens.replace(event.token().partition(), event.token()); // An absorbed source stays out.

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.PartitionGoneException;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReadLevel;
@@ -14,27 +15,65 @@ import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.group.GroupDirectory;
+import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.cluster.system.SystemQuery;
 
 /** The logs of the partitions that a client's requests can reach. Thread-safe. */
 public final class ClientLogs implements ProjectedLogs {
+  final ClientHost host;
+  final ClientEngine engine;
   private final ClientHost cluster;
-  private final ClientEngine engine;
   private final Optional<String> application;
-  private final Optional<PartitionId> only;
+  private final Optional<MappedPartition> only;
+  private final boolean ofRows;
 
   /** Stays true while a named application is removed, so that its logs are read to their end. */
   private volatile boolean started;
 
-  public ClientLogs(ClientHost host, ClientEngine engine, Optional<PartitionId> only) {
+  /**
+   * Selects the partitions of a client.
+   *
+   * @param ofRows leaves out the partitions that were created by name, unless the client is for
+   *     one. Their keys may be the same as those of other partitions.
+   */
+  public ClientLogs(
+      ClientHost host, ClientEngine engine, Optional<MappedPartition> only, boolean ofRows) {
     // The map of a named application's host lacks the closed plans, so the whole map is used.
     ApplicationRoutes named = host instanceof ApplicationRoutes own ? own : null;
     this.cluster = named == null ? host : named.process();
     this.application = Optional.ofNullable(named).map(ApplicationRoutes::application);
     this.engine = engine;
     this.only = only;
+    this.host = host;
+    this.ofRows = ofRows;
+  }
+
+  /** Returns the name of the client's application, unless that is the main application. */
+  public Optional<String> application() {
+    return application;
+  }
+
+  /** Returns the one partition whose leader runs a projection, by the node's own map. */
+  public PartitionId homeOf(String projection) {
+    return only.orElseGet(() -> host.map().partitions().at(host.keys().position(projection))).id();
+  }
+
+  MappedPartition ownerOf(long position) {
+    return only.orElseGet(() -> host.routes().map().partitions().at(position));
+  }
+
+  MappedPartition find(PartitionId id) {
+    return Optional.ofNullable(host.map().partition(id))
+        .orElseThrow(() -> new PartitionGoneException(id));
+  }
+
+  private boolean covers(MappedPartition partition) {
+    boolean isByName = application.isEmpty() && partition.name().isPresent();
+    return only.isPresent()
+        ? only.get().id().equals(partition.id())
+        : partition.application().equals(application) && !(ofRows && isByName);
   }
 
   @Override
@@ -45,11 +84,7 @@ public final class ClientLogs implements ProjectedLogs {
     started = true;
     return Optional.of(
         new Lineage(
-            cluster.map(),
-            partition ->
-                only.map(partition.id()::equals)
-                    .orElseGet(() -> partition.application().equals(application)),
-            application.isEmpty() && only.isEmpty()));
+            cluster.map(), this::covers, application.isEmpty() && only.isEmpty() && !ofRows));
   }
 
   @Override

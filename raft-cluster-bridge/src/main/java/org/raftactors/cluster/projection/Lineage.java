@@ -41,7 +41,8 @@ public record Lineage(ClusterMap map, Predicate<MappedPartition> covers, boolean
     Stream.concat(present, isMain ? formerRoots(offset) : Stream.empty())
         .filter(id -> id.value() > offset.lastPartition())
         .forEach(id -> tokens.putIfAbsent(id, LogFeed.start(id)));
-    return new Offset(map.lastPartition(), tokens, offset.unread(), offset.clusters());
+    return new Offset(
+        map.lastPartition(), tokens, offset.unread(), offset.clusters(), offset.rows());
   }
 
   /** A partition that was removed before the projection's first run is not owed to it. */
@@ -58,7 +59,7 @@ public record Lineage(ClusterMap map, Predicate<MappedPartition> covers, boolean
   Offset beforeRebuild() {
     SortedMap<PartitionId, Long> unread = new TreeMap<>();
     covered().forEach(each -> unread.put(each.id(), each.generation()));
-    return new Offset(map.lastPartition(), new TreeMap<>(), unread, List.of());
+    return new Offset(map.lastPartition(), new TreeMap<>(), unread, List.of(), null);
   }
 
   /** Tells whether an offset comes from a later map, or else from before a restore. */

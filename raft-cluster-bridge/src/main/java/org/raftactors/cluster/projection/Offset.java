@@ -2,11 +2,14 @@ package org.raftactors.cluster.projection;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.Token;
 
@@ -19,19 +22,25 @@ import org.raftactors.Token;
  * impossible generation: {@code ID.0.0.MARK}, or {@code ID?-MARK} if all partitions are unread.
  * Release 0.5.0 keeps only the last word of each partition, and so ignores the marks.
  *
+ * <p>The {@link RowProgress} follows the marks, and is ignored in the same way. During a copy, the
+ * text ends with {@code ID?0}. No partition has that generation, so a runner that does not know of
+ * the copy begins a rebuild instead of taking the data for complete.
+ *
  * @param lastPartition the highest partition id that the projection has taken into account
  * @param tokens the last handled entry of each partition that is followed
  * @param unread the generation of each partition whose state a rebuild has yet to read
  * @param clusters the {@linkplain ClusterMarks marks} of its cluster and of the cluster before
+ * @param rows null unless this is a projection of rows
  */
 record Offset(
     long lastPartition,
     SortedMap<PartitionId, Token> tokens,
     SortedMap<PartitionId, Long> unread,
-    List<Long> clusters) {
+    List<Long> clusters,
+    @Nullable RowProgress rows) {
 
   /** The offset of a projection that has never run. Its text is empty. */
-  static final Offset NONE = new Offset(0, new TreeMap<>(), new TreeMap<>(), List.of());
+  static final Offset NONE = new Offset(0, new TreeMap<>(), new TreeMap<>(), List.of(), null);
 
   private static final String VERSION = "v1";
   private static final Pattern MARK = Pattern.compile("\\d+(?:\\.0\\.0\\.|\\?-)(\\d+)");
@@ -42,11 +51,34 @@ record Offset(
   }
 
   Offset with(SortedMap<PartitionId, Token> other) {
-    return new Offset(lastPartition, other, unread, clusters);
+    return new Offset(lastPartition, other, unread, clusters, rows);
   }
 
   Offset in(List<Long> marks) {
-    return new Offset(lastPartition, tokens, unread, marks);
+    return new Offset(lastPartition, tokens, unread, marks, rows);
+  }
+
+  Offset with(RowProgress progress) {
+    return new Offset(lastPartition, tokens, unread, clusters, progress);
+  }
+
+  /** Returns the cursor of the copy, which is empty unless rows remain to be copied. */
+  byte[] cursor() {
+    return HexFormat.of().parseHex(rows == null ? "" : rows.cursor());
+  }
+
+  boolean isCopying() {
+    return rows != null && !rows.cursor().isEmpty();
+  }
+
+  boolean isOfRows(byte[] prefix) {
+    return RowProgress.of(prefix, cursor()).equals(rows);
+  }
+
+  /** Returns what this offset means to a projection of commands. */
+  Offset withoutRows() {
+    var rest = isCopying() ? new TreeMap<>(Map.of(tokens.firstKey(), 0L)) : unread;
+    return new Offset(lastPartition, tokens, rest, clusters, null);
   }
 
   /** Returns the offset after a rebuild has read the state that a token names. */
@@ -55,7 +87,7 @@ record Offset(
     SortedMap<PartitionId, Long> rest = new TreeMap<>(unread);
     read.put(token.partition(), token);
     rest.remove(token.partition());
-    return new Offset(lastPartition, read, rest, clusters);
+    return new Offset(lastPartition, read, rest, clusters, rows);
   }
 
   /** Returns a text such as {@code v1 3 1.2.4.90 3?2}, in which p3 is unread. */
@@ -68,8 +100,11 @@ record Offset(
         text.append(' ').append(unread.firstKey().value() + "?-" + mark);
       }
     }
+    text.append(rows == null ? "" : rows.asText(tokens.firstKey()));
     tokens.values().forEach(token -> text.append(' ').append(token.asText()));
-    unread.forEach((id, generation) -> text.append(' ').append(id.value() + "?" + generation));
+    withoutRows()
+        .unread
+        .forEach((id, generation) -> text.append(' ').append(id.value() + "?" + generation));
     return text.toString();
   }
 
@@ -84,6 +119,7 @@ record Offset(
     SortedMap<PartitionId, Token> tokens = new TreeMap<>();
     SortedMap<PartitionId, Long> unread = new TreeMap<>();
     List<Long> clusters = new ArrayList<>();
+    RowProgress rows = null;
     try {
       for (int i = 2; i < words.length; i++) {
         String[] parts = words[i].split("\\?", 2);
@@ -92,12 +128,19 @@ record Offset(
           clusters.add(Long.parseLong(mark.group(1)));
         } else if (parts.length == 2) {
           unread.put(new PartitionId(Long.parseLong(parts[0])), Long.parseLong(parts[1]));
+        } else if (Token.parse(words[i]).generation() == 0) {
+          rows = RowProgress.read(rows, Token.parse(words[i]));
         } else {
           Token token = Token.parse(words[i]);
           tokens.put(token.partition(), token);
         }
       }
-      return new Offset(Long.parseLong(words[1]), tokens, unread, clusters);
+      return new Offset(
+          Long.parseLong(words[1]),
+          tokens,
+          rows == null ? unread : new TreeMap<>(),
+          clusters,
+          rows);
     } catch (IllegalArgumentException e) {
       IllegalArgumentException failure = malformed(text);
       failure.addSuppressed(e);

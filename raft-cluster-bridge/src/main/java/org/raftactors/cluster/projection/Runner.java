@@ -29,11 +29,13 @@ import org.raftactors.ForeignTokenException;
 import org.raftactors.LogCompactedException;
 import org.raftactors.PartitionGoneException;
 import org.raftactors.PartitionId;
+import org.raftactors.ReadResult;
 import org.raftactors.Token;
 import org.raftactors.cluster.system.Plan;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.post.RowPage;
 import org.raftactors.process.Stages;
 import org.raftactors.settings.BackgroundWork;
 import org.raftactors.stream.FollowedCommand;
@@ -47,6 +49,10 @@ import org.slf4j.LoggerFactory;
  * The actor that runs a projection. It makes one call of the application at a time. Every commit
  * names the offset that it expects, and after any failure the offset is loaded again. So the stored
  * offset alone decides what is handled next, however many runners there are.
+ *
+ * <p>A projection of rows copies pages while it follows the logs. It drops the changes beyond its
+ * cursor, and commits a page exactly when the log of the page's partition has been handled up to
+ * the page's token. So no row repeats or goes back.
  */
 public final class Runner {
   private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
@@ -81,6 +87,7 @@ public final class Runner {
   private final Feeds feeds;
   private final Holds holds;
   private final Delay delay;
+  private final Target.@Nullable RowCopy rows;
   private final Runnable unwatch;
   private final ThrottledLog throttled = new ThrottledLog(LOG);
   private BackOff backOff = BackOff.of(Duration.ofMillis(100), Duration.ofSeconds(10));
@@ -93,6 +100,12 @@ public final class Runner {
 
   /** True if the offset was loaded again after a gap was found: another runner may be past it. */
   private boolean gapChecked;
+
+  /** The page at the offset's cursor, while it waits for the log to reach its token. */
+  private ReadResult.@Nullable Answered<RowPage> page;
+
+  /** Pages and batches take turns, so that a long copy does not make the logs pile up. */
+  private boolean batchHasTurn;
 
   /** Names the first log entry of the present call, if it has entries. */
   private String subject = "";
@@ -109,6 +122,7 @@ public final class Runner {
     this.actor = self::tell;
     this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
     this.delay = new Delay(setup.name(), context.getSystem());
+    this.rows = setup.target().rows();
     this.backlog = new Backlog(setup.batchSize());
     this.feeds = new Feeds(context.getSystem(), setup.logs(), backlog, actor, setup.outcomes());
     this.holds =
@@ -187,7 +201,7 @@ public final class Runner {
   private void tick() {
     if (setup.logs().lineage().isEmpty()) {
       delay.hindered("its client has not found the cluster or the application");
-    } else if (!offset.unread().isEmpty()) {
+    } else if (!offset.unread().isEmpty() || offset.isCopying()) {
       delay.hindered("it is being rebuilt");
     }
     feeds.unreachable().ifPresent(id -> delay.hindered("it reaches no replica of " + id));
@@ -214,6 +228,8 @@ public final class Runner {
               .findFirst()
               .orElseGet(() -> LogFeed.start(offset.unread().firstKey()));
       gapFound(lineage, setup.gap().apply(at, new ForeignTokenException(at)));
+    } else if (rows != null && !offset.isOfRows(rows.pages().prefix())) {
+      beginCopy(lineage, rows);
     } else if (!offset.unread().isEmpty()) {
       continueRebuild(lineage, rebuilder.orElseThrow(Runner::unfinishedRebuild));
     } else if (stored.isEmpty() && rebuilder.isPresent()) {
@@ -228,23 +244,65 @@ public final class Runner {
   }
 
   private void handleBacklog(Lineage lineage) {
-    Backlog.Batch batch = backlog.next(lineage.withNewRoots(offset));
+    Token stop = page == null ? null : page.token();
+    Backlog.Batch batch = backlog.next(lineage.withNewRoots(offset), stop);
     List<Committed<FollowedCommand>> entries = Backlog.entriesOf(batch.events());
-    if (batch.events().isEmpty() && batch.after().lastPartition() == offset.lastPartition()) {
+    boolean isIdle =
+        batch.events().isEmpty() && batch.after().lastPartition() == offset.lastPartition();
+    if (rows != null && offset.isCopying() && (isIdle || !batchHasTurn) && copies(lineage, rows)) {
+      batchHasTurn = true;
+    } else if (isIdle) {
       delay.caughtUp();
+    } else if (rows != null
+        && entries.stream().anyMatch(entry -> entry.commands().get(0).run() == null)) {
+      throttled.warn("projection {} is rebuilt, because a command was not recorded", setup.name());
+      beginCopy(lineage, rows);
     } else {
-      commit(setup.target().handle(entries), batch.after(), () -> backlog.remove(batch));
+      batchHasTurn = false;
+      Target.Commit work =
+          rows == null ? setup.target().handle(entries) : rows.change(entries, offset.cursor());
+      commit(work, batch.after(), () -> backlog.remove(batch));
       subject = entries.isEmpty() ? "" : " at entry " + entries.get(0).token().asText();
     }
   }
 
+  /** Every partition has answered before the data is cleared. */
+  private void beginCopy(Lineage lineage, Target.RowCopy steps) {
+    page = null;
+    await(
+        steps.pages().beginning(lineage),
+        first -> {
+          if (!stopping) {
+            commit(steps.clear(), first, feeds::clear);
+          }
+        },
+        true);
+  }
+
+  /** Reads or commits a page, and returns false if the page must wait for its log. */
+  private boolean copies(Lineage lineage, Target.RowCopy steps) {
+    if (page == null || mayBeAbsorbed(lineage, page.token())) {
+      await(steps.pages().at(offset.cursor()), read -> page = read, true);
+    } else if (backlog.hasReached(offset, page.token())) {
+      RowProgress next = RowProgress.of(steps.pages().prefix(), page.result().next());
+      commit(steps.copy(page.result()), offset.with(next), () -> page = null);
+    }
+    return calling;
+  }
+
+  private boolean mayBeAbsorbed(Lineage lineage, Token token) {
+    return !offset.tokens().containsKey(token.partition())
+        && lineage.map().isGone(token.partition());
+  }
+
   private void loaded(String text) {
     mustLoad = false;
+    page = null;
     if (!text.equals(stored)) {
       Offset found = Offset.parse(text);
       setup.logs().marks().check(found.clusters());
       feeds.clear();
-      moved(found, text);
+      moved(rows == null ? found.withoutRows() : found, text);
     }
   }
 
@@ -298,7 +356,7 @@ public final class Runner {
           failure instanceof PartitionGoneException ? lineage.endReachedBy(at) : Optional.empty();
       if (end.isPresent() && end.get().kind() == Plan.Kind.MERGE) {
         feeds.finished(at.partition()); // The survivor's absorption takes it out of the offset.
-      } else if (end.isPresent()) {
+      } else if (end.isPresent() && rows == null) {
         SortedMap<PartitionId, Token> rest = new TreeMap<>(offset.tokens());
         rest.remove(at.partition());
         commit(setup.target().handle(List.of()), offset.with(rest), () -> {});
@@ -331,9 +389,12 @@ public final class Runner {
       call(setup.target()::load, this::loaded);
       return;
     }
-    Target.Rebuilder rebuilder = setup.target().rebuilder().orElseThrow(() -> gap);
+    if (rows == null) {
+      beginRebuild(lineage, setup.target().rebuilder().orElseThrow(() -> gap));
+    } else {
+      beginCopy(lineage, rows);
+    }
     throttled.warn("projection {} is rebuilt from the state", setup.name(), gap.getCause());
-    beginRebuild(lineage, rebuilder);
   }
 
   /** A map that merely lags behind the offset must not cost the read model. */

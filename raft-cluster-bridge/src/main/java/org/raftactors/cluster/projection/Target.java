@@ -3,9 +3,11 @@ package org.raftactors.cluster.projection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Committed;
 import org.raftactors.PartitionId;
 import org.raftactors.Token;
+import org.raftactors.post.RowPage;
 import org.raftactors.stream.FollowedCommand;
 
 /** The application's handler and offset store, without their types. */
@@ -29,6 +31,20 @@ public interface Target {
     CompletionStage<State> read(PartitionId partition);
   }
 
+  /** The steps of a projection of rows, which copies pages while it follows the logs. */
+  interface RowCopy {
+    RowPages pages();
+
+    /** Returns the commit that deletes the projected data. */
+    Commit clear();
+
+    /** Returns the commit that adds the rows of a page. */
+    Commit copy(RowPage page);
+
+    /** Returns the commit that makes those changes of some entries that begin before a cursor. */
+    Commit change(List<Committed<FollowedCommand>> entries, byte[] cursor);
+  }
+
   /** Blocks, and returns the stored offset. */
   String load() throws Exception;
 
@@ -37,4 +53,9 @@ public interface Target {
 
   /** Returns the rebuilder, if the application has given one. */
   Optional<Rebuilder> rebuilder();
+
+  /** Returns the steps of a projection of rows, or null for a projection of commands. */
+  default @Nullable RowCopy rows() {
+    return null;
+  }
 }

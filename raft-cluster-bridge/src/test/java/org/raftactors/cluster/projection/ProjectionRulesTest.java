@@ -46,7 +46,7 @@ class ProjectionRulesTest {
   }
 
   private String commit() {
-    Backlog.Batch batch = backlog.next(offset);
+    Backlog.Batch batch = backlog.next(offset, null);
     backlog.remove(batch);
     offset = batch.after();
     return offset.asText();
@@ -92,6 +92,29 @@ class ProjectionRulesTest {
       assertThatThrownBy(() -> first.check(later)).hasMessageContaining("a restored copy");
     }
     assertThatThrownBy(() -> unrelated.check(stored)).hasMessageContaining("another cluster");
+  }
+
+  @Test
+  void offsetOfRows_makesOtherRunnersRebuild_whileItsCopyIsUnfinished() {
+    Offset copying = Offset.parse("v1 7 2.2.3.40").with(new RowProgress("", "00000000000000ff"));
+    assertThat(copying.asText())
+        .isEqualTo("v1 7 2.0.1.1 2.0.2.72057594037927936 2.0.2.511 2.2.3.40 2?0");
+    assertThat(Offset.parse(copying.asText())).isEqualTo(copying);
+    assertThat(copying.withoutRows().asText()).isEqualTo("v1 7 2.2.3.40 2?0");
+    assertThat(copying.with(new RowProgress("61", "")).asText())
+        .isEqualTo("v1 7 2.0.1.353 2.0.2.1 2.2.3.40");
+  }
+
+  @Test
+  void feed_stopsAtTheTokenOfAPage_whileOtherPartitionsGoOn() {
+    Token page = Token.parse("1.1.1.3");
+    List.of("1.1.1.2", "1.1.1.4", "2.1.1.9").forEach(token -> arrives(token, 1));
+    assertThat(backlog.hasReached(offset, page)).isFalse();
+    Backlog.Batch batch = backlog.next(offset, page);
+    backlog.remove(batch);
+    assertThat(batch.after().asText()).isEqualTo("v1 3 1.1.1.2 2.1.1.9");
+    assertThat(backlog.hasReached(batch.after(), page)).isTrue();
+    assertThat(backlog.hasReached(batch.after(), Token.parse("3.2.1.1"))).isFalse();
   }
 
   @Test

@@ -26,6 +26,7 @@ import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.cluster.nodesim.state.OnDisk;
+import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.Spills;
 
 /** Shows that the runs with transfers between accounts reach the situations that are judged. */
@@ -101,6 +102,17 @@ class PaymentScenariosTest {
     add(18_000, LossFault.LOSE_MAJORITY);
 
     reach(3, false, "recovered log that splits state on disk");
+  }
+
+  @Test
+  @Tag("long")
+  void readModel_getsEachRowOnce_whenItIsRebuiltAmidCrashesSplitsAndMerges() {
+    settings.put(Recording.SETTING, true);
+    add(3_000, PartitionCall.SPLIT);
+    add(8_000, ProcessFault.KILL);
+    add(14_000, PartitionCall.MERGE);
+    List.of(3_000, 8_000, 14_000).forEach(at -> add(at, PaymentAction.PAYMENTS));
+    reach(3, false, "read model rebuilt");
   }
 
   private void reach(int nodes, boolean refusals, String... counters) {

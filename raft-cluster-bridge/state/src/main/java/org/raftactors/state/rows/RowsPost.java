@@ -28,6 +28,7 @@ import org.raftactors.post.Changes;
 import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
 import org.raftactors.post.Recorder;
+import org.raftactors.post.RowPage;
 
 /**
  * The rules by which a partition sends, receives and settles letters. Everything durable is in
@@ -406,6 +407,8 @@ final class RowsPost implements Post {
                     .map(each -> rows.mark(STALLED, owned(call, each.from(), each)))
                     .toList();
             case NEXT -> nextOfEach(rows, asked);
+            case ROW_PAGE ->
+                call.access.get(new RowScan(call, RowPage.Query.of(asked))::read).asLetters();
             case ROWS -> {
               Letter key = owned(call, asked.get(0).from(), asked.get(0));
               yield call.access.get(() -> KeyPage.read(call, key));

@@ -36,6 +36,7 @@ public final class Payments {
   private final PairOperator operator;
   private final Optional<LateRetries> retries;
   private final Optional<Reminders> reminders;
+  private final Optional<ProjectedRows> rows;
   private final boolean hasSecond;
   private final boolean refusals;
   private final boolean batches;
@@ -58,6 +59,7 @@ public final class Payments {
             .filter(Recording::isIn)
             .map(settings -> new LateRetries(settings, calls, this::newId));
     this.reminders = retries.map(any -> new Reminders(calls, this));
+    this.rows = retries.map(any -> new ProjectedRows(calls));
     next();
   }
 
@@ -98,6 +100,7 @@ public final class Payments {
       return;
     }
     retries.ifPresent(each -> each.sendSometimes(at));
+    rows.ifPresent(ProjectedRows::resetSometimes);
     Order order = orAReminder(anyOrder());
     if (batches && random.nextInt(8) == 0) {
       sendBatch(at, order.account());
@@ -239,5 +242,8 @@ public final class Payments {
       atRest = backups.demandOne();
     } while (money.booked() != booked);
     money.demandExact(atRest.books());
+    if (rows.isPresent()) {
+      rows.get().finish(atRest.books());
+    }
   }
 }

@@ -1,0 +1,325 @@
+package org.raftactors.statements;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.journal.testing.JournalNodes.await;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.KeyedRow;
+import org.raftactors.cluster.NamedApplication;
+import org.raftactors.cluster.OffsetStore;
+import org.raftactors.cluster.PartitionChange;
+import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftProjection;
+import org.raftactors.cluster.RaftRemote;
+import org.raftactors.core.step.StepBound;
+import org.raftactors.journal.RaftPersistence;
+import org.raftactors.journal.testing.JournalNodes;
+import org.raftactors.monitoring.ProjectionDelays;
+import org.raftactors.state.StateStore;
+import org.raftactors.statements.Cells.Edit;
+import org.raftactors.statements.Cells.Kind;
+
+/** Projections and listings of rows, with pages so small that changes meet the cursor. */
+class ReadModelTest {
+  private static final List<String> KEYS =
+      List.of("", "a", "ab", "\u0000", "\u00fc", "\ud83d\ude00", "k");
+  private static final List<String> NAMES =
+      List.of("", "a", "r", "r/", "r/1", "r/10", "r/2", "r/3", "r/\u00ff", "r0", "z");
+
+  /** A read model whose rows are named KEY|NAME. It notes each value that repeats or goes back. */
+  private static final class Model
+      implements OffsetStore<Map<String, String>>, RaftProjection.RowHandler<Map<String, String>> {
+    final List<String> events = new CopyOnWriteArrayList<>();
+    final Map<String, String> newest = new HashMap<>();
+    volatile Map<String, String> rows = Map.of();
+    volatile String offset = "";
+    volatile Runnable afterCommit = () -> {};
+
+    @Override
+    public void put(Map<String, String> copy, KeyedRow row) {
+      String value = row.value(String.class);
+      String before = newest.put(placeOf(row), value);
+      if (before != null && before.compareTo(value) >= 0) {
+        events.add(value + " after " + before);
+      }
+      copy.put(placeOf(row), value);
+    }
+
+    @Override
+    public void delete(Map<String, String> copy, String key, byte[] name) {
+      copy.remove(key + "|" + new String(name, UTF_8));
+    }
+
+    @Override
+    public void deleteRange(Map<String, String> copy, String key, byte[] from, byte[] to) {
+      NAMES.stream()
+          .map(name -> name.getBytes(UTF_8))
+          .filter(
+              name ->
+                  Arrays.compareUnsigned(from, name) <= 0 && Arrays.compareUnsigned(name, to) < 0)
+          .forEach(name -> delete(copy, key, name));
+    }
+
+    @Override
+    public void clear(Map<String, String> copy) {
+      events.add("clear");
+      newest.clear();
+      copy.clear();
+    }
+
+    @Override
+    public void copied(Map<String, String> copy) {
+      events.add("copied");
+    }
+
+    @Override
+    public String load(String projection) {
+      return offset;
+    }
+
+    @Override
+    public synchronized boolean commit(
+        String projection, String before, String next, Work<Map<String, String>> work)
+        throws Exception {
+      if (!offset.equals(before)) {
+        return false;
+      }
+      Map<String, String> copy = new TreeMap<>(rows);
+      work.run(copy);
+      rows = copy;
+      offset = next;
+      afterCommit.run();
+      return true;
+    }
+
+    RaftProjection<?, ?, ?, ?> of(RaftClient<?, ?, ?> client, String prefix) {
+      return RaftProjection.ofRows("model", client, this, prefix, this);
+    }
+  }
+
+  private final NavigableMap<String, String> expected = new ConcurrentSkipListMap<>();
+  private final Model model = new Model();
+  private final Random random = new Random(1);
+  private int version = 100_000;
+  private boolean records = true;
+
+  @BeforeEach
+  void shrinkPages() {
+    StepBound.lowerAll(
+        bound ->
+            bound.name().matches("rows (that a page scans|before a seek)")
+                ? bound.least()
+                : bound.usual());
+  }
+
+  @AfterEach
+  void restorePages() {
+    StepBound.lowerAll(null);
+  }
+
+  @Test
+  void model_equalsTheRows_whenTheyChangeAndMoveDuringTheCopy() {
+    try (var nodes = JournalNodes.withMain(1, "", Cells::application)) {
+      var client = nodes.node(1).client(Cells.application(nodes.system(1)));
+      var partitions = nodes.node(1).cluster().partitions();
+      fill(client);
+      AtomicInteger commits = new AtomicInteger();
+      model.afterCommit =
+          () -> {
+            if (commits.incrementAndGet() == 3) {
+              split(nodes, "a");
+            } else if (commits.get() == 8) {
+              var all =
+                  await(partitions.latest()).stream()
+                      .filter(each -> each.range().isPresent())
+                      .toList();
+              patiently()
+                  .until(
+                      () -> await(partitions.merge(all.get(1).id(), all.get(2).id())),
+                      PartitionChange.Begun.class::isInstance);
+            }
+            for (int i = 0; i < 4 && !model.events.contains("copied"); i++) {
+              changeSomething(client);
+            }
+          };
+      var runner = model.of(client, "r/").start(nodes.system(1));
+      assertModel("r/", "clear", "copied");
+      assertThat(commits).hasValueGreaterThan(8);
+      erase(client, "a");
+      assertModel("r/", "clear", "copied");
+      await(runner.stop());
+
+      model.of(client, "").start(nodes.system(1));
+      assertModel("", "clear", "copied", "clear", "copied");
+      KEYS.forEach(key -> erase(client, key));
+      assertModel("", "clear", "copied", "clear", "copied");
+    }
+  }
+
+  @Test
+  void listing_givesEachRowOnce_acrossASplit() {
+    try (var nodes = JournalNodes.withMain(1, "", Cells::application)) {
+      var client = nodes.node(1).client(Cells.application(nodes.system(1)));
+      fill(client);
+      put(client, "k", "r/" + "n".repeat(70_000), "v".repeat(5 << 16));
+      var partitions = nodes.node(1).cluster().partitions();
+      var created =
+          (PartitionChange.Done) await(partitions.whenDone(await(partitions.create("jobs"))));
+      var jobs = client.forPartition(created.partition());
+      model.of(client, "r/").runOn(nodes.node(1));
+      assertModel("r/", "clear", "copied");
+      Cells.send(jobs, new Edit("a", Kind.PUT, "r/job", ""));
+
+      var remote = nodes.client("");
+      var queue =
+          RaftRemote.get(remote)
+              .client(Cells.CODECS)
+              .rows("r/")
+              .runWith(Sink.<KeyedRow>queue().withAttributes(Attributes.inputBuffer(1, 1)), remote);
+      Map<String, String> listed = new TreeMap<>();
+      for (var row = await(queue.pull()); row.isPresent(); row = await(queue.pull())) {
+        assertThat(listed.put(placeOf(row.get()), row.get().value(String.class))).isNull();
+        if (listed.size() == 1) {
+          split(nodes, row.get().key());
+        }
+      }
+      assertThat(listed).isEqualTo(expected("r/"));
+      assertThat(await(jobs.rows("").map(KeyedRow::name).runWith(Sink.seq(), nodes.system(1))))
+          .containsExactly("r/job");
+      assertModel("r/", "clear", "copied");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void runnerOfANamedApplication_keepsTheModel_untilTheMachineRecordsAgain() {
+    try (var nodes =
+        JournalNodes.beside(
+            1, "", system -> List.of(RaftPersistence.application(system), cells(system)))) {
+      // A leader keeps recording while it has request ids, so these commands have none.
+      var client = nodes.node(1).client(cells(nodes.system(1)));
+      KEYS.forEach(key -> putWithoutId(client, key));
+      model.of(client, "r/").runOn(nodes.node(1));
+      assertModel("r/", "clear", "copied");
+
+      records = false;
+      putWithoutId(restart(nodes), "unrecorded");
+      patiently()
+          .until(
+              () ->
+                  ProjectionDelays.get(nodes.system(1))
+                      .all()
+                      .toString()
+                      .contains("needs StateStore.recording"));
+      assertThat(model.rows).hasSameSizeAs(KEYS);
+
+      records = true;
+      restart(nodes);
+      assertModel("r/", "clear", "copied", "clear", "copied");
+    }
+  }
+
+  private NamedApplication<Edit, String, String> cells(ActorSystem<?> system) {
+    return NamedApplication.of(
+        "cells",
+        3,
+        records
+            ? Cells.application(system)
+            : RaftApplication.of(Cells.CODECS, StateStore.get(system).factory(new Cells())));
+  }
+
+  private RaftClient<Edit, String, String> restart(JournalNodes nodes) {
+    nodes.start(1);
+    var client = nodes.node(1).client(cells(nodes.system(1)));
+    model.of(client, "r/").runOn(nodes.node(1));
+    nodes.awaitReady();
+    return client;
+  }
+
+  private void putWithoutId(RaftClient<Edit, String, String> client, String key) {
+    await(client.propose(key, new Edit(key, Kind.PUT, "r/", "1"), JournalNodes.PATIENCE))
+        .resultOrThrow();
+    expected.put(key + "|r/", "1");
+  }
+
+  private static void split(JournalNodes nodes, String key) {
+    var partitions = nodes.node(1).cluster().partitions();
+    patiently()
+        .until(
+            () -> await(partitions.whenDone(await(partitions.splitAt(key)))),
+            PartitionChange.Done.class::isInstance);
+  }
+
+  private void fill(RaftClient<Edit, String, String> client) {
+    KEYS.forEach(key -> NAMES.forEach(name -> put(client, key, name, "" + ++version)));
+  }
+
+  private void put(RaftClient<Edit, String, String> client, String key, String name, String value) {
+    Cells.send(client, new Edit(key, Kind.PUT, name, value));
+    expected.put(key + "|" + name, value);
+  }
+
+  private void erase(RaftClient<Edit, String, String> client, String key) {
+    Cells.send(client, new Edit(key, Kind.ERASE, "", ""));
+    expected.keySet().removeIf(place -> place.startsWith(key + "|"));
+  }
+
+  private void changeSomething(RaftClient<Edit, String, String> client) {
+    String key = KEYS.get(random.nextInt(KEYS.size()));
+    int first = random.nextInt(NAMES.size() - 1);
+    String name = NAMES.get(first);
+    String end = NAMES.get(random.nextInt(first + 1, NAMES.size()));
+    switch (random.nextInt(8)) {
+      case 0 -> {
+        Cells.send(client, new Edit(key, Kind.DELETE, name, ""));
+        expected.remove(key + "|" + name);
+      }
+      case 1 -> {
+        Cells.send(client, new Edit(key, Kind.DELETE_RANGE, name, end));
+        expected.subMap(key + "|" + name, key + "|" + end).clear();
+      }
+      default -> put(client, key, name, "" + ++version);
+    }
+  }
+
+  private Map<String, String> expected(String prefix) {
+    Map<String, String> rows = new TreeMap<>(expected);
+    rows.keySet().removeIf(place -> !place.contains("|" + prefix));
+    return rows;
+  }
+
+  private void assertModel(String prefix, String... events) {
+    patiently().until(() -> model.events.size() >= events.length);
+    assertThat(model.events).containsExactly(events);
+    patiently().untilAsserted(() -> assertThat(model.rows).isEqualTo(expected(prefix)));
+    assertThat(model.events).containsExactly(events);
+  }
+
+  private static String placeOf(KeyedRow row) {
+    return row.key() + "|" + row.name();
+  }
+
+  private static ConditionFactory patiently() {
+    return Awaitility.await().atMost(JournalNodes.PATIENCE).pollInSameThread();
+  }
+}

@@ -1,0 +1,136 @@
+package org.raftactors.cluster;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.raftactors.Committed;
+import org.raftactors.cluster.projection.RowPages;
+import org.raftactors.cluster.projection.Target;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.post.Changes;
+import org.raftactors.post.RowPage;
+import org.raftactors.stream.FollowedCommand;
+
+/** Turns pages and recorded changes into calls of a {@link RaftProjection.RowHandler}. */
+record RowTarget<T>(
+    String name, RowPages pages, OffsetStore<T> store, RaftProjection.RowHandler<T> handler)
+    implements Target, Target.RowCopy {
+
+  /** The handler's work for one key. */
+  private record Step<T>(String key, OffsetStore.Work<T> work) {}
+
+  @Override
+  public String load() throws Exception {
+    return ProjectionTarget.load(store, name);
+  }
+
+  @Override
+  public Optional<Rebuilder> rebuilder() {
+    return Optional.empty();
+  }
+
+  @Override
+  public RowCopy rows() {
+    return this;
+  }
+
+  @Override
+  public Commit clear() {
+    return commitOf(handler::clear);
+  }
+
+  @Override
+  public Commit copy(RowPage page) {
+    return commitOf(
+        within -> {
+          run(within, page.rows().stream().map(this::put).toList());
+          if (page.next().length == 0) {
+            handler.copied(within);
+          }
+        });
+  }
+
+  @Override
+  public Commit handle(List<Committed<FollowedCommand>> entries) {
+    return change(entries, new byte[0]);
+  }
+
+  @Override
+  public Commit change(List<Committed<FollowedCommand>> entries, byte[] cursor) {
+    List<FollowedCommand> commands =
+        entries.stream().flatMap(each -> each.commands().stream()).toList();
+    return commitOf(
+        within -> {
+          for (FollowedCommand command : commands) {
+            run(within, stepsOf(Objects.requireNonNull(command.run()).changes(), cursor));
+          }
+        });
+  }
+
+  /** Cuts the changes to the prefix. A later page has the effect of those beyond the cursor. */
+  private List<Step<T>> stepsOf(byte[] changes, byte[] cursor) {
+    byte[] low = pages.prefix();
+    byte[] high = endOf(low);
+    List<Step<T>> steps = new ArrayList<>();
+    Changes.read(
+        changes,
+        (kind, key, first, second) -> {
+          boolean isRange = kind == Changes.Kind.DELETE_RANGE;
+          byte[] from = isRange && isBefore(first, low) ? low : first;
+          byte[] to = isRange && second.length > 0 && isBefore(second, high) ? second : high;
+          var row = new RowPage.Row(RowPage.placeOf(pages.keys(), key, from), second);
+          if (isBefore(from, low)
+              || !isBefore(from, to)
+              || (cursor.length > 0 && !isBefore(row.place(), cursor))) {
+            return;
+          }
+          switch (kind) {
+            case PUT -> steps.add(put(row));
+            case DELETE ->
+                steps.add(new Step<>(row.key(), in -> handler.delete(in, row.key(), from)));
+            case DELETE_RANGE ->
+                steps.add(
+                    new Step<>(row.key(), in -> handler.deleteRange(in, row.key(), from, to)));
+            default -> {} // Messages and scheduled commands are no rows.
+          }
+        });
+    return steps;
+  }
+
+  /** Returns a bound above the names with a prefix. No byte of a text is 0xff. */
+  private static byte[] endOf(byte[] prefix) {
+    byte[] end = prefix.length == 0 ? new byte[256] : prefix.clone();
+    if (prefix.length == 0) {
+      Arrays.fill(end, (byte) 0xff);
+    } else {
+      end[end.length - 1]++;
+    }
+    return end;
+  }
+
+  private static boolean isBefore(byte[] one, byte[] other) {
+    return Arrays.compareUnsigned(one, other) < 0;
+  }
+
+  private Step<T> put(RowPage.Row row) {
+    return new Step<>(row.key(), within -> handler.put(within, new KeyedRow(row)));
+  }
+
+  private void run(T within, List<Step<T>> steps) throws Exception {
+    for (Step<T> step : steps) {
+      try {
+        step.work().run(within);
+      } catch (Exception e) {
+        LogText.traceKeys(name, Stream.of(step.key()));
+        throw e;
+      }
+    }
+  }
+
+  private Commit commitOf(OffsetStore.Work<T> work) {
+    return (expected, next) -> store.commit(name, expected, next, work);
+  }
+}
