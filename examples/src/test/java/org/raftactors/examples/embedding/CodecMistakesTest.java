@@ -26,6 +26,7 @@ import org.raftactors.Codecs;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
+import org.raftactors.Rejection;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
@@ -200,6 +201,19 @@ class CodecMistakesTest {
     var replaying = cluster.client(node, replaying(cluster.system(node)));
     assertThat(cluster.await(replaying.propose(new Order("k", "put null", "", 5L))))
         .isInstanceOf(ProposalResult.Committed.class);
+  }
+
+  @Test
+  void setting_allowsChangedValues_unlessTheyAreUnreadable() {
+    try (TestCluster lenient = startNode("raft-actors.codecs.changed-values = warn")) {
+      var own = clientOf(lenient);
+      for (String way : List.of("put", "send", "schedule", "return")) {
+        assertThat(lenient.await(own.propose(new Order("k", way, "", 5L))))
+            .isInstanceOf(ProposalResult.Committed.class);
+        assertThat(lenient.await(own.propose(new Order("k", way + " null"))))
+            .isInstanceOf(Rejection.class);
+      }
+    }
   }
 
   @Test

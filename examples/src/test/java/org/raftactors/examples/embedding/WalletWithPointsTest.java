@@ -12,9 +12,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.CborCodec;
 import org.raftactors.Codecs;
-import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
@@ -45,8 +43,7 @@ class WalletWithPointsTest {
       RaftNode node = RaftNode.get(system);
       // #named
       var codecs =
-          new Codecs<>(
-                  CborCodec.evolving(Deposit.class), PlainCodecs.TEXT, CborCodec.of(Long.class))
+          Codecs.of(Deposit.class, String.class, Long.class)
               .withKeys(Deposit::account, account -> account);
       var balances = RaftApplication.of(codecs, StateStore.get(system).recording(new Balances()));
       var points = NamedApplication.of("points", 4, balances);

@@ -58,7 +58,6 @@ class LedgerTest {
 
   private static StateMachineSimulation<Order, String, Long, StateMachine<Order, String, Long>>
       simulation(DiskMachine<Order, String, Long> machine) {
-    // #simulation
     return DiskSimulation.of(CODECS, machine, LOAD)
         .splitsAndMerges()
         .atRest(
@@ -69,7 +68,6 @@ class LedgerTest {
                             .filter(o -> o.to().isEmpty())
                             .mapToLong(Order::cents)
                             .sum()));
-    // #simulation
   }
 
   @Test

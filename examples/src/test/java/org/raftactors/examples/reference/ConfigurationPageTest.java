@@ -64,7 +64,7 @@ class ConfigurationPageTest {
           new Job(
               "Clients",
               "See [requests](requests.md) and [sessions](sessions.md).",
-              "node\\.client"),
+              "node\\.client|codecs"),
           new Job("Clients without a replica", "See [clients](clients.md).", "remote\\."),
           new Job(
               "Elections and reads",

@@ -83,7 +83,7 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     this.alarms = WriteAlarms.get(system);
     this.secureRandom = ProcessEnvironment.of(system).secureRandom();
     this.check = new CommandCheck(start.blueprint(), repeated);
-    this.values = ValueCheck.REFUSE;
+    this.values = ValueCheck.of(system);
     this.codecs = start.blueprint().codecs();
     this.state = start.hosted();
     this.records = start.records();

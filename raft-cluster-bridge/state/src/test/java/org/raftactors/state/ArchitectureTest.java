@@ -19,6 +19,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.actor.machine.BatchContext;
 import org.raftactors.actor.machine.FinalResults;
 import org.raftactors.actor.machine.WriteBehind;
+import org.raftactors.codec.CodecException;
+import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.invariant.InvariantViolation;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.EndedIds;
@@ -52,6 +54,7 @@ class ArchitectureTest {
   private static final Set<String> HOOKS =
       Set.of(
           BatchContext.class.getName(),
+          CodecException.class.getName(),
           FailureCode.class.getName(),
           FailureCode.Carrier.class.getName(),
           FinalResults.class.getName(),
@@ -64,6 +67,7 @@ class ArchitectureTest {
           StateStorePurges.class.getName(),
           StepBound.class.getName(),
           StuckReplicas.class.getName(),
+          ValueCheck.class.getName(),
           WriteBehind.class.getName());
 
   @ArchTest
