@@ -4,6 +4,8 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -11,6 +13,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
+import org.raftactors.codec.CodecException;
+import org.raftactors.codec.ValueCheck;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
@@ -32,13 +36,18 @@ class ArchitectureTest {
   static final ArchRule onlyPublicPartsOfTheOtherModulesAreUsed =
       noClasses()
           .should()
-          .dependOnClassesThat()
-          .resideInAnyPackage(
-              "org.raftactors.actor..",
-              "org.raftactors.codec..",
-              "org.raftactors.link..",
-              "org.raftactors.persistence.rocksdb.internal..",
-              "org.rocksdb..");
+          .dependOnClassesThat(
+              JavaClass.Predicates.resideInAnyPackage(
+                      "org.raftactors.actor..",
+                      "org.raftactors.codec..",
+                      "org.raftactors.link..",
+                      "org.raftactors.persistence.rocksdb.internal..",
+                      "org.rocksdb..")
+                  // Clients share the check of values with leaders.
+                  .and(
+                      DescribedPredicate.not(
+                          JavaClass.Predicates.belongToAnyOf(
+                              ValueCheck.class, CodecException.class))));
 
   @ArchTest
   static final ArchRule theStoreIsObtainedThroughTheEnvironment =

@@ -486,7 +486,7 @@ class DiagnosisTest {
             "CRITICAL level-not-raised", "WARNING commands-failing n2", "WARNING outcomes-void n2");
     assertThat(scene.explain(Optional.empty()).findings())
         .extracting(Finding::text)
-        .contains("n2 has had 7 commands fail with a.Bug, most recently in p1.");
+        .contains("n2 has had 7 commands fail with a.Bug, most recently in p1 (a.Pay).");
     assertThat(FactsFormat.read(FactsFormat.write(scene.answer(2).facts())).life())
         .isEqualTo(n2.life);
   }
