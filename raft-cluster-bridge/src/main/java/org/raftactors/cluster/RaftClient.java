@@ -123,7 +123,7 @@ public final class RaftClient<C, Q, R> {
   /** Unless the application may record, a command that would arrive changed only gets a warning. */
   RaftClient(
       ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs, BooleanSupplier mayRecord) {
-    ValueCheck configured = ValueCheck.REFUSE;
+    ValueCheck configured = ValueCheck.of(engine.system());
     Supplier<ValueCheck> check = () -> mayRecord.getAsBoolean() ? configured : ValueCheck.WARN;
     this.host = host;
     this.system = engine.system();
