@@ -30,7 +30,10 @@ enum EarlierRelease {
   THIRD("51f82619", 4),
 
   /** Release 0.4.0. */
-  FOURTH("64026246", 5);
+  FOURTH("64026246", 5),
+
+  /** Release 0.5.0. */
+  FIFTH("f7988e6d", 6);
 
   private static final List<String> MODULES =
       List.of(
@@ -45,6 +48,19 @@ enum EarlierRelease {
       Pattern.compile(
           "/(testkit|benchmark|chaos|simulation|embedding|examples/process|demo|recipes)/"
               + "|/ThrowAwayCa|/DiskSimulation");
+
+  /** Replaces the only class that needs the optional Pekko Discovery, which the examples lack. */
+  private static final String WITHOUT_DISCOVERY =
+      """
+      package org.raftactors.cluster.discovery;
+
+      final class PekkoLookup {
+        static java.util.concurrent.CompletionStage<java.util.List<ContactPoints.Point>> lookUp(
+            Object system, String service) {
+          throw new UnsupportedOperationException("this build has no discovery");
+        }
+      }
+      """;
 
   private final String commit;
   private final int level;
@@ -126,6 +142,9 @@ enum EarlierRelease {
     String archive = root().resolve("sources.tar").toString();
     succeed("git", "-C", "..", "archive", "-o", archive, commit);
     succeed("tar", "-xf", archive, "-C", root().toString());
+    for (Path lookup : files(root(), "/PekkoLookup.java")) {
+      Files.writeString(lookup, WITHOUT_DISCOVERY);
+    }
   }
 
   private static void succeed(String... command) throws IOException, InterruptedException {

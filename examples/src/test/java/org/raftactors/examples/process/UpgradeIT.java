@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
@@ -33,13 +34,14 @@ import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.kv.CountingClient;
+import org.raftactors.examples.released.PurseNode;
 import org.raftactors.examples.released.Released;
 
 /**
- * A cluster of each earlier release is upgraded under load, as the manual says, and a node is taken
- * back to 0.1.0, 0.3.0 and 0.4.0. With {@code -Dupgrade.orders=all}, each node is upgraded and
- * taken back beside every combination of releases on the other two, and releases 0.3.0 and 0.4.0
- * run with every kind of state.
+ * Clusters of 0.1.0 and 0.5.0 are upgraded under load, as the manual says, and nodes go back. With
+ * {@code -Dupgrade.orders=all}, so are clusters of the releases in between, with every kind of
+ * state, and each node is upgraded and taken back beside every combination of releases on the other
+ * two.
  */
 @Tag("long")
 class UpgradeIT {
@@ -68,12 +70,14 @@ class UpgradeIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "upgrade.orders", matches = "all")
   void clusterOfTheSecondRelease_losesNoWriteAndNoRequestId_whileItIsUpgraded() throws Exception {
     upgradeFrom(EarlierRelease.SECOND);
   }
 
   @ParameterizedTest
   @MethodSource("kinds")
+  @EnabledIfSystemProperty(named = "upgrade.orders", matches = "all")
   void clusterOfTheThirdRelease_losesNoWriteAndNoRequestId_whileItIsUpgraded(String kind)
       throws Exception {
     cluster.nodes().forEach(node -> node.javaOptions("-Draft-actors.node.cluster-kind=" + kind));
@@ -85,11 +89,16 @@ class UpgradeIT {
     return ALL_ORDERS ? List.of("", "disk") : List.of("disk");
   }
 
+  static Stream<Arguments> recentClusters() {
+    return Stream.of(EarlierRelease.FOURTH, EarlierRelease.FIFTH)
+        .filter(release -> ALL_ORDERS || release == EarlierRelease.FIFTH)
+        .flatMap(release -> kinds().stream().map(kind -> Arguments.of(release, kind)));
+  }
+
   @ParameterizedTest
-  @MethodSource("kinds")
-  void clusterOfTheFourthRelease_keepsItsClientAndItsArchive_whileItIsUpgraded(String kind)
-      throws Exception {
-    EarlierRelease release = EarlierRelease.FOURTH;
+  @MethodSource("recentClusters")
+  void recentCluster_keepsItsClientAndItsArchive_whileItIsUpgraded(
+      EarlierRelease release, String kind) throws Exception {
     Path archive = Files.createDirectories(cluster.file("archive")).toAbsolutePath();
     for (NodeProcess node : cluster.nodes()) {
       node.install(release.script());
@@ -107,7 +116,12 @@ class UpgradeIT {
         assertThat(ask(client, "/raise/" + NEW_LEVEL)).isEqualTo("false");
         step(number, release, load);
       }
-      awaiting("the new level").until(() -> ask(client, "/raise/" + NEW_LEVEL).equals("true"));
+      awaiting("the hint at the new level")
+          .untilAsserted(
+              () ->
+                  assertThat(cluster.client.get(cluster.node(1), "/cluster/explain").body())
+                      .contains("is at format level 5", "raise-level " + NEW_LEVEL));
+      awaiting("the new level").untilAsserted(() -> admin(0, "raise-level", "" + NEW_LEVEL));
       awaiting("the new level in the table")
           .untilAsserted(
               () -> assertThat(admin(0, "nodes")).contains("level of the cluster: " + NEW_LEVEL));
@@ -123,11 +137,12 @@ class UpgradeIT {
   }
 
   @ParameterizedTest
-  @MethodSource("kinds")
+  @MethodSource("recentClusters")
   @EnabledIfSystemProperty(named = "upgrade.orders", matches = "all")
-  void clusterOfTheFourthRelease_losesNoWrite_inAnyOrderOfUpgrades(String kind) throws Exception {
+  void recentCluster_losesNoWrite_inAnyOrderOfUpgrades(EarlierRelease release, String kind)
+      throws Exception {
     cluster.nodes().forEach(node -> node.javaOptions("-Draft-actors.node.cluster-kind=" + kind));
-    upgradeFrom(EarlierRelease.FOURTH);
+    upgradeFrom(release);
   }
 
   private NodeProcess startClient(EarlierRelease release) throws Exception {
@@ -166,8 +181,8 @@ class UpgradeIT {
 
   static List<EarlierRelease> journals() {
     return ALL_ORDERS
-        ? List.of(EarlierRelease.THIRD, EarlierRelease.FOURTH)
-        : List.of(EarlierRelease.FOURTH);
+        ? List.of(EarlierRelease.THIRD, EarlierRelease.FOURTH, EarlierRelease.FIFTH)
+        : List.of(EarlierRelease.FIFTH);
   }
 
   @ParameterizedTest
@@ -175,7 +190,7 @@ class UpgradeIT {
   void journal_losesNoEvent_whileItIsUpgraded(EarlierRelease release) throws Exception {
     Path old = script("old", "target/test-classes:" + release.classPath(), ShopMember.class);
     Path current = script("current", System.getProperty("java.class.path"), ShopMember.class);
-    List<NodeProcess> members = Stream.of(1, 2, 3).map(this::shopMember).toList();
+    List<NodeProcess> members = Stream.of(1, 2, 3).map(this::member).toList();
     for (NodeProcess member : members) {
       member.install(old);
       member.start();
@@ -234,7 +249,7 @@ class UpgradeIT {
     System.err.println("UpgradeIT: " + Verdict.check(cluster, attempts, 0));
   }
 
-  private NodeProcess shopMember(int number) {
+  private NodeProcess member(int number) {
     int http = cluster.node(number).httpPort();
     List<String> arguments =
         Stream.<Object>of(
@@ -247,7 +262,7 @@ class UpgradeIT {
             .map(Object::toString)
             .toList();
     NodeProcess member =
-        cluster.process("n" + number, TestCluster.HOST, http, arguments, "shop-" + number);
+        cluster.process("n" + number, TestCluster.HOST, http, arguments, "member-" + number);
     // A slow machine must not get a running member downed.
     member.javaOptions(
         "-Dpekko.cluster.failure-detector.acceptable-heartbeat-pause=10s",
@@ -318,7 +333,7 @@ class UpgradeIT {
                 first
                     .node
                     .client(EmbeddedNode.NAMED)
-                    .propose("key", "b", RequestId.of("b"), TestCluster.CEILING)
+                    .proposeOnce("key", "b", RequestId.of("b", ""), TestCluster.CEILING)
                     .toCompletableFuture()
                     .join())
             .isInstanceOf(ProposalResult.Committed.class);
@@ -476,6 +491,18 @@ class UpgradeIT {
     }
     List<NodeProcess> old =
         cluster.nodes().stream().filter(node -> !upgraded.contains(node)).toList();
+    if (!old.isEmpty() && release != EarlierRelease.FIRST) {
+      for (NodeProcess node : upgraded) {
+        awaiting("a refusal of the new level")
+            .untilAsserted(
+                () -> {
+                  assertThat(adminAt(List.of(node), 0, "nodes"))
+                      .containsPattern(rowOf(old.get(0), release.level()));
+                  assertThat(adminAt(List.of(node), 1, "raise-level", "" + NEW_LEVEL))
+                      .contains("node " + old.get(0) + " reads up to " + release.level());
+                });
+      }
+    }
     if (!old.isEmpty() && release == EarlierRelease.FIRST) {
       awaiting("a refusal that names " + old)
           .untilAsserted(
