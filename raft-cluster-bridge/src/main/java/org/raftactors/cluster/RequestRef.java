@@ -88,7 +88,7 @@ final class RequestRef<C, Q, R> {
     }
     Duration deadline = Objects.requireNonNullElse(within, client.hosted().deadline());
     return id.isPresent()
-        ? client.propose(key, command, id.get(), deadline)
+        ? client.proposeOnce(key, command, id.get(), deadline)
         : client.hosted().proposeTyped(key, command, deadline);
   }
 

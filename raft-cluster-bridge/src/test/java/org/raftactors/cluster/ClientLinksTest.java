@@ -45,7 +45,9 @@ class ClientLinksTest {
 
       awaitLinked(leader, other, () -> client.propose("k", "k=a", LONG));
       awaitLinked(
-          leader, other, () -> client.propose("k", "k=b", RequestId.of("id" + ++ids), LONG));
+          leader,
+          other,
+          () -> client.proposeOnce("k", "k=b", RequestId.of("id" + ++ids, ""), LONG));
       awaitLinked(leader, other, () -> client.read("k", "k", ReadLevel.LINEARIZABLE, LONG));
 
       // The answer to this small request exceeds a frame of remoting, and comes in parts.

@@ -60,8 +60,8 @@ class ExactlyOnceTest {
     assertThat(committed(session.propose("first", "first"))).as("a node is down").isEqualTo("1");
     start("n3");
 
-    RequestId id = RequestId.of("order 7");
-    ProposalResult<String> first = done(at("n2").propose("id", "id", id));
+    RequestId id = RequestId.of("order 7", "");
+    ProposalResult<String> first = done(at("n2").proposeOnce("id", "id", id));
     Ticket kept = committed(at("n2").prepare("ticket", "ticket", HOUR));
     Ticket dropped = committed(at("n2").prepare("ticket", "ticket", HOUR));
     committed(at("n2").setTimer("far", "t", Instant.now().plus(HOUR), "far"));
@@ -80,14 +80,14 @@ class ExactlyOnceTest {
         PATIENT,
         "raft-actors.node { join = on, replaces = n3 }",
         cluster.nodes(List.of("n1", "n2")));
-    CompletionStage<ProposalResult<String>> again = at("n4").propose("id", "id", id);
+    CompletionStage<ProposalResult<String>> again = at("n4").proposeOnce("id", "id", id);
     cluster.awaitMoved("n4", "n3", "n4");
     during(session, () -> lead("n4"));
 
     for (int key = 0; key < KEYS; key++) {
       assertThat(count("key" + key)).isEqualTo(outcomes.size() / KEYS);
     }
-    assertThat(done(again)).isEqualTo(first).isEqualTo(done(at("n4").propose("id", "id", id)));
+    assertThat(done(again)).isEqualTo(first).isEqualTo(done(at("n4").proposeOnce("id", "id", id)));
     assertThat(count("id")).isOne();
     assertFirstDecisionCounts(kept, dropped);
     await().atMost(LONG).until(() -> count("near") > 0);

@@ -116,7 +116,7 @@ final class FloodedNode implements DiskMachine<String, String, byte[]> {
           until(
               () -> percent(HeapUse.KEPT_RESULTS) >= 95,
               16,
-              key -> client.propose(key, "answer - " + PAYLOAD, RequestId.of(key)));
+              key -> client.proposeOnce(key, "answer - " + PAYLOAD, RequestId.of(key, "")));
       case "tables" ->
           until(
               () -> percent(HeapUse.TABLES) >= 89,

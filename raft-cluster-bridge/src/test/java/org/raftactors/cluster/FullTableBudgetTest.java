@@ -34,7 +34,8 @@ class FullTableBudgetTest {
       cluster.awaitIntroduced();
       done(large.node().cluster().drain(new NodeId("n2")));
       RaftClient<String, String, String> client = small.client();
-      ProposalResult<String> first = done(client.propose("key", "a", RequestId.of("first")));
+      ProposalResult<String> first =
+          done(client.proposeOnce("key", "a", RequestId.of("first", "")));
 
       done(client.setTimer("key", "large", Instant.now().plus(NEVER), "x".repeat(64 << 10)));
 
@@ -46,8 +47,11 @@ class FullTableBudgetTest {
               () ->
                   isRefused(
                           done(
-                              client.propose(
-                                  "key", "a", RequestId.of("id" + ids.incrementAndGet()), NEVER)))
+                              client.proposeOnce(
+                                  "key",
+                                  "a",
+                                  RequestId.of("id" + ids.incrementAndGet(), ""),
+                                  NEVER)))
                       && TableBudget.get(large.system()).refusals() > 0);
 
       assertThat(TableBudget.get(large.system()).isFull()).isFalse();
@@ -62,7 +66,7 @@ class FullTableBudgetTest {
                                   && found.text().startsWith("n2 ")));
       assertThat(done(client.renewingSession().propose("key", "a", NEVER)))
           .matches(FullTableBudgetTest::isRefused);
-      assertThat(done(client.propose("key", "a", RequestId.of("first")))).isEqualTo(first);
+      assertThat(done(client.proposeOnce("key", "a", RequestId.of("first", "")))).isEqualTo(first);
       assertThat(done(client.propose("key", "a"))).isInstanceOf(ProposalResult.Committed.class);
     }
   }

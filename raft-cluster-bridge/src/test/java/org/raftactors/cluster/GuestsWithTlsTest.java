@@ -81,13 +81,14 @@ class GuestsWithTlsTest {
         .map(each -> RaftNode.get(each).start(Tally.APPLICATION))
         .toList()
         .forEach(TestCluster::done);
-    assertThat(committed(client.propose("a", "a", RequestId.of("first"), LONG))).isEqualTo("1");
+    assertThat(committed(client.proposeOnce("a", "a", RequestId.of("first", ""), LONG)))
+        .isEqualTo("1");
     assertThat(
             committed(
                 AskPattern.ask(
                     client.ref(LONG),
                     (ActorRef<ProposalResult<String>> replyTo) ->
-                        RaftRequest.writeOnce("a", "a", RequestId.of("second"), replyTo),
+                        RaftRequest.writeOnce("a", "a", RequestId.of("second", ""), replyTo),
                     LONG,
                     web.scheduler())))
         .isEqualTo("2");

@@ -42,7 +42,11 @@ class HostedDisastersTest {
   }
 
   private static void write(TestCluster cluster, String text) {
-    committed(cluster.get("n1").client().propose(KEY, KEY + "=" + text, RequestId.of(text), LONG));
+    committed(
+        cluster
+            .get("n1")
+            .client()
+            .proposeOnce(KEY, KEY + "=" + text, RequestId.of(text, ""), LONG));
   }
 
   private static void assertRemembers(

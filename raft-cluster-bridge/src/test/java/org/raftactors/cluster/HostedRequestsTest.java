@@ -66,8 +66,8 @@ class HostedRequestsTest {
   @Test
   void requestId_isRefused_withOtherContent() {
     RequestId id = RequestId.of("7", new byte[] {1});
-    assertThat(committed(client.propose("a", "a", id))).isEqualTo("1");
-    assertThatThrownBy(() -> done(client.propose("a", "a", RequestId.of("7", new byte[] {2}))))
+    assertThat(committed(client.proposeOnce("a", "a", id))).isEqualTo("1");
+    assertThatThrownBy(() -> done(client.proposeOnce("a", "a", RequestId.of("7", new byte[] {2}))))
         .hasCauseInstanceOf(RequestIdReusedException.class);
     assertThatThrownBy(() -> done(client.proposeAll("a", List.of("a"), id)))
         .hasCauseInstanceOf(RequestIdReusedException.class);
@@ -76,7 +76,8 @@ class HostedRequestsTest {
 
   @Test
   void requestId_hasTheHashThatIsStored() {
-    assertThat(RequestId.of("a").id()).isEqualTo(new Id(0x022a6979e6dab7aaL, 0x5ae4c3e5e45f7e97L));
+    assertThat(RequestId.of("a", "").id())
+        .isEqualTo(new Id(0x022a6979e6dab7aaL, 0x5ae4c3e5e45f7e97L));
   }
 
   @Test
@@ -121,7 +122,8 @@ class HostedRequestsTest {
 
   @Test
   void badArguments_areRefusedAtTheCall() {
-    assertThatThrownBy(() -> RequestId.of("")).hasMessageContaining("empty");
+    assertThat(RequestId.of("a", "\u00fc")).isEqualTo(RequestId.of("a", new byte[] {-61, -68}));
+    assertThatThrownBy(() -> RequestId.of("", "")).hasMessageContaining("empty");
     assertThatThrownBy(() -> Ticket.parse("1-2-3")).hasMessageContaining("'1-2-3'");
     assertThatThrownBy(() -> client.prepare("g", "g", Duration.ZERO)).hasMessageContaining("PT0S");
     assertThatThrownBy(() -> client.setTimer("g", "t", Instant.MAX, "g"))
@@ -132,7 +134,7 @@ class HostedRequestsTest {
 
   @Test
   void restoredCluster_keepsIdsAndTheirLevel(@TempDir Path other) throws IOException {
-    committed(client.propose("h", "h", RequestId.of("1")));
+    committed(client.proposeOnce("h", "h", RequestId.of("1", "")));
     try (InputStream stream = cluster.get("n1").node().backup(LONG)) {
       BackupFile.write(stream, other.resolve("backup"));
     }
@@ -140,7 +142,8 @@ class HostedRequestsTest {
     try (TestCluster restored = new TestCluster(other, "r").through(via())) {
       TestCluster.Running node = restored.up("r", Tally.APPLICATION);
       await().atMost(LONG).until(() -> node.node().cluster().level() == Feature.ID_RENEWAL.level());
-      assertThat(committed(node.client().propose("h", "h", RequestId.of("1")))).isEqualTo("1");
+      assertThat(committed(node.client().proposeOnce("h", "h", RequestId.of("1", ""))))
+          .isEqualTo("1");
       assertThat(restored.read("r", "h", ReadLevel.LINEARIZABLE)).isEqualTo("1");
     }
   }

@@ -36,7 +36,7 @@ import org.raftactors.Token;
 class HostedReshapingTest {
   private static final PartitionId FIRST = new PartitionId(1);
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final RequestId ID = RequestId.of("order");
+  private static final RequestId ID = RequestId.of("order", "");
 
   private final Map<String, Integer> counts = new HashMap<>();
   private TestCluster cluster;
@@ -74,7 +74,7 @@ class HostedReshapingTest {
     assertThat(keys).map(node::partitionFor).containsOnly(FIRST, child);
     check.run();
     assertThat(committed(client.proposeAll(keys, keys, ID, LONG))).containsOnly("1");
-    assertThatThrownBy(() -> done(client.proposeAll(keys, keys, RequestId.of("new"), LONG)))
+    assertThatThrownBy(() -> done(client.proposeAll(keys, keys, RequestId.of("new", ""), LONG)))
         .hasCauseInstanceOf(KeysApartException.class);
     check = leaveOpen("merge");
 
@@ -120,12 +120,13 @@ class HostedReshapingTest {
     List<Runnable> checks = new ArrayList<>();
     RaftClient<String, String, String> other = cluster.get("n3").client();
     for (String key : keys(name)) {
-      Token token = ((ProposalResult.Committed<String>) done(client.propose(key, key, ID))).token();
+      Token token =
+          ((ProposalResult.Committed<String>) done(client.proposeOnce(key, key, ID))).token();
       Ticket ticket = committed(client.prepare(key, key, HOUR));
       committed(client.setTimer(key, "late", Instant.now().plus(HOUR), key));
       checks.add(
           () -> {
-            var again = (ProposalResult.Committed<String>) done(other.propose(key, key, ID));
+            var again = (ProposalResult.Committed<String>) done(other.proposeOnce(key, key, ID));
             assertThat(again.result()).isEqualTo("1");
             for (ReadLevel level :
                 List.of(

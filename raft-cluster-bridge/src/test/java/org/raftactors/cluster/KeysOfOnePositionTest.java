@@ -43,8 +43,8 @@ class KeysOfOnePositionTest {
 
   @Test
   void requestId_isAnotherRequestWithAnotherKey() {
-    committed(client.propose(ONE, ONE, RequestId.of("invoice-1")));
-    committed(client.propose(OTHER, OTHER, RequestId.of("invoice-1")));
+    committed(client.proposeOnce(ONE, ONE, RequestId.of("invoice-1", "")));
+    committed(client.proposeOnce(OTHER, OTHER, RequestId.of("invoice-1", "")));
     assertThat(cluster.read("n1", OTHER, ReadLevel.LINEARIZABLE))
         .as("commands applied for the second key, whose request was Committed")
         .isEqualTo("1");

@@ -114,7 +114,7 @@ class OrdinaryMistakesTest {
 
       assertThat(done(client.propose("a", "a", LONG))).isEqualTo(lost);
       awaitLine("StateMachine.apply returned null");
-      assertThat(done(client.propose("a", "a", RequestId.of("id"), LONG))).isEqualTo(lost);
+      assertThat(done(client.proposeOnce("a", "a", RequestId.of("id", ""), LONG))).isEqualTo(lost);
 
       Rejection read = (Rejection) done(client.read("a", "a", ReadLevel.LINEARIZABLE, LONG));
       assertThat(read.cause()).isEqualTo(RejectCause.QUERY_FAILED);

@@ -96,7 +96,7 @@ class RejectCausesTest {
               List.<CompletionStage<?>>of(
                   client.propose("a", "a=1", SHORT),
                   client.propose("a", "a=2", SHORT),
-                  client.propose("a", "a=3", RequestId.of("id"), SHORT),
+                  client.proposeOnce("a", "a=3", RequestId.of("id", ""), SHORT),
                   client.read("a", "a", ReadLevel.LINEARIZABLE, SHORT)))
           .map(RejectCausesTest::cause)
           .containsOnly(RejectCause.NODE_NOT_STARTED);
@@ -126,7 +126,7 @@ class RejectCausesTest {
           .hasMessageContaining("started with another application")
           .hasMessageNotContaining(SECRET);
       assertThat(cause(newer.propose("a", SECRET, LONG))).isEqualTo(RejectCause.COMMAND_UNREADABLE);
-      assertThat(cause(newer.propose("a", SECRET, RequestId.of("id"), LONG)))
+      assertThat(cause(newer.proposeOnce("a", SECRET, RequestId.of("id", ""), LONG)))
           .isEqualTo(RejectCause.COMMAND_UNREADABLE);
       awaitCause(
           () -> other.read("a", SECRET, ReadLevel.LINEARIZABLE, SHORT),
@@ -156,27 +156,28 @@ class RejectCausesTest {
       RaftClient<String, String, String> client = node.client();
       String bad = key(node.node(), failed);
       String good = key(node.node(), new PartitionId(1));
-      committed(client.propose(good, good + "=1", RequestId.of("first"), LONG));
+      committed(client.proposeOnce(good, good + "=1", RequestId.of("first", ""), LONG));
       done(client.propose(bad, "no equals sign, so that apply throws", LONG));
       await()
           .atMost(LONG)
           .until(() -> cluster.status("n1", failed).state() == PartitionStatus.State.FAILED);
       awaitCause(() -> client.propose(bad, "a=1", SHORT), RejectCause.REPLICA_FAILED);
       awaitCause(
-          () -> client.propose(bad, "a=1", RequestId.of("id"), SHORT), RejectCause.REPLICA_FAILED);
+          () -> client.proposeOnce(bad, "a=1", RequestId.of("id", ""), SHORT),
+          RejectCause.REPLICA_FAILED);
       awaitCause(
           () -> client.read(bad, "a", ReadLevel.LINEARIZABLE, SHORT), RejectCause.REPLICA_FAILED);
 
       for (int i = 0; i < 20; i++) {
         var unusedWrite = client.propose(bad, "a=1", LONG);
-        var unusedWithId = client.propose(bad, "a=1", RequestId.of("id" + i), LONG);
+        var unusedWithId = client.proposeOnce(bad, "a=1", RequestId.of("id" + i, ""), LONG);
         var unusedInSession = client.renewingSession().propose(bad, "a=1", LONG);
         var unusedRead = client.read(bad, "a", ReadLevel.LINEARIZABLE, LONG);
       }
 
       assertThat(cause(client.propose(bad, "a=1"))).isEqualTo(RejectCause.PARTITION_BACKLOG);
       committed(client.propose(good, good + "=2", LONG));
-      committed(client.propose(good, good + "=3", RequestId.of("third"), LONG));
+      committed(client.proposeOnce(good, good + "=3", RequestId.of("third", ""), LONG));
       assertThat(done(client.read(good, good, ReadLevel.LINEARIZABLE, LONG)))
           .isInstanceOf(ReadResult.Answered.class);
     }

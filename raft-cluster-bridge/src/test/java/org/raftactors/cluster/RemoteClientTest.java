@@ -74,7 +74,7 @@ class RemoteClientTest {
       theLoadIsReported();
 
       nodes.kill("n1");
-      assertThat(committed(client.propose("k0", "late", RequestId.of("late"), LONG)))
+      assertThat(committed(client.proposeOnce("k0", "late", RequestId.of("late", ""), LONG)))
           .isEqualTo("1");
       assertThat(nodes.get("n2").node().map().nodes()).hasSameSizeAs(NODES);
       ActorTestKit.shutdown(system, LONG);
@@ -94,7 +94,9 @@ class RemoteClientTest {
     assertThat(remote.knownPartitions()).isEmpty();
     assertThat(remote.clusterId()).isEmpty();
     var early =
-        KEYS.stream().map(key -> client.propose(key, key, RequestId.of(key), LONG)).toList();
+        KEYS.stream()
+            .map(key -> client.proposeOnce(key, key, RequestId.of(key, ""), LONG))
+            .toList();
     var plain = KEYS.stream().map(key -> client.propose(key, "plain", LONG)).toList();
     for (String id : NODES) {
       cluster.up(
@@ -118,7 +120,7 @@ class RemoteClientTest {
   }
 
   private void readsHaveAllLevels() {
-    Token token = tokenOf(client.propose("k0", "read", RequestId.of("read"), LONG));
+    Token token = tokenOf(client.proposeOnce("k0", "read", RequestId.of("read", ""), LONG));
     for (ReadLevel level :
         List.of(ReadLevel.LINEARIZABLE, ReadLevel.LEASE, ReadLevel.atLeast(token))) {
       assertThat(answer(client.read("k0", "read", level))).isEqualTo("1");
@@ -130,14 +132,15 @@ class RemoteClientTest {
 
   private void largeEntriesAreStreamed() {
     var notes = remote.client(NOTES);
-    Token before = tokenOf(notes.propose("a", "a=small", RequestId.of("small"), LONG));
+    Token before = tokenOf(notes.proposeOnce("a", "a=small", RequestId.of("small", ""), LONG));
     String large = "x".repeat(1 << 20);
-    String result = committed(notes.propose("a", "a=" + large, RequestId.of("large"), LONG));
+    String result =
+        committed(notes.proposeOnce("a", "a=" + large, RequestId.of("large", ""), LONG));
     assertThat(result.endsWith(large)).isTrue();
     assertThat(answer(notes.read("a", "a", ReadLevel.LINEARIZABLE))).hasSameSizeAs(large);
     var next = done(remote.streams(NOTES).after(before).runWith(Sink.head(), system));
     assertThat(next.commands().get(0)).hasSize(large.length() + 2);
-    committed(notes.propose("a", "a=small", RequestId.of("again"), LONG));
+    committed(notes.proposeOnce("a", "a=small", RequestId.of("again", ""), LONG));
   }
 
   private void partitionsHaveNames() {

@@ -129,12 +129,13 @@ class RemoteMistakesTest {
           cluster.remote(QUICK, "raft-actors.remote.shut-down-at-other-cluster = off");
       done(RaftRemote.get(ending).partitions(LONG));
       var client = RaftRemote.get(staying).client(Tally.APPLICATION.codecs());
-      assertThat(committed(client.propose("a", "a", RequestId.of("a"), LONG))).isEqualTo("1");
+      assertThat(committed(client.proposeOnce("a", "a", RequestId.of("a", ""), LONG)))
+          .isEqualTo("1");
       String first = RaftRemote.get(staying).clusterId().orElseThrow();
 
       cluster.down("n1");
       cluster.wipe("n1");
-      var meanwhile = client.propose("a", "a", RequestId.of("b"), LONG);
+      var meanwhile = client.proposeOnce("a", "a", RequestId.of("b", ""), LONG);
       String second = done(cluster.up("n1", Tally.APPLICATION).started()).clusterId();
 
       assertThat(done(RaftRemote.get(staying).whenReplaced())).contains(first, second);
@@ -170,7 +171,8 @@ class RemoteMistakesTest {
       cluster.awaitReady();
       // Pekko may fail to stop a process whose first TLS connection is just being opened.
       var right = cluster.get("n1").client();
-      assertThat(committed(right.propose("a", "a", RequestId.of("a"), LONG))).isEqualTo("1");
+      assertThat(committed(right.proposeOnce("a", "a", RequestId.of("a", ""), LONG)))
+          .isEqualTo("1");
       String wrong = cluster.roster.get(0).replace("n1@", "n7@");
       ActorSystem<Void> system =
           cluster.remote(QUICK, "raft-actors.remote.nodes = [\"" + wrong + "\"]");

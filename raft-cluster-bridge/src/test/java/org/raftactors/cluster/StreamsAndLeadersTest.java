@@ -145,8 +145,8 @@ class StreamsAndLeadersTest {
     Ticket kept = result(client.prepare("k", "k=ticket", hour));
     Ticket dropped = result(client.prepare("k", "k=rolled back", hour));
     var typed = client.typed(command -> command.substring(2));
-    result(typed.proposeAll("k", List.of("k=1", "k=2"), RequestId.of("twice")));
-    result(typed.proposeAll("k", List.of("k=1", "k=2"), RequestId.of("twice")));
+    result(typed.proposeAll("k", List.of("k=1", "k=2"), RequestId.of("twice", "")));
+    result(typed.proposeAll("k", List.of("k=1", "k=2"), RequestId.of("twice", "")));
     try (RaftSession<String, String> session = client.renewingSession()) {
       result(client.setTimer("k", "t", Instant.now().plus(hour), "k=replaced"));
       result(session.propose("k", "k=session"));

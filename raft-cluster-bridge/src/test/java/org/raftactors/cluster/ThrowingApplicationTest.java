@@ -105,9 +105,10 @@ class ThrowingApplicationTest {
   @MethodSource("throwables")
   void resultCodec_losesOnlyTheResult(Throwable thrown) {
     PLANTED.put("encode result", thrown);
-    RequestId id = RequestId.of(thrown.getClass().getName());
+    RequestId id = RequestId.of(thrown.getClass().getName(), "");
 
-    assertThat(List.of(done(client.propose("a", "a", id, LONG)), done(client.propose("a", "a"))))
+    assertThat(
+            List.of(done(client.proposeOnce("a", "a", id, LONG)), done(client.propose("a", "a"))))
         .containsOnly(new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST));
   }
 

@@ -112,7 +112,7 @@ class WrongApplicationTest {
         List<CompletionStage<?>> early = new ArrayList<>();
         try {
           early.add(wrong.propose("a", new Audit("a"), within));
-          early.add(wrong.propose("a", new Audit("a"), RequestId.of("id"), within));
+          early.add(wrong.proposeOnce("a", new Audit("a"), RequestId.of("id", ""), within));
           early.add(wrong.read("a", "a", ReadLevel.LINEARIZABLE, within));
         } catch (IllegalArgumentException e) {
           assertThat(e).hasMessageContaining("named application 'audits'"); // The node was faster.

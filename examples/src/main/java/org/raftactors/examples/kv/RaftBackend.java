@@ -59,7 +59,7 @@ class RaftBackend implements KvBackend {
 
   @Override
   public CompletionStage<ProposalResult<KvResult>> propose(KvCommand command, RequestId id) {
-    return client.propose(command.key(), command, id, deadline);
+    return client.proposeOnce(command.key(), command, id, deadline);
   }
 
   @Override

@@ -83,7 +83,7 @@ public final class Configuration
       UnaryOperator<String> change) {
     Replace command = new Replace(name, seen.version(), change.apply(seen.text()));
     return client
-        .proposeOnce(command, RequestId.of(UUID.randomUUID().toString()))
+        .proposeOnce(command, RequestId.of(UUID.randomUUID().toString(), command.text()))
         .thenCompose(
             outcome -> {
               Result result = outcome.resultOrThrow();

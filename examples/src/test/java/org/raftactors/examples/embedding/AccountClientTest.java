@@ -38,7 +38,7 @@ class AccountClientTest {
       // #client
       ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), name, config);
       var client = RaftRemote.get(system).client(Wallet.CODECS);
-      var id = RequestId.forCommand("order-17");
+      var id = RequestId.of("order-17", "deposit 100");
       var outcome = client.proposeOnce(new Wallet.Deposit("alice", 100), id);
       // #client
 

@@ -61,7 +61,7 @@ class AccountMessagesTest {
     ActorRef<ProposalResult<Result>> replyTo = replies.ref;
     // #tell
     ActorRef<RaftRequest<Command, String, Result>> accounts = client.ref();
-    RequestId id = RequestId.forCommand("order-17");
+    RequestId id = RequestId.of("order-17", "deposit 100");
     accounts.tell(RaftRequest.writeOnce(new Deposit("alice", 100), id, replyTo));
     // #tell
     assertThat(replies.next()).isInstanceOf(ProposalResult.Committed.class);
@@ -114,7 +114,7 @@ class AccountMessagesTest {
         SourceWithContext.fromPairs(Source.from(List.of(depositAt(0, 1), depositAt(1, 2))));
     // #flow
     BiFunction<Command, Message, RequestId> idOf =
-        (command, message) -> RequestId.forCommand("queue-" + message.offset());
+        (command, message) -> RequestId.of("queue-" + message.offset(), message.body());
     Source<Long, NotUsed> appliedOffsets =
         queue // of commands, each with its message as the context
             .via(RaftFlow.of(client).commandsWithIds(idOf))

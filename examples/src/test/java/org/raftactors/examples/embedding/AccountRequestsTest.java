@@ -82,7 +82,7 @@ class AccountRequestsTest {
   @Test
   void deposit_isCommitted() throws Exception {
     // #propose
-    RequestId id = RequestId.forCommand("order-16");
+    RequestId id = RequestId.of("order-16", "deposit 100");
     CompletionStage<String> message =
         client
             .proposeOnce(new Deposit("alice", 100), id)
@@ -115,7 +115,7 @@ class AccountRequestsTest {
   @Test
   void requestId_isAppliedOnce() throws Exception {
     // #request-id
-    RequestId id = RequestId.forCommand("order-17");
+    RequestId id = RequestId.of("order-17", "deposit 100");
     CompletionStage<ProposalResult<Result>> outcome =
         client.proposeOnce(new Deposit("carol", 100), id);
     // #request-id

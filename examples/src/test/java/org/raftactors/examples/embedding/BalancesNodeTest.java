@@ -54,7 +54,7 @@ class BalancesNodeTest {
     RaftClient<Deposit, String, Long> client = node.client(application);
 
     // A write ends as Committed, Rejected or Unknown. Only its id makes a retry safe.
-    RequestId id = RequestId.forCommand("order-17");
+    RequestId id = RequestId.of("order-17", "deposit 100");
     CompletionStage<ProposalResult<Long>> write = client.proposeOnce(new Deposit("alice", 100), id);
 
     // This read sees every write that was acknowledged before it.

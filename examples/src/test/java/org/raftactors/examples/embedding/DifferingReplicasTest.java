@@ -59,7 +59,7 @@ class DifferingReplicasTest {
                     + " raft-actors.determinism.mode = strict")
             .start()) {
       var client = cluster.remote().client(CODECS);
-      cluster.await(client.propose("a", "a", RequestId.forCommand("1"))).resultOrThrow();
+      cluster.await(client.proposeOnce("a", "a", RequestId.forCommand("1"))).resultOrThrow();
       await().atMost(PATIENCE).until(() -> findings(cluster).contains("states-differ"));
       List<String> before = valueOfEachNode(cluster);
       assertThat(before).doesNotHaveDuplicates();

@@ -417,7 +417,7 @@ class DiskBankTest {
   }
 
   private static RequestId idOf(Booking booking) {
-    return RequestId.of("booking-" + booking.id());
+    return RequestId.of("booking-" + booking.id(), "");
   }
 
   private static ConditionFactory eventually() {

@@ -138,8 +138,9 @@ class DiskMachineMistakesTest {
             cluster.remoteSystem().scheduler()),
         foreign);
     for (int attempt = 0; attempt < 2; attempt++) {
-      assertRefused(client.propose(key, both, RequestId.of("alone")), foreign);
-      assertRefused(client.proposeAll(key, List.of(key, both, key), RequestId.of("all")), foreign);
+      assertRefused(client.proposeOnce(key, both, RequestId.of("alone", "")), foreign);
+      assertRefused(
+          client.proposeAll(key, List.of(key, both, key), RequestId.of("all", "")), foreign);
     }
     Ticket ticket = cluster.await(client.prepare(key, both, PATIENCE)).resultOrThrow();
     assertRefused(client.commit(ticket), foreign);
@@ -183,7 +184,7 @@ class DiskMachineMistakesTest {
     cluster.restart(odd);
     cluster.awaitReady();
     // The announcement of the stop may be lost, and only a write with an id is retried then.
-    cluster.await(client.propose(key, key, RequestId.of("restarted"))).resultOrThrow();
+    cluster.await(client.proposeOnce(key, key, RequestId.of("restarted", ""))).resultOrThrow();
     oddSystem = cluster.system(odd);
 
     var committed = (ProposalResult.Committed<String>) cluster.await(client.propose(ODD, ODD));

@@ -137,7 +137,7 @@ class RecordedArchiveTest {
                   .resultOrThrow())
           .isEqualTo(100);
     }
-    var payment = client.proposeOnce(new Order("a", 30, Optional.of("b")), RequestId.of("1"));
+    var payment = client.proposeOnce(new Order("a", 30, Optional.of("b")), RequestId.of("1", ""));
     assertThat(cluster.await(payment).resultOrThrow()).isEqualTo(70);
     await()
         .atMost(CEILING)

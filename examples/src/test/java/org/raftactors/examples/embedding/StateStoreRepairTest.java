@@ -118,14 +118,15 @@ class StateStoreRepairTest {
       cluster.await(client(cluster, node).propose("a", "a")).resultOrThrow();
       var hanging = broken("hangs", cluster.system(node));
       cluster.leaderOf(hanging, "hangs");
-      var first = cluster.client(node, hanging).propose("hangs", "hangs", RequestId.of("first"));
+      var first =
+          cluster.client(node, hanging).proposeOnce("hangs", "hangs", RequestId.of("first", ""));
       cluster.await(first).resultOrThrow();
       try {
         for (String name : List.of("hangs", "fails")) {
           var named = broken(name, cluster.system(node));
           cluster.leaderOf(named, name);
           victim = cluster.system(node);
-          var unused = cluster.client(node, named).propose(name, name, RequestId.of(name));
+          var unused = cluster.client(node, named).proposeOnce(name, name, RequestId.of(name, ""));
         }
         await().atMost(PATIENCE).until(() -> struck.size() == 2);
 

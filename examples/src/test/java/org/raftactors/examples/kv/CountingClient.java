@@ -23,6 +23,7 @@ import org.raftactors.cluster.RequestId;
  * with the classes of release 0.4.0. {@code /count} and {@code /stop} answer with the number of
  * increments, and {@code /raise/LEVEL} requests a format level.
  */
+@SuppressWarnings("deprecation") // It makes its requests as programs of earlier releases do.
 public final class CountingClient {
 
   private static final String KEY = "counted";

@@ -45,7 +45,7 @@ class DiskServiceTest {
   private static final PartitionId P1 = new PartitionId(1);
   private static final String[] DISK = {"--state", "disk"};
   private static final String[] HEAP = {"--state", "heap"};
-  private static final RequestId ID = RequestId.of("once");
+  private static final RequestId ID = RequestId.of("once", "");
   private static final int VALUE_BYTES = 64 << 10;
   private static final List<String> KEYS = IntStream.range(0, 64).mapToObj(i -> "k" + i).toList();
 
@@ -167,7 +167,7 @@ class DiskServiceTest {
   }
 
   private static KvResult addOnce(Run run) {
-    return done(run.client().propose("sum", add(10), ID)).resultOrThrow();
+    return done(run.client().proposeOnce("sum", add(10), ID)).resultOrThrow();
   }
 
   /** A retry has no second effect, and gets the first result. */

@@ -65,7 +65,8 @@ public final class LedgerMember {
         switch (path[1]) {
           case "open" ->
               client
-                  .proposeOnce(new Order(path[2], OPENING, Optional.empty()), RequestId.of("open"))
+                  .proposeOnce(
+                      new Order(path[2], OPENING, Optional.empty()), RequestId.of("open", ""))
                   .thenApply(ProposalResult::resultOrThrow);
           case "pay" ->
               client

@@ -26,6 +26,7 @@ import org.raftactors.state.StateStore;
 /**
  * A process with the manual's {@link Ledger}, which also runs on the libraries of release 0.4.0.
  */
+@SuppressWarnings("deprecation") // It makes its requests as programs of earlier releases do.
 public final class SwitchingMember {
 
   private static volatile String trapped = "";

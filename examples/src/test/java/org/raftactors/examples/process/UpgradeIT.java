@@ -34,7 +34,6 @@ import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.kv.CountingClient;
-import org.raftactors.examples.released.PurseNode;
 import org.raftactors.examples.released.Released;
 
 /**

@@ -104,7 +104,7 @@ class KeyMessageAccidentsTest {
   }
 
   private ProposalResult<String> propose(String command) {
-    return cluster.await(client.proposeOnce(command, RequestId.of("" + ++requests)));
+    return cluster.await(client.proposeOnce(command, RequestId.of("" + ++requests, "")));
   }
 
   private String notes(String key) {
@@ -223,7 +223,7 @@ class KeyMessageAccidentsTest {
             .map(to -> A + " send " + to + (to.equals(B) ? " note healthy" : " touch " + A))
             .toList();
 
-    cluster.await(client.proposeAll(A, commands, RequestId.of("all"))).resultOrThrow();
+    cluster.await(client.proposeAll(A, commands, RequestId.of("all", ""))).resultOrThrow();
 
     eventually(() -> assertThat(notes(B)).isEqualTo(A + ":healthy "));
     assertThat(applied.stream().filter((B + " note healthy")::equals).count()).isLessThan(5);

@@ -83,7 +83,7 @@ class KeyMessagePromisesTest {
 
   private String run(String command) {
     return cluster
-        .await(client.proposeOnce(command, RequestId.of("" + ++requests)))
+        .await(client.proposeOnce(command, RequestId.of("" + ++requests, "")))
         .resultOrThrow();
   }
 
@@ -201,7 +201,7 @@ class KeyMessagePromisesTest {
     for (int i = 0; i < targets.size(); i += 100) {
       List<String> commands =
           targets.subList(i, i + 100).stream().map(to -> A + " send " + to + " note 1").toList();
-      cluster.await(client.proposeAll(A, commands, RequestId.of("all" + i))).resultOrThrow();
+      cluster.await(client.proposeAll(A, commands, RequestId.of("all" + i, ""))).resultOrThrow();
     }
     eventually(() -> assertThat(notes("account-899")).isEqualTo(A + ":1 "));
 

@@ -97,7 +97,7 @@ class KeyMessagesTest {
   }
 
   private String run(String command) {
-    RequestId id = RequestId.of("" + System.nanoTime());
+    RequestId id = RequestId.of("" + System.nanoTime(), "");
     return cluster.await(client.proposeOnce(command, id)).resultOrThrow();
   }
 
@@ -177,7 +177,7 @@ class KeyMessagesTest {
         IntStream.range(100, 550).mapToObj(i -> "n".repeat(i < 300 ? 1 : 300) + i).toList();
     List<String> commands = new ArrayList<>(List.of(A + " put a " + "v".repeat(70_000)));
     names.forEach(name -> commands.add(A + " put " + name + " 12345"));
-    cluster.await(client.proposeAll(A, commands, RequestId.of("all"))).resultOrThrow();
+    cluster.await(client.proposeAll(A, commands, RequestId.of("all", ""))).resultOrThrow();
     run(A + " send " + B + " touch " + A);
     run(A2 + " put neighbour 1");
     List<String> lines = admin(0, "rows", A).lines().toList();
@@ -216,7 +216,7 @@ class KeyMessagesTest {
             client.proposeAll(
                 A,
                 commands.stream().map(each -> A + " send " + B + " " + each).toList(),
-                RequestId.of("all")))
+                RequestId.of("all", "")))
         .resultOrThrow();
     run(A2 + " send " + B2 + " note other");
 
@@ -294,7 +294,8 @@ class KeyMessagesTest {
     for (int term = 1; term <= 2; term++) {
       cluster.restart(node);
       use(node);
-      var write = cluster.await(client.proposeOnce(A + " note undone", RequestId.of("t" + term)));
+      var write =
+          cluster.await(client.proposeOnce(A + " note undone", RequestId.of("t" + term, "")));
       undone.add(((ProposalResult.Committed<String>) write).token());
     }
     cluster.wipe(node);
@@ -355,10 +356,10 @@ class KeyMessagesTest {
     String near = keysOf(1, 3).get(0);
 
     cluster
-        .await(more.proposeOnce(near + " send " + far + " note more", RequestId.of("1")))
+        .await(more.proposeOnce(near + " send " + far + " note more", RequestId.of("1", "")))
         .resultOrThrow();
     cluster
-        .await(named.proposeOnce(A + " send " + B + " note named", RequestId.of("2")))
+        .await(named.proposeOnce(A + " send " + B + " note named", RequestId.of("2", "")))
         .resultOrThrow();
 
     eventually(
@@ -390,7 +391,7 @@ class KeyMessagesTest {
     var session = client.renewingSession();
 
     assertThat(causeOf(client.propose(more))).isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
-    assertThat(causeOf(client.proposeOnce(more, RequestId.of("id"))))
+    assertThat(causeOf(client.proposeOnce(more, RequestId.of("id", ""))))
         .isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
     assertThat(causeOf(session.propose(more))).isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
     assertThat(causeOf(client.commit(ticket))).isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
@@ -413,7 +414,7 @@ class KeyMessagesTest {
 
     eventually(() -> assertThat(notes(B)).contains(":17 ", ":forwarded ", ":timed "));
     eventually(() -> assertThat(findings()).isEmpty());
-    assertThat(cluster.await(client.proposeOnce(more, RequestId.of("id"))).resultOrThrow())
+    assertThat(cluster.await(client.proposeOnce(more, RequestId.of("id", ""))).resultOrThrow())
         .isEqualTo("sent 22");
     assertThat(cluster.await(client.commit(ticket)).resultOrThrow())
         .isEqualTo(new TicketOutcome.Applied<>("sent 23"));
@@ -423,7 +424,7 @@ class KeyMessagesTest {
             assertThat(notes(B).replaceAll(A2 + ":\\w+ ", ""))
                 .isEqualTo(A + ":first " + padded + A + ":more " + A + ":more "));
     cluster
-        .await(client.proposeOnce(A + " send " + A + " note self", RequestId.of("last")))
+        .await(client.proposeOnce(A + " send " + A + " note self", RequestId.of("last", "")))
         .resultOrThrow();
     awaitNotes(A, "caller:near " + A + ":self ");
     cluster.stop(node);

@@ -88,7 +88,7 @@ class ManyKeyMessagesTest {
         if (keys.initialPartition(keys.position("s" + i)).value() == 1) {
           sent++;
           cluster
-              .await(client.proposeOnce("s" + i + " fan 10000", RequestId.of("" + i)))
+              .await(client.proposeOnce("s" + i + " fan 10000", RequestId.of("" + i, "")))
               .resultOrThrow();
         }
       }
@@ -120,7 +120,7 @@ class ManyKeyMessagesTest {
       List<String> senders = List.copyOf(keyOf.values()).subList(0, 16);
       List<String> targets = List.copyOf(keyOf.values()).subList(partitions / 2, partitions);
       var client = cluster.client(here, application(cluster.system(here)));
-      cluster.await(client.proposeOnce(senders.get(0) + " fan 1", RequestId.of("first")));
+      cluster.await(client.proposeOnce(senders.get(0) + " fan 1", RequestId.of("first", "")));
       await().atMost(Duration.ofMinutes(5)).until(() -> received.get() == 1);
       targets.stream().map(key -> client.propose(key + " fail")).toList().forEach(cluster::await);
       long before = liveHeap();
@@ -129,7 +129,7 @@ class ManyKeyMessagesTest {
         for (int i = 0; i < targets.size(); i += 8) {
           List<String> some = targets.subList(i, Math.min(i + 8, targets.size()));
           String command = sender + " large " + String.join(" ", some);
-          cluster.await(client.proposeOnce(command, RequestId.of(sender + i))).resultOrThrow();
+          cluster.await(client.proposeOnce(command, RequestId.of(sender + i, ""))).resultOrThrow();
         }
       }
 

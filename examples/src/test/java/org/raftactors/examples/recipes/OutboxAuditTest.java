@@ -64,7 +64,7 @@ class OutboxAuditTest {
   }
 
   private void run(Command command) {
-    cluster.await(client.proposeOnce(command, RequestId.of("" + ++requests))).resultOrThrow();
+    cluster.await(client.proposeOnce(command, RequestId.of("" + ++requests, ""))).resultOrThrow();
   }
 
   private void awaitBalance(String account, long available, long inFlight) {

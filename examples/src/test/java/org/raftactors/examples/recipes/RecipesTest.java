@@ -293,7 +293,7 @@ class RecipesTest {
     NodeId leader = leaderOf(CATALOG, "acme");
     for (String tenant : List.of("acme", "globex")) {
       Change create = new Change(tenant, List.of(new Edit("/draft", 0, Optional.of("blob-1"))));
-      cluster.await(client.proposeOnce(create, RequestId.of("create"))).resultOrThrow();
+      cluster.await(client.proposeOnce(create, RequestId.of("create", ""))).resultOrThrow();
     }
 
     // #rename
@@ -303,12 +303,12 @@ class RecipesTest {
             List.of(
                 new Edit("/draft", 1, Optional.empty()), // if it still has version 1
                 new Edit("/final", 0, Optional.of("blob-1")))); // if it does not exist
-    var renamed = client.proposeOnce(rename, RequestId.forCommand("rename-17"));
+    var renamed = client.proposeOnce(rename, RequestId.of("rename-17", "/draft to /final"));
     // #rename
     cluster.kill(leader);
 
     assertThat(cluster.await(renamed).resultOrThrow().changed()).isTrue();
-    var retried = client.proposeOnce(rename, RequestId.forCommand("rename-17"));
+    var retried = client.proposeOnce(rename, RequestId.of("rename-17", "/draft to /final"));
     assertThat(cluster.await(retried).resultOrThrow())
         .isEqualTo(new Catalog.Result(true, 2, List.of()));
     assertThat(

@@ -117,7 +117,7 @@ class TransfersTest {
   private void assertBalances(TestCluster cluster, RaftClient<Command, Query, Result> client) {
     for (int retry = 0; retry < 2; retry++) {
       // #send
-      var id = RequestId.forCommand("pay-17");
+      var id = RequestId.of("pay-17", "1 to account-2");
       var sent = client.proposeOnce(new Send("account-1", "account-2", 1), id);
       // #send
       Outcome outcome = (Outcome) cluster.await(sent).resultOrThrow();

@@ -33,6 +33,7 @@ import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
 
 /** A cluster of one node, in which a key sends letters to a key of the other partition. */
+@SuppressWarnings("deprecation") // It makes its requests as programs of earlier releases do.
 final class LetterNode implements AutoCloseable {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -26,6 +26,7 @@ import org.raftactors.examples.embedding.Tickets;
 import org.raftactors.examples.process.FreePorts;
 
 /** A cluster of one node that hands out tickets, and keeps them below a directory. */
+@SuppressWarnings("deprecation") // It makes its requests as programs of earlier releases do.
 final class TicketNode implements AutoCloseable {
 
   /** A busy machine takes its time until a partition has a leader. */

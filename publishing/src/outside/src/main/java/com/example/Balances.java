@@ -56,7 +56,8 @@ final class Balances implements DiskMachine<Balances.Deposit, String, Long> {
       throws Exception {
     Main.until(
         () -> {
-          var outcome = Main.await(client.proposeOnce(new Deposit("alice", 100), RequestId.of(id)));
+          var outcome =
+              Main.await(client.proposeOnce(new Deposit("alice", 100), RequestId.of(id, "100")));
           if (outcome instanceof ProposalResult.Committed<Long> committed) {
             expect("the balance after the " + id + " deposit", balance, committed.result());
             return true;

@@ -156,8 +156,9 @@ final class ApplicationCluster implements AutoCloseable {
   /** Appends an entry to each key, with the entry as its request id. */
   void write(Caller at, List<String> keys, String entry) {
     for (String key : keys) {
-      RequestId id = RequestId.of(entry);
-      assertThat(answer(send(at, () -> at.client(key).propose(key, key + " " + entry, id, LONG))))
+      RequestId id = RequestId.of(entry, "");
+      assertThat(
+              answer(send(at, () -> at.client(key).proposeOnce(key, key + " " + entry, id, LONG))))
           .as(key)
           .isInstanceOf(ProposalResult.Committed.class);
     }

@@ -187,7 +187,8 @@ class ApplicationScenariosTest {
       RemoteProcess remote = cluster.remote(cluster.node(1));
       cluster.write(remote, KEYS, "a");
       List<Machine> fresh = replaceByRestored(cluster, cluster.backup(), 3);
-      var late = send(remote, () -> remote.client("m0").propose("m0", "m0 x", RequestId.of("x")));
+      var late =
+          send(remote, () -> remote.client("m0").proposeOnce("m0", "m0 x", RequestId.of("x", "")));
       fresh.forEach(each -> each.settings().remove(SecondLedger.SETTING));
       cluster.start();
       cluster.until("the client of the old cluster ends", () -> !remote.isUp());
@@ -307,7 +308,9 @@ class ApplicationScenariosTest {
           List.of(
               send(remote, () -> session.propose("m0", "m0 x")),
               send(remote, () -> remote.client("m1").propose("m1", "m1 x")),
-              send(remote, () -> remote.client("m2").propose("m2", "m2 x", RequestId.of("x"))));
+              send(
+                  remote,
+                  () -> remote.client("m2").proposeOnce("m2", "m2 x", RequestId.of("x", ""))));
       cluster.pass(10);
 
       assertDone(

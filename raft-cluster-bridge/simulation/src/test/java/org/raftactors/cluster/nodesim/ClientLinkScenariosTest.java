@@ -62,7 +62,9 @@ class ClientLinkScenariosTest {
   @Test
   void link_carriesHostedWritesAndReadsButNoLargeWrite() {
     assertCommitted(
-        in(client, () -> client.client("k").propose("k", "k once", RequestId.of("a"), LONG)));
+        in(
+            client,
+            () -> client.client("k").proposeOnce("k", "k once", RequestId.of("a", ""), LONG)));
     var read = in(client, () -> client.client("k").read("k", "k", ReadLevel.LINEARIZABLE, LONG));
     assertThat(cluster.await(read, 5)).isInstanceOf(ReadResult.Answered.class);
     long before = frames("write");

@@ -78,7 +78,9 @@ class HeldUpFlowsTest {
     for (int i = 0; i < 400; i++) {
       String key = "other" + i;
       var unused =
-          in(node, () -> node.client().propose(key, key + " x", RequestId.of(key), twoLives));
+          in(
+              node,
+              () -> node.client().proposeOnce(key, key + " x", RequestId.of(key, ""), twoLives));
     }
     cluster.pass(1);
 
@@ -112,7 +114,8 @@ class HeldUpFlowsTest {
     Runnable retry =
         () ->
             cluster.await(
-                in(node, () -> node.client().propose("key", "key x", RequestId.of("x"))), 10);
+                in(node, () -> node.client().proposeOnce("key", "key x", RequestId.of("x", ""))),
+                10);
     for (int i = 0; i < 6; i++) {
       retry.run();
       cluster.pass(LIFE_SECONDS / 2);

@@ -81,7 +81,7 @@ class LogArchiveScenariosTest {
       for (String key : List.of("k1", "m1")) {
         var retry =
             ApplicationCluster.send(
-                at, () -> at.client(key).propose(key, key + " a", RequestId.of("a")));
+                at, () -> at.client(key).proposeOnce(key, key + " a", RequestId.of("a", "")));
         assertThat(cluster.answer(retry).resultOrThrow()).isEqualTo("a ");
       }
       cluster.pass(30);
@@ -163,7 +163,8 @@ class LogArchiveScenariosTest {
     return number == end
         ? CompletableFuture.completedStage(end)
         : at.client(key)
-            .propose(key, key + " " + number, RequestId.of("w" + number), ApplicationCluster.LONG)
+            .proposeOnce(
+                key, key + " " + number, RequestId.of("w" + number, ""), ApplicationCluster.LONG)
             .thenComposeAsync(result -> chain(at, number + 1, end), at.process());
   }
 

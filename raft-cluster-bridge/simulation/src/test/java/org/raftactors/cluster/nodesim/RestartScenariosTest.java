@@ -231,7 +231,7 @@ class RestartScenariosTest {
     Machine restored = cluster.start().node(1);
     lead(2);
     Supplier<String> byId =
-        () -> call(restored, client -> client.propose(KEY, KEY + " a", RequestId.of("a")));
+        () -> call(restored, client -> client.proposeOnce(KEY, KEY + " a", RequestId.of("a", "")));
     String first = byId.get();
     cluster.pass(1);
     snapshot(restored);
@@ -262,7 +262,7 @@ class RestartScenariosTest {
       String command = key + " e" + results.size();
       Ticket ticket = call(at, client -> client.prepare(key, command + "t", Duration.ofHours(1)));
       Supplier<Object> byId =
-          () -> call(at, client -> client.propose(key, command, RequestId.of(command)));
+          () -> call(at, client -> client.proposeOnce(key, command, RequestId.of(command, "")));
       Supplier<Object> byTicket = () -> call(at, client -> client.commit(ticket));
       results.put(byId, byId.get());
       results.put(byTicket, byTicket.get());

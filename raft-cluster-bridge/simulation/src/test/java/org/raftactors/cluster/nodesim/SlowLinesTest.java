@@ -33,7 +33,7 @@ class SlowLinesTest {
             at,
             () ->
                 withId
-                    ? at.client(key).propose(key, key + PADDING, RequestId.of(key), within)
+                    ? at.client(key).proposeOnce(key, key + PADDING, RequestId.of(key, ""), within)
                     : at.client(key).propose(key, key + PADDING, within)));
     return writes.get(writes.size() - 1);
   }

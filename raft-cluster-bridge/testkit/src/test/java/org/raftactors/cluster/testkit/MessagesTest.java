@@ -100,11 +100,11 @@ class MessagesTest {
   @Test
   void commandUnderAnotherKey_isRefusedByEveryKindOfRequest() {
     RaftClient<String, String, String> client = client(Notes.CODECS);
-    RequestId id = RequestId.of("id");
+    RequestId id = RequestId.of("id", "");
     List<Runnable> wrong =
         List.of(
             () -> client.propose("from", "to:x"),
-            () -> client.propose("from", "to:x", id),
+            () -> client.proposeOnce("from", "to:x", id),
             () -> client.typed(command -> "note").propose("from", "to:x"),
             () -> client.renewingSession().propose("from", "to:x"),
             () -> client.proposeAll("from", List.of("from:x", "to:x"), id),
@@ -135,9 +135,9 @@ class MessagesTest {
     ref.tell(RaftRequest.writeInOrder("kinds:b", writes.ref()));
     ref.tell(RaftRequest.writeInOrder("kinds", "kinds:c", writes.ref()));
     writes.receiveSeveralMessages(2, PATIENCE);
-    ref.tell(RaftRequest.writeOnce("kinds:d", RequestId.of("d"), writes.ref()));
+    ref.tell(RaftRequest.writeOnce("kinds:d", RequestId.of("d", ""), writes.ref()));
     Object first = writes.receiveMessage(PATIENCE);
-    ref.tell(RaftRequest.writeOnce("kinds", "kinds:d", RequestId.of("d"), writes.ref()));
+    ref.tell(RaftRequest.writeOnce("kinds", "kinds:d", RequestId.of("d", ""), writes.ref()));
     writes.expectMessage(PATIENCE, first);
     ref.tell(RaftRequest.read("kinds", reads.ref()));
 
@@ -278,7 +278,7 @@ class MessagesTest {
 
     CompletionStage<Done> failed =
         numbered(List.of("ids:a", "ids:b", tooLarge, "ids:d"))
-            .via(flow.<Long>commandsWithIds((command, at) -> RequestId.of("at" + at)).asFlow())
+            .via(flow.<Long>commandsWithIds((command, at) -> RequestId.of("at" + at, "")).asFlow())
             .runForeach(pair -> emitted.add(pair.first().result()), cluster.system(N1));
     assertThat(failure(failed)).contains("ProposalFailedException", "command-too-large");
     assertThat(emitted).containsExactly("a", "b");
@@ -286,7 +286,7 @@ class MessagesTest {
 
     cluster.await(
         numbered(List.of("ids:a", "ids:b", "ids:c", "ids:d"))
-            .via(flow.<Long>commandsWithIds((command, at) -> RequestId.of("at" + at)).asFlow())
+            .via(flow.<Long>commandsWithIds((command, at) -> RequestId.of("at" + at, "")).asFlow())
             .runWith(Sink.ignore(), cluster.system(N1)));
     assertThat(read("ids")).isEqualTo("a b c d");
   }
@@ -306,7 +306,8 @@ class MessagesTest {
   }
 
   private List<String> resultsOfAFlow(RaftClient<String, String, String> client) {
-    var flow = RaftFlow.of(client).<Long>commandsWithIds((command, at) -> RequestId.of("at" + at));
+    var flow =
+        RaftFlow.of(client).<Long>commandsWithIds((command, at) -> RequestId.of("at" + at, ""));
     var run =
         numbered(List.of("lost:a", "lost:b"))
             .via(flow.asFlow())

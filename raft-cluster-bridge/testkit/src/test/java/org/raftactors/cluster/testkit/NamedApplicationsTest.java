@@ -163,7 +163,8 @@ class NamedApplicationsTest {
         Add one = new Add(key, 1);
         assertThat(committed(cluster, session.propose(key, one))).isEqualTo(1);
         assertThat(committed(cluster, counters.propose(key, one))).isEqualTo(2);
-        assertThat(committed(cluster, counters.propose(key, one, RequestId.of("a")))).isEqualTo(3);
+        assertThat(committed(cluster, counters.proposeOnce(key, one, RequestId.of("a", ""))))
+            .isEqualTo(3);
         var ticket = committed(cluster, counters.prepare(key, one, LONG));
         assertThat(committed(cluster, counters.commit(ticket)))
             .isEqualTo(new TicketOutcome.Applied<>(4));
@@ -184,7 +185,9 @@ class NamedApplicationsTest {
       cluster.start(N1);
       var counters = cluster.client(N1, COUNTERS);
       for (String key : KEYS) {
-        assertThat(committed(cluster, counters.propose(key, new Add(key, 1), RequestId.of("a"))))
+        assertThat(
+                committed(
+                    cluster, counters.proposeOnce(key, new Add(key, 1), RequestId.of("a", ""))))
             .isEqualTo(3);
         assertThat(total(cluster, counters, key)).isEqualTo(4);
       }
@@ -271,7 +274,7 @@ class NamedApplicationsTest {
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("was started with another application")
           .hasMessageContaining("NamedApplication");
-      assertThatThrownBy(() -> other.propose("k0", "text", RequestId.of("a")))
+      assertThatThrownBy(() -> other.proposeOnce("k0", "text", RequestId.of("a", "")))
           .hasMessageContaining("was started with another application");
       var again =
           new Codecs<>(CborCodec.of(Add.class), PlainCodecs.TEXT, CborCodec.of(Integer.class));
@@ -292,7 +295,7 @@ class NamedApplicationsTest {
       assertThat(
               List.of(
                   cluster.await(counters.propose("k0", one, BRIEF)),
-                  cluster.await(counters.propose("k0", one, RequestId.of("a"), BRIEF)),
+                  cluster.await(counters.proposeOnce("k0", one, RequestId.of("a", ""), BRIEF)),
                   cluster.await(counters.read("k0", "k0", ReadLevel.LINEARIZABLE, BRIEF))))
           .allSatisfy(
               each ->
@@ -304,7 +307,7 @@ class NamedApplicationsTest {
       var early = KEYS.stream().map(key -> counters.propose(key, new Add(key, 1), LONG)).toList();
       var earlyOnce =
           KEYS.stream()
-              .map(key -> counters.propose(key, new Add(key, 1), RequestId.of("b"), LONG))
+              .map(key -> counters.proposeOnce(key, new Add(key, 1), RequestId.of("b", ""), LONG))
               .toList();
       deploy(cluster, N3, COUNTERS);
       early.forEach(each -> assertThat(committed(cluster, each)).isPositive());
@@ -326,7 +329,8 @@ class NamedApplicationsTest {
 
   private void assertRemoval(TestCluster cluster) {
     var onlooker = cluster.client(N3, COUNTERS);
-    assertThat(committed(cluster, onlooker.propose("k0", new Add("k0", 1), RequestId.of("c"))))
+    assertThat(
+            committed(cluster, onlooker.proposeOnce("k0", new Add("k0", 1), RequestId.of("c", ""))))
         .isEqualTo(3);
     ClusterPartitions partitions = cluster.node(N3).cluster().partitions();
     assertThat(cluster.await(partitions.remove("raft-actors.app/counters")).toString())

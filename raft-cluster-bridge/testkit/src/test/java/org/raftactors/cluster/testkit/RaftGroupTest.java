@@ -129,8 +129,8 @@ class RaftGroupTest {
     }
 
     TestProbe<ProposalResult<String>> probe = kit.createTestProbe();
-    group.ref().tell(RaftRequest.writeOnce("key:?any", RequestId.of("id"), probe.ref()));
-    group.ref().tell(RaftRequest.writeOnce("key:?any", RequestId.of("id"), probe.ref()));
+    group.ref().tell(RaftRequest.writeOnce("key:?any", RequestId.of("id", ""), probe.ref()));
+    group.ref().tell(RaftRequest.writeOnce("key:?any", RequestId.of("id", ""), probe.ref()));
     probe.receiveSeveralMessages(2, PATIENCE);
     assertThat(read(kit, RaftGroup.of(kit.system(), "notes", 3, APPLICATION)))
         .isEqualTo("a b c true");

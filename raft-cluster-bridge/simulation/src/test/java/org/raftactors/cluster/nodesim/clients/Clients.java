@@ -345,7 +345,7 @@ public final class Clients {
         node ->
             attempts.send(
                 node,
-                () -> node.client(key).propose(key, key + " " + entry, RequestId.of(entry)),
+                () -> node.client(key).proposeOnce(key, key + " " + entry, RequestId.of(entry, "")),
                 result -> {
                   if (result instanceof ProposalResult.Committed<String> committed) {
                     attempts.applied(committed.result());

@@ -64,7 +64,7 @@ final class FlowRun {
         RaftFlow.of(client).withMaxInFlight(plan.maxInFlight).withDeadline(plan.deadline);
     var proposing =
         hasIds
-            ? flow.<Element>commandsWithIds((command, element) -> RequestId.of(element.entry))
+            ? flow.<Element>commandsWithIds((command, element) -> RequestId.of(element.entry, ""))
             : flow.<Element>commandsWithContext();
     var unused =
         Source.from(elements)

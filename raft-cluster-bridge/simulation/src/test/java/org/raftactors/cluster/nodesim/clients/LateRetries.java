@@ -55,7 +55,7 @@ final class LateRetries {
     Order retry = new Order(key, Order.Kind.RETRY, newId.get(), 0, first.request());
     String command = retry.toString();
     return calls
-        .call(at, command, () -> at.client(key).propose(key, command, Payments.idOf(retry)))
+        .call(at, command, () -> at.client(key).proposeOnce(key, command, Payments.idOf(retry)))
         .thenAccept(
             result -> {
               calls.demandKeptResult(command, result);

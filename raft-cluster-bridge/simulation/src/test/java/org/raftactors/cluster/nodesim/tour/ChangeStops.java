@@ -154,7 +154,7 @@ record ChangeStops(Visit visit, Writes writes, Roles roles) {
     Writes.Write once = writes.to(name);
     Token first = writes.applied(plain, user, () -> view.propose(plain.command()));
     Token second =
-        writes.applied(once, user, () -> view.proposeOnce(once.command(), RequestId.of(name)));
+        writes.applied(once, user, () -> view.proposeOnce(once.command(), RequestId.of(name, "")));
     visit.expectEqual(
         "the partitions of the writes",
         List.of(first.partition(), second.partition()),
@@ -221,12 +221,12 @@ record ChangeStops(Visit visit, Writes writes, Roles roles) {
     var deaf = new Network.Fault(nodes, Set.of(user.host()), Set.of(Port.values()), 0.999, 0);
     Writes.Write inSession = writes.to(key);
     Writes.Write withId = writes.to(key);
-    RequestId id = RequestId.of(withId.entry());
+    RequestId id = RequestId.of(withId.entry(), "");
     Duration patience = Duration.ofMinutes(3);
     visit.site().network().add(deaf);
     var first = visit.send(user, () -> session.propose(key, inSession.command(), patience));
     var second =
-        visit.send(user, () -> user.client(key).propose(key, withId.command(), id, patience));
+        visit.send(user, () -> user.client(key).proposeOnce(key, withId.command(), id, patience));
     Optional<PartitionId> changed;
     try {
       changed = change.get();

@@ -36,14 +36,14 @@ record CodecStops(Visit visit, Writes writes) {
     RaftClient<String, String, String> client = visit.get(at, () -> at.client(key));
     Writes.Write write = writes.to(key);
     RequestId id = RequestId.forCommand(write.entry());
-    Token first = writes.applied(write, at, () -> client.propose(key, write.command(), id));
-    Token again = writes.applied(write, at, () -> client.propose(key, write.command(), id));
+    Token first = writes.applied(write, at, () -> client.proposeOnce(key, write.command(), id));
+    Token again = writes.applied(write, at, () -> client.proposeOnce(key, write.command(), id));
     if (writes.hasFixedRanges() && again.generation() == first.generation()) {
       visit.expectEqual("the token of a retry", again, first);
     }
     String other = writes.never(key, "its request id had been used").command();
     Class<?> reused = RequestIdReusedException.class;
-    visit.expectFailure("another command", reused, at, () -> client.propose(key, other, id));
+    visit.expectFailure("another command", reused, at, () -> client.proposeOnce(key, other, id));
     List<String> alone = List.of(write.command());
     visit.expectFailure("the same as a batch", reused, at, () -> client.proposeAll(key, alone, id));
     List<String> batch = List.of(writes.to(key).command(), writes.to(key).command());
@@ -53,7 +53,7 @@ record CodecStops(Visit visit, Writes writes) {
     visit.expectFailure(
         "another batch", reused, at, () -> client.proposeAll(key, changed, ofBatch));
     visit.expectFailure(
-        "an empty id", WRONG, at, () -> client.propose(key, other, RequestId.of("")));
+        "an empty id", WRONG, at, () -> client.proposeOnce(key, other, RequestId.of("", "")));
     PartitionId unknown = new PartitionId(1_000_000);
     visit.expectFailure(
         "a read of an unknown partition",
@@ -76,7 +76,8 @@ record CodecStops(Visit visit, Writes writes) {
         List.of(writes.to(key), writes.to(key), writes.to(key), writes.to(key));
     List<String> commands = all.stream().map(Writes.Write::command).toList();
     writes.committed(at, () -> typed.renewingSession().propose(key, commands.get(0)));
-    writes.committed(at, () -> typed.propose(key, commands.get(1), RequestId.of(commands.get(1))));
+    writes.committed(
+        at, () -> typed.proposeOnce(key, commands.get(1), RequestId.of(commands.get(1), "")));
     Ticket ticket =
         writes
             .committed(at, () -> typed.prepare(key, commands.get(2), Duration.ofDays(30)))
@@ -99,9 +100,9 @@ record CodecStops(Visit visit, Writes writes) {
     Codec<String> text = Ledger.CODECS.command();
     var mute = visit.get(at, () -> at.remote().client(new Codecs<>(new Unreadable(), text, text)));
     String unsent = writes.never(key, "its codec cannot read it back").command();
-    RequestId id = RequestId.of(unsent);
+    RequestId id = RequestId.of(unsent, "");
     visit.expectFailure("an unreadable command", WRONG, at, () -> mute.propose(key, unsent));
-    visit.expectFailure("the same with an id", WRONG, at, () -> mute.propose(key, unsent, id));
+    visit.expectFailure("the same with an id", WRONG, at, () -> mute.proposeOnce(key, unsent, id));
     Object refusal =
         visit.ask(
             at,

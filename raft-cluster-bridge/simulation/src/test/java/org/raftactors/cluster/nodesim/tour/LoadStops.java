@@ -158,15 +158,15 @@ record LoadStops(Visit visit, Writes writes, Roles roles) {
       RaftSession<String, String> session = visit.get(at, client::renewingSession);
       writes.committed(at, () -> session.propose(key, command(key)));
       Writes.Write known = writes.to(key);
-      RequestId id = RequestId.of(known.entry());
-      writes.applied(known, at, () -> client.propose(key, known.command(), id));
+      RequestId id = RequestId.of(known.entry(), "");
+      writes.applied(known, at, () -> client.proposeOnce(key, known.command(), id));
       Instant far = writes.chronicle().lastTimeOf(key).plus(MONTH);
       writes.committed(at, () -> client.setTimer(key, "budget", far, command(key)));
       String large = command(key) + "-".repeat(50_000);
       Ticket ticket = writes.committed(at, () -> client.prepare(key, large, MONTH)).result();
       awaitNewIds(at, key, false);
       refuseNewRecords(at, client, key);
-      writes.applied(known, at, () -> client.propose(key, known.command(), id));
+      writes.applied(known, at, () -> client.proposeOnce(key, known.command(), id));
       writes.committed(at, () -> session.propose(key, command(key)));
       writes.plain(writes.to(key));
       visit.need(
@@ -208,7 +208,7 @@ record LoadStops(Visit visit, Writes writes, Roles roles) {
       Supplier<CompletionStage<?>> call =
           () ->
               switch (kind) {
-                case "id" -> client.propose(key, command, RequestId.of(command));
+                case "id" -> client.proposeOnce(key, command, RequestId.of(command, ""));
                 case "session" -> client.renewingSession().propose(key, command);
                 case "ticket" -> client.prepare(key, command, MONTH);
                 default -> client.setTimer(key, "refused", Instant.EPOCH, command);
@@ -220,7 +220,8 @@ record LoadStops(Visit visit, Writes writes, Roles roles) {
           needsNoRoom ? outcome instanceof ProposalResult.Committed : isOverBudget(outcome),
           "a new " + kind + " beyond the budget ends as " + outcome);
       if (needsNoRoom) {
-        writes.applied(write, at, () -> client.propose(key, command, RequestId.of(command)));
+        writes.applied(
+            write, at, () -> client.proposeOnce(key, command, RequestId.of(command, "")));
       }
     }
   }

@@ -54,10 +54,11 @@ record RequestStops(Visit visit, Writes writes) {
     RequestId id = idOf(first, "one");
     Caller one = visit.caller();
     Caller other = visit.caller();
-    writes.applied(first, one, () -> one.client(key).propose(key, first.command(), id));
+    writes.applied(first, one, () -> one.client(key).proposeOnce(key, first.command(), id));
 
     String again = writes.never(key, "its request id had been used").command();
-    writes.applied(first, other, () -> other.client(key).propose(key, again, idOf(first, "one")));
+    writes.applied(
+        first, other, () -> other.client(key).proposeOnce(key, again, idOf(first, "one")));
     writes.applied(
         first,
         other,
@@ -67,7 +68,7 @@ record RequestStops(Visit visit, Writes writes) {
         "an id with other content",
         RequestIdReusedException.class,
         other,
-        () -> other.client(key).propose(key, again, reused));
+        () -> other.client(key).proposeOnce(key, again, reused));
     writes.expectRejection(
         "a message with a reused id",
         visit.ask(
@@ -76,7 +77,8 @@ record RequestStops(Visit visit, Writes writes) {
         RejectCause.REQUEST_ID_REUSED);
 
     Writes.Write beside = writes.to(otherKey(key));
-    writes.applied(beside, one, () -> one.client(key).propose(beside.key(), beside.command(), id));
+    writes.applied(
+        beside, one, () -> one.client(key).proposeOnce(beside.key(), beside.command(), id));
   }
 
   private String otherKey(String key) {
@@ -94,7 +96,7 @@ record RequestStops(Visit visit, Writes writes) {
     String key = writes.anyKey();
     Caller at = visit.caller();
     List<Writes.Write> batch = List.of(writes.to(key), writes.to(key), writes.to(key));
-    RequestId id = RequestId.of(batch.get(0).entry());
+    RequestId id = RequestId.of(batch.get(0).entry(), "");
     for (Caller each : List.of(at, visit.caller())) {
       expectAtomic(batch, each, () -> each.client(key).proposeAll(key, commands(batch), id));
     }
@@ -112,7 +114,7 @@ record RequestStops(Visit visit, Writes writes) {
         keys.stream()
             .map(each -> areTogether ? writes.to(each) : writes.never(each, "its keys are apart"))
             .toList();
-    RequestId id = RequestId.of(batch.get(0).entry());
+    RequestId id = RequestId.of(batch.get(0).entry(), "");
     boolean inSession = visit.inOneOf(2);
     Supplier<CompletionStage<ProposalResult<List<String>>>> call =
         () ->
@@ -275,12 +277,15 @@ record RequestStops(Visit visit, Writes writes) {
     List<Function<String, CompletionStage<ProposalResult<String>>>> ways =
         List.of(
             client::propose,
-            command -> client.proposeOnce(command, RequestId.of(command)),
+            command -> client.proposeOnce(command, RequestId.of(command, "")),
             command -> client.renewingSession().propose(command),
             command -> tell(at, client, to -> RaftRequest.write(command, to)),
             command -> tell(at, client, to -> RaftRequest.writeInOrder(command, to)),
             command ->
-                tell(at, client, to -> RaftRequest.writeOnce(command, RequestId.of(command), to)));
+                tell(
+                    at,
+                    client,
+                    to -> RaftRequest.writeOnce(command, RequestId.of(command, ""), to)));
     for (var way : ways) {
       Writes.Write write = writes.to(key);
       writes.applied(write, at, () -> way.apply(write.command()));
@@ -347,7 +352,7 @@ record RequestStops(Visit visit, Writes writes) {
     visit.expectEqual(
         "the type name", contextOf(single).typeName(), Optional.of("type of " + single.command()));
     List<String> batch = commands(List.of(writes.to(key), writes.to(key)));
-    RequestId id = RequestId.of(batch.get(0));
+    RequestId id = RequestId.of(batch.get(0), "");
     Token second = writes.committed(writer, () -> typed.proposeAll(key, batch, id)).token();
     visit.expectEqual(
         "the stream after " + start,

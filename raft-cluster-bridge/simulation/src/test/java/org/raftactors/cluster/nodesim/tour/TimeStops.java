@@ -153,7 +153,7 @@ final class TimeStops {
 
   private List<Call> exactlyOnceCalls(
       RaftClient<String, String, String> client, RaftSession<String, String> session, String key) {
-    Supplier<RequestId> id = () -> RequestId.of("late " + visit.newNumber());
+    Supplier<RequestId> id = () -> RequestId.of("late " + visit.newNumber(), "");
     Supplier<List<String>> batch = () -> List.of(command(key));
     Ticket ticket = new Ticket(1, 1, 1);
     Instant due = Instant.EPOCH;
@@ -163,8 +163,8 @@ final class TimeStops {
         new Call("a session", GIVEN, () -> session.propose(key, command(key), GIVEN)),
         new Call("its batch", usual, () -> session.proposeAll(key, batch.get())),
         new Call("its batch", GIVEN, () -> session.proposeAll(key, batch.get(), GIVEN)),
-        new Call("an id", usual, () -> client.propose(key, command(key), id.get())),
-        new Call("an id", GIVEN, () -> client.propose(key, command(key), id.get(), GIVEN)),
+        new Call("an id", usual, () -> client.proposeOnce(key, command(key), id.get())),
+        new Call("an id", GIVEN, () -> client.proposeOnce(key, command(key), id.get(), GIVEN)),
         new Call("a batch", usual, () -> client.proposeAll(key, batch.get(), id.get())),
         new Call("a batch", GIVEN, () -> client.proposeAll(key, batch.get(), id.get(), GIVEN)),
         new Call("a ticket", usual, () -> client.prepare(key, command(key), PLAIN)),
@@ -233,15 +233,15 @@ final class TimeStops {
     Duration brief = Duration.ofSeconds(10);
     Duration life = Duration.ofMinutes(1);
     LogTime oldest = new LogTime(key);
-    RequestId id = RequestId.of("brief " + visit.newNumber());
-    RequestId lasting = RequestId.of("lasting " + visit.newNumber());
+    RequestId id = RequestId.of("brief " + visit.newNumber(), "");
+    RequestId lasting = RequestId.of("lasting " + visit.newNumber(), "");
     String first =
-        writes.committed(at, () -> client.propose(key, command(key), id, brief)).result();
+        writes.committed(at, () -> client.proposeOnce(key, command(key), id, brief)).result();
     String second =
-        writes.committed(at, () -> client.propose(key, command(key), lasting, life)).result();
-    RequestId idle = RequestId.of("idle " + visit.newNumber());
+        writes.committed(at, () -> client.proposeOnce(key, command(key), lasting, life)).result();
+    RequestId idle = RequestId.of("idle " + visit.newNumber(), "");
     String third =
-        writes.committed(at, () -> client.propose(key, command(key), idle, brief)).result();
+        writes.committed(at, () -> client.proposeOnce(key, command(key), idle, brief)).result();
     Ticket ticket =
         writes
             .committed(at, () -> client.prepare(key, command(key), Duration.ofDays(30), brief))
@@ -249,7 +249,7 @@ final class TimeStops {
     writes.committed(at, () -> client.rollBack(ticket));
     LogTime newest = new LogTime(key);
     Function<RequestId, String> retry =
-        it -> writes.committed(at, () -> client.propose(key, command(key), it, brief)).result();
+        it -> writes.committed(at, () -> client.proposeOnce(key, command(key), it, brief)).result();
     BooleanSupplier hasOutcome =
         () ->
             writes.committed(at, () -> client.rollBack(ticket)).result()

@@ -134,8 +134,8 @@ final class Trip {
   Token write(String key, int bytes) {
     NodeProcess at = first();
     String command = key + " a" + visit.newNumber() + "x".repeat(bytes);
-    RequestId id = RequestId.of("write " + visit.newNumber());
-    return roles.writes().committed(at, () -> at.client().propose(key, command, id)).token();
+    RequestId id = RequestId.of("write " + visit.newNumber(), "");
+    return roles.writes().committed(at, () -> at.client().proposeOnce(key, command, id)).token();
   }
 
   /** Proposes an entry for a new key of a partition, and does not wait for the outcome. */
