@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.raftactors.examples.process.ClassArchive;
 import org.raftactors.examples.process.NodeProcess;
 
 /**
@@ -119,10 +120,13 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
             settings,
             arguments,
             root.resolve(id + ".log"));
+    Path classes = ClassArchive.of(options.script());
     // The wallet's processes live for one period.
     boolean ages = options.workload() == ChaosOptions.Workload.WALLET;
     if (options.seconds() / (ages ? AgingPlan.of(options).builds() : 1) > LONG_RUN_SECONDS) {
       process.javaOptions("-XX:TieredStopAtLevel=4");
+    } else if (Files.isReadable(classes)) { // A short run spends much of its time on starts.
+      process.javaOptions("-XX:SharedArchiveFile=" + classes, "-Xlog:cds=off,cds+dynamic=off");
     }
     return process;
   }
