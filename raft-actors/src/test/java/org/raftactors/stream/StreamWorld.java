@@ -22,7 +22,7 @@ final class StreamWorld {
 
   /** Answers go by {@link ModelReplica#send}. */
   @SuppressWarnings("unchecked")
-  private static final ActorRef<FollowedPage> NOBODY =
+  static final ActorRef<FollowedPage> NOBODY =
       (ActorRef<FollowedPage>)
           Proxy.newProxyInstance(
               ActorRef.class.getClassLoader(),

@@ -136,6 +136,23 @@ class RecordingTogetherTest {
   }
 
   @Test
+  void stream_hasTheResultOfEachCommandAndTheSenderOfEachMessage() {
+    var first = (ProposalResult.Committed<String>) done(client().propose("source add"));
+    List<String> batch = List.of("source add", "source send target add");
+    result(client().proposeAll("source", batch, id("outcomes")));
+
+    var feed = cluster.node(node).streams(application).withOutcomes(TEXT).after(first.token());
+    var seen =
+        done(feed.mapConcat(entry -> entry.commands()).take(3).runWith(Sink.seq(), system()));
+
+    assertThat(seen)
+        .map(each -> each.command())
+        .containsExactly(batch.get(0), batch.get(1), "target add");
+    assertThat(seen).map(each -> each.result().orElseThrow()).containsExactly("2", "3", "1");
+    assertThat(seen).map(each -> each.sender().orElse("")).containsExactly("", "", "source");
+  }
+
+  @Test
   void failedCommand_leavesItsIdFree() {
     assertFails(client().proposeOnce("free risk", id("free")));
     TALLY.fixed.add("free");

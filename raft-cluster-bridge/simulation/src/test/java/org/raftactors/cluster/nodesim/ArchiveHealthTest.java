@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +15,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.cluster.archive.Pointer;
 
 /** A store that takes all uploads, and fails in another way. */
-@Tag("long")
 class ArchiveHealthTest {
 
   @SuppressWarnings("NullAway.Init") // JUnit sets it.
@@ -84,6 +82,17 @@ class ArchiveHealthTest {
       int listings = archived.store.listings;
       assertThat(Pointer.newestPoint(archived.store, id)).isPresent();
       assertThat(archived.store.listings).isEqualTo(listings);
+    }
+  }
+
+  @Test
+  void audits_raiseTheAlarm_whileTheyKeepFailing() {
+    try (var archived = start(Map.of(SETTINGS + "every", "10s"))) {
+      archived.store.unlisted = name -> true;
+
+      archived.cluster.pass(8 * 60);
+
+      assertThat(archived.alarms()).anyMatch(it -> it.contains("its objects cannot be checked"));
     }
   }
 

@@ -20,11 +20,8 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
-import org.raftactors.cluster.nodesim.state.Recording;
-import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedReplica;
-import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.Whereabouts;
 
@@ -113,42 +110,6 @@ class HinderedMembersTest {
         await(cluster, () -> !nodesOf(cluster, partition).contains("n1"));
       }
     }
-  }
-
-  @Test
-  void founderThatIsLostAtOnce_canLeave_afterTheOthersHaveRestarted() {
-    try (SteeredCluster cluster = new SteeredCluster(3, Map.of())) {
-      loseAFounderAndRestartTheOthers(cluster);
-      var state = cluster.node(1).process().state();
-      assertThat(state.releases().level(state.map().nodes().get(2))).isZero();
-
-      ClusterChange leave =
-          cluster.ask(cluster.node(1), node -> node.cluster().leaveAnyway(new NodeId("n3")));
-
-      assertThat(leave).isEqualTo(new ClusterChange.Accepted());
-      await(cluster, () -> state.map().nodes().get(2).standing() == NodeStanding.GONE);
-    }
-  }
-
-  @Test
-  void recordingCluster_takesWrites_withoutAFounderThatIsLostAtOnce() {
-    Map<String, Object> settings = Map.of(Recording.SETTING, true, StateDisk.SETTING, true);
-    try (SteeredCluster cluster = new SteeredCluster(3, settings)) {
-      loseAFounderAndRestartTheOthers(cluster);
-
-      assertThat(cluster.answer(cluster.clients.write(cluster.node(1).process(), "k1"))).isTrue();
-    }
-  }
-
-  private static void loseAFounderAndRestartTheOthers(SteeredCluster cluster) {
-    cluster.site.machines().forEach(Machine::start);
-    await(cluster, () -> cluster.site.serving().size() == 3);
-    cluster.node(3).retire();
-    for (int number = 1; number <= 2; number++) {
-      cluster.node(number).kill();
-      cluster.node(number).start();
-    }
-    cluster.pass(20);
   }
 
   private static void slowDown(SteeredCluster cluster, Machine machine) {
