@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -34,22 +36,25 @@ class CompactionTest {
 
   @RegisterExtension static final TestSystem kit = new TestSystem();
 
-  /** A few at a time, so that they are many events. */
+  /** Commits a few commands at a time, so that they are many events, and returns them in order. */
   private static List<String> commit(TestPartition partition, String prefix, int count) {
-    List<String> commands = new ArrayList<>();
-    while (commands.size() < count) {
+    List<String> committed = new ArrayList<>();
+    for (int sent = 0; committed.size() < count; ) {
+      assertThat(sent - committed.size()).as("commands without effect").isLessThan(500);
       ReplicaId leader = partition.awaitLeader();
-      List<CompletionStage<ProposalResult<String>>> outcomes = new ArrayList<>();
-      while (outcomes.size() < 10 && commands.size() < count) {
-        String command = prefix + commands.size();
-        commands.add(command);
-        outcomes.add(partition.propose(leader, command));
+      Map<String, CompletionStage<ProposalResult<String>>> outcomes = new LinkedHashMap<>();
+      while (outcomes.size() < Math.min(10, count - committed.size())) {
+        String command = prefix + sent++;
+        outcomes.put(command, partition.propose(leader, command));
       }
       outcomes.forEach(
-          outcome ->
-              assertThat(TestPartition.join(outcome)).isInstanceOf(ProposalResult.Committed.class));
+          (command, outcome) -> {
+            if (partition.tookEffect(command, TestPartition.join(outcome))) {
+              committed.add(command);
+            }
+          });
     }
-    return commands;
+    return committed;
   }
 
   private static PartitionStatus.Snapshots snapshots(TestPartition partition, ReplicaId id) {

@@ -30,12 +30,10 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotResult;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.actor.machine.ReplicaBlueprint;
-import org.raftactors.actor.machine.ReplicaClock;
 import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.link.ReplicaLinks;
-import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.reshape.Birth;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.reshape.ReshapeWatch;
@@ -88,7 +86,7 @@ final class ReshapingNode {
     boolean hurries = birth == null && id.value() == 1;
     ReplicaEnvironment environment =
         RealEnvironments.of(
-            ReplicaClock.of(ProcessEnvironment.real()),
+            ClockWithoutPauses.INSTANCE,
             () ->
                 birth != null && cluster.childrenAreLate
                     ? new LateFirst()

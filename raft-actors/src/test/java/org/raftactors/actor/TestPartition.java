@@ -54,13 +54,11 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.actor.machine.ReplicaBlueprint;
-import org.raftactors.actor.machine.ReplicaClock;
 import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.Written;
 import org.raftactors.link.ReplicaLinks;
-import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /** Replicas of one partition in one actor system, connected by nothing but their references. */
@@ -303,7 +301,7 @@ public final class TestPartition {
     ReplicaId id = spec.self();
     ReplicaEnvironment environment =
         RealEnvironments.of(
-            ReplicaClock.of(ProcessEnvironment.real()),
+            ClockWithoutPauses.INSTANCE,
             () -> electionRandom(id),
             cause -> crashes.add(Objects.requireNonNull(cause)),
             SnapshotLimits::get,
@@ -476,6 +474,22 @@ public final class TestPartition {
                   return proposed(committer, command);
                 },
                 ProposalResult.Committed.class::isInstance);
+  }
+
+  /**
+   * Tells whether a unique command is in the {@link Ledger}. If an election has left its outcome
+   * unknown, a read at the next leader decides.
+   */
+  boolean tookEffect(String command, ProposalResult<String> outcome) {
+    if (!(outcome instanceof ProposalResult.Unknown)) {
+      return outcome instanceof ProposalResult.Committed;
+    }
+    ReadResult<String> all =
+        awaiting()
+            .until(
+                () -> read(awaitLeader(), ReadLevel.LINEARIZABLE),
+                ReadResult.Answered.class::isInstance);
+    return List.of(all.resultOrThrow().split(",", -1)).contains(command);
   }
 
   public ReadResult<String> read(ReplicaId at, ReadLevel level) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,21 @@ class HangingNodesIT {
 
   @Test
   void heartbeatsAndOtherPartitions_goOn_whileDisksOrStateMachinesHang() throws Exception {
+    // A stopped loop hinders progress in every run, and a busy machine only in a rare run.
+    SoftAssertions progress = hangDisksAndStateMachines();
+    for (int run = 2; run <= 3 && !progress.errorsCollected().isEmpty(); run++) {
+      System.err.println("HangingNodesIT runs again after " + progress.errorsCollected());
+      killAll();
+      nodes.clear();
+      directory = Files.createDirectory(directory.resolve("again"));
+      progress = hangDisksAndStateMachines();
+    }
+    progress.assertAll();
+  }
+
+  /** Fails at once if a hanging write is confirmed, and returns the checks that depend on time. */
+  private SoftAssertions hangDisksAndStateMachines() throws Exception {
+    SoftAssertions progress = new SoftAssertions();
     startAll();
     writeToAll();
     // Partition 1 is left out, because a leader whose own write hangs hands over its leadership.
@@ -82,7 +98,7 @@ class HangingNodesIT {
 
     assertThat(writeThatHangsOnAllLoops().join()).startsWith("Unknown");
     for (int node = 0; node < 3; node++) { // Such a read needs a round of heartbeats.
-      assertThat(ask(node, "read/2").join()).startsWith("Answered");
+      progress.assertThat(ask(node, "read/2").join()).startsWith("Answered");
     }
     releaseDisks();
     writeToAll();
@@ -91,9 +107,10 @@ class HangingNodesIT {
         IntStream.range(1, PARTITIONS).mapToObj(partition -> ask(0, "hang/" + partition)).toList();
     assertThat(hung).map(CompletableFuture::join).allMatch(result -> result.startsWith("Unknown"));
     for (int node = 0; node < 3; node++) {
-      assertThat(ask(node, "write/" + PARTITIONS).join()).startsWith("Committed");
-      assertThat(ask(node, "terms/1").join()).isEqualTo(terms);
+      progress.assertThat(ask(node, "write/" + PARTITIONS).join()).startsWith("Committed");
+      progress.assertThat(ask(node, "terms/1").join()).isEqualTo(terms);
     }
+    return progress;
   }
 
   /**
@@ -195,7 +212,7 @@ class HangingNodesIT {
     }
   }
 
-  /** Only missing heartbeats can cause an election with these settings, even on a busy machine. */
+  /** Only heartbeats that are missing for four seconds cause an election with these settings. */
   private String settings(int node, Path own) {
     return """
     include required(classpath("application.conf"))

@@ -4,22 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Nodes join and leave a cluster under load, as an operator has them do it. */
+/**
+ * Nodes join and leave a cluster under load, as an operator has them do it. {@code
+ * WritesDuringMemberChangesTest} bounds the pauses of the writes, in virtual time.
+ */
 @Tag("long")
 class MembersIT {
-
-  /**
-   * Longest time between two acknowledged writes of a client that asks a node which runs. An
-   * election takes two seconds, and the nodes of another test may take most of a small machine
-   * meanwhile.
-   */
-  private static final Duration STALL = Duration.ofSeconds(15);
 
   @RegisterExtension final TestCluster cluster = new TestCluster();
 
@@ -68,8 +63,6 @@ class MembersIT {
       load.awaitProgress(cluster.nodes(), 50);
       watch.await(next, "silent", node -> node.has("unreachableSince"));
       assertThat(watch.lies()).isEmpty();
-      assertThat(load.longestPause(stays)).isLessThan(STALL);
-      assertThat(load.longestPause(successor)).isLessThan(STALL);
 
       attempts = load.stop();
     }
@@ -105,9 +98,6 @@ class MembersIT {
       watch.await(fourth, "complete", MembersIT::holdsAll);
       load.awaitProgress(cluster.nodes(), 50);
       assertThat(watch.lies()).isEmpty();
-      for (NodeProcess node : cluster.nodes()) {
-        assertThat(load.longestPause(node)).as("pause through %s", node).isLessThan(STALL);
-      }
       attempts = load.stop();
     }
     System.err.println("MembersIT: " + Verdict.check(cluster, attempts));

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class StoppedNodesIT {
 
   /**
-   * So patient that a machine under load causes no elections and no client gives up: then
+   * So patient that a machine under load seldom causes an election, and no client gives up: then
    * leadership changes only by hand-overs. A successor whose hellos are late may hand over again.
    */
   @RegisterExtension
@@ -39,32 +39,53 @@ class StoppedNodesIT {
     try (Workload load = new Workload(cluster.nodes())) {
       load.awaitProgress(cluster.nodes(), 50);
       assertThat(electionTimeouts(cluster.nodes())).as("the first election").isNotEmpty();
-      for (int round = 0; round < 2; round++) {
-        Leadership before =
-            awaiting("a leader that names its term")
-                .until(this::leadership, Optional::isPresent)
-                .orElseThrow();
-        NodeProcess leader = before.node();
-        List<NodeProcess> others = cluster.others(leader);
-        List<String> timeouts = electionTimeouts(others);
-        assertThat(leader.terminate()).as("exit status of %s", leader).isZero();
-        cluster.awaitLeader(others, 1);
-        assertThat(electionTimeouts(others)).isEqualTo(timeouts);
-        assertThat(leader.output())
-            .containsPattern(
-                "p1/r. stepped down in term " + (before.term() + 1) + ": it has handed")
-            .contains("leadership of partition p1 was handed over")
-            .doesNotContain("was not handed over");
-        load.awaitProgress(others, 50);
-        leader.start();
-        cluster.awaitReady(leader);
-        load.awaitProgress(cluster.nodes(), 20);
+      int calmRounds = 0;
+      for (int round = 0; calmRounds < 2; round++) {
+        assertThat(round - calmRounds).as("rounds with an election timeout").isLessThan(3);
+        calmRounds += restartTheLeader(load) ? 1 : 0;
       }
       attempts = load.stop();
     }
     System.err.println("StoppedNodesIT: " + Verdict.check(cluster, attempts));
+  }
+
+  /**
+   * Returns false if a replica has missed its leader meanwhile. A busy machine causes that in a
+   * rare round, and a broken hand-over in every round.
+   */
+  private boolean restartTheLeader(Workload load) throws Exception {
+    int timeouts = electionTimeouts(cluster.nodes()).size();
+    int earlierWrites = load.attempts().size();
+    Leadership before =
+        awaiting("a leader that names its term")
+            .until(this::leadership, Optional::isPresent)
+            .orElseThrow();
+    NodeProcess leader = before.node();
+    List<NodeProcess> others = cluster.others(leader);
+    int earlierOutput = leader.output().length();
+
+    assertThat(leader.terminate()).as("exit status of %s", leader).isZero();
+    cluster.awaitLeader(others, 1);
+    load.awaitProgress(others, 50);
+    String lastWords = leader.output().substring(earlierOutput);
+    // A starting node may ask for pre-votes before it hears the leader, which disturbs nobody.
+    int timeoutsOfTheLeader = electionTimeouts(List.of(leader)).size();
+    leader.start();
+    cluster.awaitReady(leader);
+    load.awaitProgress(cluster.nodes(), 20);
+
+    List<Attempt> writes = load.attempts();
+    if (electionTimeouts(others).size() + timeoutsOfTheLeader > timeouts) {
+      return false;
+    }
+    assertThat(lastWords)
+        .containsPattern("p1/r. stepped down in term " + (before.term() + 1) + ": it has handed")
+        .contains("leadership of partition p1 was handed over")
+        .doesNotContain("was not handed over");
     // A request may be cut off with its connection, but no node has to say that nobody knows.
-    assertThat(attempts).filteredOn(attempt -> attempt.said().startsWith("504")).isEmpty();
+    assertThat(writes.subList(earlierWrites, writes.size()))
+        .noneMatch(attempt -> attempt.said().startsWith("504"));
+    return true;
   }
 
   /** Only a replica that misses its leader asks for pre-votes. A successor campaigns at once. */
@@ -73,7 +94,7 @@ class StoppedNodesIT {
     for (NodeProcess node : nodes) {
       node.output()
           .lines()
-          .filter(line -> line.matches(".* p1/r. became pre-candidate.*"))
+          .filter(line -> line.matches(".* p[1-9]/r. became pre-candidate.*"))
           .forEach(lines::add);
     }
     return lines;

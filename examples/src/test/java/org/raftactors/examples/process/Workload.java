@@ -31,30 +31,9 @@ final class Workload implements AutoCloseable {
   private final Duration pause;
   private final AtomicLong next = new AtomicLong();
   private final ConcurrentLinkedQueue<Attempt> attempts = new ConcurrentLinkedQueue<>();
-  private final Map<NodeProcess, Successes> successes = new ConcurrentHashMap<>();
+  private final Map<NodeProcess, AtomicLong> successes = new ConcurrentHashMap<>();
   private final ScheduledThreadPoolExecutor threads = new ScheduledThreadPoolExecutor(0);
   private final List<Future<?>> writers = new ArrayList<>();
-
-  /** Acknowledged writes through a node; thread-safe by its monitor. */
-  private static final class Successes {
-    private long count;
-    private long last;
-    private long longestPause;
-
-    synchronized void add(long now) {
-      longestPause = count == 0 ? 0 : Math.max(longestPause, now - last);
-      last = now;
-      count++;
-    }
-
-    synchronized long count() {
-      return count;
-    }
-
-    synchronized Duration longestPause() {
-      return Duration.ofNanos(longestPause);
-    }
-  }
 
   /** Writes less while the test waits for something else, such as a node that starts. */
   Workload(List<NodeProcess> nodes) {
@@ -74,7 +53,7 @@ final class Workload implements AutoCloseable {
   /** Begins to write through a further node. */
   void writeThrough(NodeProcess node, int writersOfIt) {
     NodeClient client = new NodeClient();
-    successes.put(node, new Successes());
+    successes.put(node, new AtomicLong());
     threads.setCorePoolSize(threads.getCorePoolSize() + writersOfIt);
     for (int writer = 0; writer < writersOfIt; writer++) {
       AtomicLong turns = new AtomicLong();
@@ -97,11 +76,11 @@ final class Workload implements AutoCloseable {
     Attempt attempt = Attempt.of(key, value, client.put(node, key, value));
     attempts.add(attempt);
     if (attempt.outcome() == Attempt.Outcome.ACKNOWLEDGED) {
-      through(node).add(System.nanoTime());
+      through(node).incrementAndGet();
     }
   }
 
-  private Successes through(NodeProcess node) {
+  private AtomicLong through(NodeProcess node) {
     return Objects.requireNonNull(successes.get(node), node::id);
   }
 
@@ -121,12 +100,12 @@ final class Workload implements AutoCloseable {
 
   /** Number of writes that a node has acknowledged so far. */
   long acknowledgedThrough(NodeProcess node) {
-    return through(node).count();
+    return through(node).get();
   }
 
-  /** Longest time between two writes that a node has acknowledged, one after the other. */
-  Duration longestPause(NodeProcess node) {
-    return through(node).longestPause();
+  /** Returns the writes that have ended so far, in the order of their ends. */
+  List<Attempt> attempts() {
+    return List.copyOf(attempts);
   }
 
   private void checkWriters() {
