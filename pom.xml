@@ -46,17 +46,20 @@
     <!-- What the quick tier leaves out. The profile "long" adds all of it. -->
     <surefire.excluded.tag>long</surefire.excluded.tag>
     <failsafe.excluded.tag>long</failsafe.excluded.tag>
-    <errorprone.exclusion>-XepExcludedPaths:.*/src/test/java/.*</errorprone.exclusion>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- Leaves out two lines for each test class. Failures and each module's closing counts are always printed. -->
+    <surefire.quiet>true</surefire.quiet>
 
     <!-- The folders in "target" for the classes. The profile "unchecked" and examples/bin/run-test have their own. -->
     <classes.folder>classes</classes.folder>
     <test.classes.folder>test-classes</test.classes.folder>
 
-    <!-- The profiles for later JDKs change these checks. -->
+    <!-- The profile for later JDKs changes these checks. -->
     <javac.lint>all,-processing,-serial,-classfile</javac.lint>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-    <errorprone.option>-Xplugin:ErrorProne ${errorprone.exclusion} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode</errorprone.option>
+
+    <!-- The profile "checks" puts Error Prone in the place of this option of the compiler. -->
+    <errorprone.option>-proc:none</errorprone.option>
 
     <!-- The Automatic-Module-Name. Each published module sets the name that Java derives from its artifact's name. -->
     <module.name>raft.actors.unpublished</module.name>
@@ -492,18 +495,6 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>${errorprone.option}</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -511,6 +502,9 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <excludedGroups>${surefire.excluded.tag}</excludedGroups>
+            <statelessTestsetInfoReporter>
+              <disable>${surefire.quiet}</disable>
+            </statelessTestsetInfoReporter>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.jvm.options} -Dtest.fork=${surefire.forkNumber}</argLine>
           </configuration>
@@ -693,35 +687,64 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <phase>validate</phase>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-checkstyle-plugin</artifactId>
-        <executions>
-          <execution>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- Adds the tests with the tag "long", Error Prone on the tests' sources, and the Javadoc jars. -->
+      <!-- Error Prone, NullAway, the formatter and Checkstyle. They use internals of javac, and work on JDK 17 to 25.
+           The last two run after a module is packed, so that CI can still build and check the modules that need it. -->
+      <id>checks</id>
+      <properties>
+        <errorprone.option>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode</errorprone.option>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <phase>package</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Adds the tests with the tag "long" and the Javadoc jars. -->
       <id>long</id>
       <!-- These examples have libraries that must stay off the class path of examples/bin, and publishing needs the Javadoc. -->
       <modules>
@@ -734,8 +757,8 @@
       <properties>
         <surefire.excluded.tag/>
         <failsafe.excluded.tag/>
-        <errorprone.exclusion/>
         <maven.javadoc.skip>false</maven.javadoc.skip>
+        <surefire.quiet>false</surefire.quiet>
       </properties>
     </profile>
     <profile>
@@ -792,7 +815,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Builds only the jars, for the scripts in examples/bin: no tests, no static checks and no class archive.
+      <!-- Builds only the jars, for the scripts in examples/bin: no tests, no warnings and no class archive.
            Maven does not compile unchanged sources again. So this profile has its own folder of classes and its own
            execution of the compiler, and a later build without the profile still checks every source. -->
       <id>unchecked</id>
@@ -837,31 +860,10 @@
                 <compilerArgs combine.self="override">
                   <arg>-XDstringConcat=inline</arg>
                 </compilerArgs>
-                <annotationProcessorPaths combine.self="override"/>
               </configuration>
             </plugin>
           </plugins>
         </pluginManagement>
-        <!-- Maven would download and load these plugins even to skip them. -->
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>none</phase>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
       </build>
     </profile>
     <profile>
@@ -875,41 +877,6 @@
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
       </properties>
     </profile>
-    <profile>
-      <!-- Error Prone and the formatter use internals of javac, and are known to work up to JDK 25. -->
-      <id>jdk-after-25</id>
-      <activation>
-        <jdk>[26,)</jdk>
-      </activation>
-      <properties>
-        <errorprone.option>-proc:none</errorprone.option>
-        <spotless.check.skip>true</spotless.check.skip>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-enforcer-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>skipped-checks</id>
-                <inherited>false</inherited>
-                <goals>
-                  <goal>enforce</goal>
-                </goals>
-                <configuration>
-                  <rules>
-                    <alwaysFail>
-                      <level>WARN</level>
-                      <message>Error Prone, NullAway and the formatter are skipped on JDK ${java.version}. They run on JDK 17 to 25.</message>
-                    </alwaysFail>
-                  </rules>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- A test that -Dtest or -Dit.test names runs whatever its tag is. -->
     <profile>
       <id>named-tests</id>
@@ -920,6 +887,7 @@
       </activation>
       <properties>
         <surefire.excluded.tag/>
+        <surefire.quiet>false</surefire.quiet>
       </properties>
     </profile>
     <profile>

@@ -41,8 +41,9 @@ class WritesDuringMemberChangesTest {
   void writes_goOn_whileANodeLeaves() {
     try (SteeredCluster cluster = new SteeredCluster(4, Map.of()).start()) {
       cluster.ask(cluster.node(1), node -> node.cluster().replicate(3));
-ClusterChange leave = cluster.ask(cluster.node(1), node -> node.cluster().leave(new NodeId("n3")));
-assertThat(leave).isEqualTo(new ClusterChange.Accepted());
+      ClusterChange leave =
+          cluster.ask(cluster.node(1), node -> node.cluster().leave(new NodeId("n3")));
+      assertThat(leave).isEqualTo(new ClusterChange.Accepted());
 
       writeUntilTheThirdNodeIsGone(cluster);
     }
