@@ -361,6 +361,9 @@ public final class Relay {
     /** The letters of the present step at which pairs must stall, with the reasons. */
     private final Map<Letter, String> stalls = new LinkedHashMap<>();
 
+    /** The letters of the present step that wait until a refused delivery has been sorted out. */
+    private final List<Letter> postponed = new ArrayList<>();
+
     private int unanswered;
     private boolean broken;
     private boolean lagging;
@@ -441,6 +444,7 @@ public final class Relay {
     private void failed() {
       lag().forget();
       stalls.clear();
+      postponed.clear();
       scanning = false;
       broken = false;
       probes = true;
@@ -452,7 +456,8 @@ public final class Relay {
         lagging = false;
         cursor = null;
       }
-      Post.Page page = post.scan(range, cursor, probes ? 1 : fitting, heaviestEntry);
+      // A slow lane takes whole pages, too. Small pages would never get past a busy pair.
+      Post.Page page = post.scan(range, cursor, probes ? 1 : mostDelivered, heaviestEntry);
       cursor = page.last();
       scanning = cursor != null;
       doubtful = queue.letters.size();
@@ -591,12 +596,12 @@ public final class Relay {
     private void narrow(List<Letter> letters, List<Letter> later, int innocent, String reason) {
       var pairs = letters.stream().collect(groupingBy(Letter::pair, LinkedHashMap::new, toList()));
       if (pairs.size() > 1) {
-        if (!later.isEmpty()) {
-          lag(); // A scan finds the later letters again.
-        }
+        postponed.addAll(later);
         pairs.values().forEach(ofPair -> deliver(ofPair, List.of()));
       } else if (innocent == 0) {
         stalls.put(letters.get(0), reason);
+        postponed.addAll(later);
+        postponed.removeIf(letter -> pairs.containsKey(letter.pair()));
       } else {
         deliver(
             letters.subList(0, innocent),
@@ -625,6 +630,10 @@ public final class Relay {
             failure -> failed());
       } else if (broken) {
         failed();
+      } else if (!postponed.isEmpty()) {
+        List<Letter> letters = List.copyOf(postponed);
+        postponed.clear();
+        deliverInParts(letters);
       } else {
         pause = PAUSES;
         next();

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.core.hosted.Body;
@@ -80,6 +82,8 @@ class RelayWorkTest {
     boolean refuses = true;
     boolean losesSettlements;
     int largestMailbox;
+    int mostInTime = Integer.MAX_VALUE;
+    Duration longestPause = Duration.ZERO;
     final ArrayDeque<Integer> nextVerdicts = new ArrayDeque<>();
 
     Scene(int partitionBits) {
@@ -151,6 +155,7 @@ class RelayWorkTest {
 
     @Override
     public void after(Duration delay, Runnable next) {
+      longestPause = delay.compareTo(longestPause) > 0 ? delay : longestPause;
       (delay.toMinutes() == 1 ? minutes : timers).add(next);
     }
 
@@ -171,6 +176,8 @@ class RelayWorkTest {
       Packet packet = Objects.requireNonNull(body.packet());
       if (!nextVerdicts.isEmpty()) {
         return completedStage(nextVerdicts.remove());
+      } else if (body.commands().size() > mostInTime) {
+        return completedStage(Post.MISFIT - mostInTime);
       } else if (stallsMisfit && packet.kind() == Kind.STALL) {
         return completedStage(Post.MISFIT);
       } else if (losesSettlements && packet.kind() == Kind.SETTLE) {
@@ -233,6 +240,47 @@ class RelayWorkTest {
     scene.drain();
 
     assertThat(scene.applied).hasSize(6).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5})
+  void backlogBehindASlowRefusal_arrivesInOrder_withoutPauses(int mostInTime) {
+    Scene scene = new Scene(0);
+    scene.mostInTime = mostInTime;
+    scene.sender.send("payer", "a", REFUSED);
+    scene.sender.send("payer", "a", "held back");
+    List<String> backlog = IntStream.range(0, 1_000).mapToObj(i -> "m" + i).toList();
+    backlog.forEach(each -> scene.sender.send("payer", "b", each));
+    scene.takeOver();
+
+    scene.drain();
+
+    assertThat(scene.applied).isEqualTo(backlog);
+    assertThat(scene.stalledAt()).extracting(Letter::to).containsExactly("a");
+    assertThat(scene.longestPause).isLessThan(Duration.ofMillis(100));
+  }
+
+  @Test
+  void slowPairThatKeepsSending_doesNotStarveThePairsBehindIt() {
+    Scene scene = new Scene(0);
+    scene.mostInTime = 1;
+    IntStream.range(0, 4).forEach(i -> scene.sender.send("payer", "a", "slow"));
+    scene.takeOver();
+    scene.step();
+    scene.step();
+    scene.sender.send("payer", "b", "patient");
+    scene.takeOver();
+
+    int replaced = 0;
+    for (int round = 0; round < 300; round++) {
+      for (; replaced < scene.applied.size(); replaced++) {
+        scene.sender.send("payer", "a", "slow");
+      }
+      scene.endBatch();
+      scene.step();
+    }
+
+    assertThat(scene.applied).containsOnlyOnce("patient");
   }
 
   @Test
