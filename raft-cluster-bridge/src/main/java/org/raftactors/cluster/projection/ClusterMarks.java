@@ -43,7 +43,9 @@ public record ClusterMarks(List<String> ids, boolean isRestored) {
       return;
     }
     boolean isReplaced = stored.contains(markOf(id()));
-    boolean isRelated = ids.stream().anyMatch(id -> markOf(id) >> 32 == stored.get(0) >> 32);
+    // A recovery begins a new family, but the backups from before it are still of use.
+    List<Long> families = stored.stream().map(mark -> mark >> 32).toList();
+    boolean isRelated = ids.stream().anyMatch(id -> families.contains(markOf(id) >> 32));
     if (isReplaced || !isRelated || !isRestored) {
       throw new IllegalArgumentException(
           ("the runner has reached cluster %s, but the stored offset belongs to %s. Nothing was"

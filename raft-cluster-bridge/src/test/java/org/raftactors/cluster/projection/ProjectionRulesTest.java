@@ -95,6 +95,19 @@ class ProjectionRulesTest {
   }
 
   @Test
+  void offsetOfARecoveredCluster_passesToARestoreOfAnEarlierBackup() {
+    var first = new ClusterMarks(List.of("a-0123456789ab"), false);
+    var recovered = new ClusterMarks(List.of("a-0123456789ab", "recovered-1"), true);
+    var restored = new ClusterMarks(List.of("b-0123456789ab"), true);
+    List<Long> stored = recovered.after(first.after(List.of()));
+
+    restored.check(stored);
+
+    assertThatThrownBy(() -> recovered.check(restored.after(stored)))
+        .hasMessageContaining("a restored copy");
+  }
+
+  @Test
   void offsetOfRows_makesOtherRunnersRebuild_whileItsCopyIsUnfinished() {
     Offset copying = Offset.parse("v1 7 2.2.3.40").with(new RowProgress("", "00000000000000ff"));
     assertThat(copying.asText())
