@@ -102,12 +102,12 @@ class NodeSimulationTest {
     return reached;
   }
 
-  /** A third of the clusters begin at the newest level, and the others as upgraded clusters do. */
+  /** A sixth of the clusters begin at the newest level, and the others as upgraded clusters do. */
   private static Schedule draw(long seed) {
     Schedule drawn = Run.draw(seed);
     Shape old = drawn.shape();
     Map<String, Object> settings = new TreeMap<>(old.settings());
-    settings.put(NodeConfiguration.NEWEST_LEVEL, seed % 3 == 2);
+    settings.put(NodeConfiguration.NEWEST_LEVEL, seed % 6 == 2);
     Shape shape = new Shape(old.nodes(), old.zones(), old.networkNanos(), settings);
     return new Schedule(seed, shape, drawn.rounds(), drawn.steps());
   }

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.tour;
 
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,6 +51,10 @@ record FigureStops(Visit visit, Writes writes, Roles roles) {
             || visit.world().counters().keySet().stream().anyMatch(it -> it.startsWith("flow"));
     int level = at.node().cluster().level();
     visit.expectEqual("the cluster's level", level, at.state().map().level());
+    var settings = NodeConfiguration.with(visit.site().shape().settings());
+    if (level == Feature.NEWEST_LEVEL && settings.getBoolean(NodeConfiguration.NEWEST_LEVEL)) {
+      return; // The cluster has begun at that level.
+    }
     visit.expect(
         isNeeded || !Feature.LOG_ARCHIVE.isIn(level),
         "the level is " + level + ", although no feature has needed it");
