@@ -34,6 +34,7 @@ import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.kv.CountingClient;
+import org.raftactors.examples.released.PurseNode;
 import org.raftactors.examples.released.Released;
 
 /**
@@ -215,6 +216,41 @@ class UpgradeIT {
       cluster.awaitReady(member);
       assertThat(member.output()).doesNotContain("FAILED");
     }
+  }
+
+  /** The projection runs on n1, so each release continues from an offset of the other release. */
+  @Test
+  void recordingService_losesNothing_whileAllItsNodesAreUpgradedAndGoBack() throws Exception {
+    Path old =
+        script("old", "target/test-classes:" + EarlierRelease.FIFTH.classPath(), PurseNode.class);
+    Path current = script("current", System.getProperty("java.class.path"), PurseNode.class);
+    List<NodeProcess> members = Stream.of(1, 2, 3).map(this::member).toList();
+    for (NodeProcess member : members) {
+      member.install(old);
+      member.start();
+    }
+    members.forEach(cluster::awaitReady);
+    int paid;
+    try (PurseLoad load = new PurseLoad(members)) {
+      load.awaitProgress();
+      for (Path program : List.of(current, old)) {
+        for (NodeProcess member : members) {
+          member.terminate();
+          member.install(program);
+          member.start();
+          cluster.awaitReady(member);
+          load.awaitProgress();
+        }
+        assertThat(ask(members.get(0), "/level")).isEqualTo("6");
+      }
+      paid = load.stop();
+    }
+    awaiting("all credits, also in the projection")
+        .untilAsserted(
+            () ->
+                assertThat(List.of("/credits", "/changes"))
+                    .map(path -> Integer.parseInt(ask(members.get(0), path)))
+                    .containsExactly(paid, 3 * paid));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package org.raftactors.cluster.nodesim.tour;
 
-import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +25,7 @@ import org.raftactors.cluster.PartitionUsage;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.clients.Clients;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.mail.WithOutbox;
 import org.raftactors.cluster.nodesim.money.Bank;
