@@ -224,7 +224,8 @@ final class Prober extends AbstractBehavior<Object> {
     if (shared == null || shared.isConfirmed(process.nanoTime())) {
       return;
     }
-    boolean isLeftBehind = shared.isLeftBehind(process.nanoTime());
+    boolean isLeftBehind =
+        shared.isLeftBehind(contacts.ways(routes.map()).size(), process.nanoTime());
     if (isLeftBehind && settings.usesJournal()) {
       listener.replaced(LEFT_BEHIND);
     } else if (isLeftBehind) {

@@ -93,8 +93,12 @@ final class SharedCluster {
     return !wasShared || confirmedUntil - now > 0;
   }
 
-  /** Tells whether a node is in another Pekko cluster, while no node confirms the client's. */
-  boolean isLeftBehind(long now) {
-    return !isConfirmed(now) && until(Side.APART, now) != now;
+  /**
+   * Tells whether most nodes are in another Pekko cluster, while no node confirms the client's.
+   * Fewer nodes prove nothing, because the answers of the others may only be late.
+   */
+  boolean isLeftBehind(int nodes, long now) {
+    var recent = answers.values().stream().filter(answer -> answer.validUntil() - now > 0);
+    return !isConfirmed(now) && recent.filter(it -> it.side() == Side.APART).count() > nodes / 2;
   }
 }

@@ -7,8 +7,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +26,7 @@ import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.RemoteProcess;
+import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Guests;
 import org.raftactors.cluster.nodesim.schedule.Shape;
@@ -132,6 +136,40 @@ class LeftBehindScenariosTest {
     assertThat(site.machines().get(0).process().node().nodes())
         .filteredOn(NodeStatus::member)
         .hasSize(1);
+    assertServed(client);
+
+    Set<String> others = Set.of(site.machines().get(1).name(), site.machines().get(2).name());
+    site.network().add(Network.Fault.cut(others, Set.of(client.host())));
+    world.runFor(Duration.ofSeconds(6));
+    site.network().heal();
+    world.runFor(Duration.ofSeconds(3));
+
+    assertThat(client.shutdownReason()).as("after hearing only that node").isEmpty();
+    assertServed(client);
+  }
+
+  @Test
+  void clientOfTheJournal_isServed_afterAPauseAndWhileItLeaves() {
+    RemoteProcess client = member(FIRST_NODE, "client");
+    client.process().pause();
+    world.runFor(Duration.ofSeconds(6));
+    client.process().resume();
+    assertServed(client);
+    world.runFor(Duration.ofSeconds(5));
+    var hasLeft = new CompletableFuture<Done>();
+    CoordinatedShutdown.get(client.system())
+        .addTask(
+            CoordinatedShutdown.PhaseClusterShutdown(),
+            "last-writes",
+            () -> {
+              hasLeft.complete(Done.done());
+              return new CompletableFuture<>();
+            });
+
+    client.shutDown();
+    await("the client has left", hasLeft::isDone);
+    world.runFor(Duration.ofSeconds(4));
+
     assertServed(client);
   }
 
