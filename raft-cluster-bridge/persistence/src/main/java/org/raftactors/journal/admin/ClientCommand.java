@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.event.Logging;
@@ -84,7 +85,9 @@ abstract class ClientCommand implements Callable<Boolean> {
         // Remoting warns about each connection that its own termination closes.
         system.eventStream().setLogLevel(Logging.ErrorLevel());
         var unused = system.terminate();
-        system.getWhenTerminated().toCompletableFuture().join();
+        // If the application configures Pekko's TLS itself, the termination may never complete.
+        var end = system.getWhenTerminated().toCompletableFuture().thenApply(ended -> true);
+        end.completeOnTimeout(false, 10, TimeUnit.SECONDS).join();
       }
     }
   }
