@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.apache.pekko.persistence.journal.Tagged;
@@ -117,12 +118,13 @@ class RestoredJournalTest {
   }
 
   @Test
-  void readModel_getsAllEvents_ifItsOffsetIsAfterTheDeletedEvents(@TempDir Path folder)
+  void readModel_getsAllEventsOrAWarning_afterARestoreWithRetention(@TempDir Path folder)
       throws IOException {
     try (JournalNodes one = start(true)) {
       Entity entity = new Entity(one.system(1), "cart|0");
       IntStream.rangeClosed(1, 6).forEach(i -> await(entity.persist(new Tagged(i, Set.of("tag")))));
       List<EventEnvelope> handled = tagged(one.system(1), Offset.noOffset());
+      await(entity.snapshot("up to 6"));
       await(entity.deleteTo(4));
       Path backup = folder.resolve("journal.backup");
       try (InputStream bytes = one.node(1).backup(PATIENCE)) {
@@ -136,7 +138,9 @@ class RestoredJournalTest {
       Offset justBefore = handled.get(4).offset();
       Offset ofANightlyDump = handled.get(0).offset();
       assertThat(tagged(one.system(1), justBefore)).map(EventEnvelope::event).containsExactly(6);
-      assertThat(tagged(one.system(1), ofANightlyDump))
+      // A false warning about the first query would suppress this one.
+      var warning = LoggingTestKit.warn("the events of 'cart|0' up to 4 are deleted");
+      assertThat(warning.expect(one.system(1), () -> tagged(one.system(1), ofANightlyDump)))
           .map(EventEnvelope::event)
           .containsExactly(5, 6);
     }

@@ -39,11 +39,13 @@ final class Sweepers implements Extension {
   }
 
   private final ActorSystem<?> system;
+  private final RetentionWarning retentionWarning;
   private final Set<Integer> touchedSlices = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isStarted = new AtomicBoolean();
 
   private Sweepers(ActorSystem<?> system) {
     this.system = system;
+    this.retentionWarning = new RetentionWarning(JournalSetup.of(system));
   }
 
   static Sweepers of(ActorSystem<?> system) {
@@ -67,7 +69,7 @@ final class Sweepers implements Extension {
 
       @Override
       public Answer query(Query query, DiskState state) {
-        return machine.query(query, state);
+        return machine.query(query, state, retentionWarning);
       }
     };
   }

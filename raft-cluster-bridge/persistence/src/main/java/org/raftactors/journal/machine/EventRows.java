@@ -112,6 +112,10 @@ final class EventRows {
     return head(id, rows).highest;
   }
 
+  static long deletedTo(String id, Rows rows) {
+    return head(id, rows).deletedTo;
+  }
+
   /** Removes the first hidden events, and gives what is left. */
   static Hidden sweep(Hidden hidden, int limit, Rows rows) {
     long last = hidden.lastEvent();

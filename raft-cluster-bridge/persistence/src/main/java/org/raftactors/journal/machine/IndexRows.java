@@ -3,9 +3,11 @@ package org.raftactors.journal.machine;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.apache.pekko.util.ByteString;
@@ -66,22 +68,30 @@ final class IndexRows {
     return new Answer.Clock(clock, changed);
   }
 
-  static Answer page(Query.ReadPage query, DiskState state) {
+  static Answer page(Query.ReadPage query, DiskState state, JournalMachine.Observer observer) {
     int limit = Math.min(query.limit(), MOST_IN_A_PAGE.get());
     long maxBytes = Math.min(query.maxBytes(), JournalMachine.PAGE_BYTES.get());
     NavigableMap<Long, Pointer> lowest = new TreeMap<>();
     query.slices().stream().forEach(slice -> keepLowest(query, state, slice, limit, lowest));
     List<Stored> changes = new ArrayList<>();
     Map<String, Long> hiddenTo = new HashMap<>();
+    Set<String> entities = new HashSet<>();
     long bytes = 0;
     for (var entry : lowest.entrySet()) {
       long offset = entry.getKey();
       Pointer pointer = entry.getValue();
       Rows rows = rows(state, Stamps.sliceOf(offset));
-      if (query.index().isOfEvents()
-          && pointer.number
-              <= hiddenTo.computeIfAbsent(pointer.id, id -> Hidden.of(id, rows).lastEvent())) {
-        continue;
+      if (query.index().isOfEvents()) {
+        String id = pointer.id;
+        if (pointer.number
+            <= hiddenTo.computeIfAbsent(id, any -> Hidden.of(id, rows).lastEvent())) {
+          continue;
+        } else if (entities.add(id)
+            && pointer.number > 1
+            && pointer.number == EventRows.deletedTo(id, rows) + 1
+            && pointer.number <= SnapshotRows.newestNumber(id, rows)) {
+          observer.overtaken(query, id, pointer.number - 1);
+        }
       }
       Stored change = follow(query.index(), pointer, rows);
       bytes += change.size();
