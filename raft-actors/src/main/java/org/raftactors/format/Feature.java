@@ -79,8 +79,9 @@ public enum Feature {
       6,
       "An empty cluster is created, and all its initial nodes read this level. An operator runs"
           + " `raft-admin raise-level 7`."),
-  REPLACED_EVENTS(
-      7, 6, "An operator [replaces an event](journal.md#repair-an-entity) of the journal."),
+
+  /** An operator can replace an event of the journal. */
+  REPLACED_EVENTS(7, 6),
   ;
 
   /** The highest format level that this release reads. */

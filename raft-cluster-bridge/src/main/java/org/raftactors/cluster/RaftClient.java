@@ -606,10 +606,10 @@ public final class RaftClient<C, Q, R> {
    *
    * @param level the lowest level that the caller needs
    * @param within how long to wait for the system partition: more than zero; a day at most counts
-   * @return true if the cluster has the level. False at once if a node is not known to read it, or
-   *     if this is the client of a {@link RaftGroup}, which has no level to raise. The stage fails
-   *     with a {@link java.util.concurrent.TimeoutException} if the time is over; the level may
-   *     still rise then
+   * @return true if the cluster has the level. False at once if a node is not known to read it, if
+   *     it is above 6 and so needs {@link RaftCluster#raiseLevel}, or if this is the client of a
+   *     {@link RaftGroup}, which has no level to raise. The stage fails with a {@link
+   *     java.util.concurrent.TimeoutException} if the time is over; the level may still rise then
    */
   public CompletionStage<Boolean> requestLevel(int level, Duration within) {
     return new LevelRequest(host, system, level, checked(within)).begin();

@@ -145,7 +145,8 @@ final class LetterNode implements AutoCloseable {
   }
 
   void raiseLevel(int level) {
-    assertThat(get(client.requestLevel(level, PATIENCE))).isTrue();
+    get(node.cluster().raiseLevel(level));
+    PATIENTLY.until(() -> node.cluster().level() >= level);
   }
 
   void backUp(Path file) throws IOException {

@@ -33,6 +33,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.cluster.system.SystemQuery;
+import org.raftactors.format.Feature;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.security.Security;
 
@@ -100,6 +101,8 @@ public final class RemoteCluster {
       return false;
     } else if (!routes.isStarted()) {
       return true;
+    } else if (level > Feature.LAST_AUTOMATIC_LEVEL) {
+      return routes.map().level() >= level;
     } else if (reachableLevel < level) {
       return false;
     }

@@ -139,10 +139,7 @@ public final class LevelGate implements HostedGate {
    *     operator may raise it
    */
   public boolean request(Feature feature) {
-    Node started = node;
-    return (started == null || feature.isIn(Feature.LAST_AUTOMATIC_LEVEL))
-        ? askFor(feature.level())
-        : started.map().get().allows(feature);
+    return askFor(feature.level());
   }
 
   /** The same for a level that a client names. */
@@ -150,6 +147,8 @@ public final class LevelGate implements HostedGate {
     Node started = node;
     if (started == null) {
       return true;
+    } else if (level > Feature.LAST_AUTOMATIC_LEVEL) {
+      return started.map().get().level() >= level;
     }
     stepTowards(started, level);
     return reachable(started.map().get()) >= level;

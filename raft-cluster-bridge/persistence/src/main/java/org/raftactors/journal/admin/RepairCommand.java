@@ -29,8 +29,7 @@ import picocli.CommandLine.Option;
         "Replaces one event, the newest snapshot or the durable state of an entity.%n%nID is the"
             + " persistence id. The command refuses a value that the application cannot"
             + " deserialize. It first prints the old bytes as a line of JSON, which you should"
-            + " keep. Replacing an event raises the cluster to format level 7, which cannot be"
-            + " undone.")
+            + " keep. Replacing an event needs format level 7: see raise-level.")
 final class RepairCommand extends EntityCommand {
 
   /** The command line names exactly one of these values. */
@@ -81,13 +80,14 @@ final class RepairCommand extends EntityCommand {
     if (found.isEmpty()) {
       return failAsUnknown("event " + event);
     }
-    Stored old = found.get(0);
-    ByteString body = replacement(old.change().body(), journal);
     int level = Feature.REPLACED_EVENTS.level();
     if (!await(journal.cluster().requestLevel(level, journal.settings().deadline()))) {
-      return fail("nothing was changed, because a node is not known to run release 0.6.0 or later");
+      return fail(
+          "nothing was changed, because replacing an event needs format level 7. Upgrade all nodes,"
+              + " and run the command raise-level 7, which closes the way back to release 0.5.0");
     }
-    return write(new ReplaceEvent(old, body), journal);
+    Stored old = found.get(0);
+    return write(new ReplaceEvent(old, replacement(old.change().body(), journal)), journal);
   }
 
   private boolean replaceSnapshot(long snapshot, Connection journal) throws IOException {

@@ -91,10 +91,17 @@ class RepairTest {
     assertFailsWithAlarm(query);
     Stored before = event("T|e", 2);
 
-    assertFails(run("repair T|e --event 2 --with " + file("{")), "nothing was changed");
+    Run early = run("repair T|e --event 2 --with " + file(FIVE));
+    assertFails(early, "raise-level 7");
+    assertThat(early.out()).isEmpty();
+    assertThat(await(Connection.of(system).cluster().requestLevel(7, JournalNodes.PATIENCE)))
+        .isFalse();
+    assertThat(nodes.node(1).cluster().level()).isLessThan(7);
+    await(nodes.node(1).cluster().raiseLevel(7));
+
+    assertFails(run("repair T|e --event 2 --with " + file("{")), "cannot be read");
     assertFails(run("repair T|e --event 4 --with " + file(FIVE)), "no event 4");
     assertThat(event("T|e", 2)).isEqualTo(before);
-    assertThat(nodes.node(1).cluster().level()).isLessThan(7);
     assertThat(output("repair T|e --event 2 --with " + file(FIVE))).contains("\"base64\":\"eyJ");
 
     Paid repaired = new Paid(5, List.of());
@@ -104,7 +111,6 @@ class RepairTest {
         .usingRecursiveComparison()
         .ignoringFields("change.body")
         .isEqualTo(before);
-    assertThat(nodes.node(1).cluster().level()).isEqualTo(7);
   }
 
   @Test
