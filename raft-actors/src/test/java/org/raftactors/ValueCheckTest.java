@@ -3,6 +3,7 @@ package org.raftactors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonIdentityInfo;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -11,6 +12,8 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.annotation.ObjectIdGenerators;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -47,12 +50,17 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.raftactors.codec.CodecException;
 import org.raftactors.codec.ValueCheck;
+import scala.Option;
+import scala.Tuple2;
+import scala.jdk.javaapi.CollectionConverters;
+import scala.math.Ordering;
 
 /** Ordinary shapes of Java values come back as they were written, or are refused. */
 @SuppressWarnings({
@@ -313,6 +321,107 @@ class ValueCheckTest {
         new Others(
             JsonNodeFactory.instance.objectNode().put("n", 5L), Map.entry("a", Locale.UK), many));
     assertAccepted(new Sorting(new TreeMap<>(Map.of(1L, 1L, 2L, 2L))));
+  }
+
+  /** Like many entities, its subclasses are equal if their ids are. */
+  static class Entity {
+    public String id = "a";
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Entity it && id.equals(it.id);
+    }
+
+    @Override
+    public int hashCode() {
+      return id.hashCode();
+    }
+  }
+
+  @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
+  static final class ByFields extends Entity {
+    private final Map<Asset, Long> held = new HashMap<>();
+  }
+
+  @JsonIgnoreProperties("last_seen")
+  @JsonNaming(PropertyNamingStrategies.SnakeCaseStrategy.class)
+  static final class Renamed extends Entity {
+    public long lastSeen;
+    private final Map<Asset, Long> mHeld = new HashMap<>();
+
+    public Map<Asset, Long> getHeld() {
+      return mHeld;
+    }
+  }
+
+  static final class Tags extends HashSet<String> {
+    public int limit;
+  }
+
+  @Test
+  void storedFields_areCompared_whenEqualsIgnoresThem() {
+    var byFields = new ByFields();
+    byFields.held.put(new Asset(SECRET), 30L);
+    var renamed = new Renamed();
+    renamed.mHeld.putAll(byFields.held);
+    var tags = new Tags();
+    tags.limit = 3;
+    assertRefused(byFields, "\"held\"", "@JsonValue");
+    assertRefused(renamed, "\"mHeld\"", "@JsonValue");
+    assertRefused(tags, "\"limit\"");
+  }
+
+  @Test
+  void fieldThatIsIgnoredByItsTranslatedName_causesNoRefusal() {
+    var renamed = new Renamed();
+    renamed.lastSeen = 1;
+    assertAccepted(renamed);
+  }
+
+  @Test
+  void lostWrappersAndFlags_areRefused() {
+    record Rule(Pattern pattern) {}
+    assertRefused(new Loose(Map.of("a", Optional.of(SECRET))), "Optional", "String");
+    assertRefused(new Rule(Pattern.compile(SECRET, Pattern.CASE_INSENSITIVE)), "\"pattern\"");
+    assertAccepted(new Rule(Pattern.compile("(?i)a")));
+  }
+
+  @Test
+  void unusableKey_isTracedToItsField() {
+    record Limits(Map<Card, Long> byCard) {}
+    record Customer(Card card, List<Limits> limits) {}
+    assertRefused(new Customer(new Card(true, 1), List.of()), "\"byCard\"", "keys of maps");
+  }
+
+  @Test
+  void arraysInScalaContainers_causeNoRefusal() {
+    record Photos(
+        Option<byte[]> first,
+        scala.collection.Seq<byte[]> all,
+        scala.collection.Map<String, byte[]> byName,
+        scala.collection.Set<Tuple2<String, byte[]>> pairs) {}
+    Map<String, byte[]> photos = new HashMap<>();
+    for (int i = 0; i < 20; i++) {
+      photos.put("photo" + i, new byte[i]);
+    }
+    var map = CollectionConverters.asScala(photos);
+    var value = new Photos(Option.apply(new byte[1]), map.values().toVector(), map, map.toSet());
+    assertThat(ReadBack.encodeExactly(CborCodec.forScala(Photos.class), value)).isNotEmpty();
+  }
+
+  @Test
+  void changedOrderOfAScalaMap_isRefused() {
+    record Book(scala.collection.SortedMap<String, Long> bids) {}
+    var rising = new scala.collection.mutable.TreeMap<String, Long>(Ordering.String$.MODULE$);
+    var falling = new scala.collection.mutable.TreeMap<String, Long>(rising.ordering().reverse());
+    for (String price : List.of("1", "2")) {
+      rising.update(price, 1L);
+      falling.update(price, 1L);
+    }
+    Codec<Book> codec = CborCodec.forScala(Book.class);
+    assertThat(ReadBack.encodeExactly(codec, new Book(rising))).isNotEmpty();
+    assertThatThrownBy(() -> ValueCheck.REFUSE.encodeCommand(codec, new Book(falling)))
+        .hasMessageContainingAll("\"bids\"", "order");
   }
 
   /** Every shape has an exact equals(), which is the judge. -Dvalues.seeds=N draws more values. */

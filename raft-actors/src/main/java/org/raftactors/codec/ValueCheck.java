@@ -11,6 +11,7 @@ import org.raftactors.CborCodec;
 import org.raftactors.Codec;
 import org.raftactors.ReadBack;
 import org.raftactors.codec.cbor.CborComparison;
+import org.raftactors.codec.cbor.CborRemedies;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.settings.SettingsReader;
@@ -68,7 +69,8 @@ public enum ValueCheck {
     } catch (IllegalArgumentException e) {
       String text =
           value.getClass().getName()
-              + " is refused, because its codec cannot read back what it wrote";
+              + " is refused, because its codec cannot read back what it wrote"
+              + CborRemedies.placesOfKey(value.getClass(), e.getCause());
       String advice = e instanceof CodecException known ? text + ": " + known.advice() : text;
       throw new CodecException(advice, advice, e);
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URL;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Calendar;
@@ -24,11 +25,16 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.cbor.CborFields.Field;
+import scala.Product;
+import scala.collection.SortedOps;
+import scala.jdk.javaapi.CollectionConverters;
 
 /**
  * Compares one value with the copy that its codec has read back, field by field. {@code equals}
@@ -120,6 +126,8 @@ public final class CborComparison {
     Object read = content(copy);
     if (written == null || read == null) {
       return unless(written == null && (read == null || EMPTY.contains(read)), at);
+    } else if (one != written && copy == read && !(one instanceof CharSequence)) {
+      return otherClass(Objects.requireNonNull(one), read, at); // A wrapper was lost.
     } else if (written instanceof Record && written.getClass() == read.getClass()) {
       return compareFields(written, read, at);
     } else if (written instanceof Map<?, ?> map && read instanceof Map<?, ?> other) {
@@ -136,11 +144,10 @@ public final class CborComparison {
       return compareInOrder(Arrays.asList(array), Arrays.asList(other), at);
     }
     CborFields fields = CborFields.BY_CLASS.get(written.getClass());
-    if (written.getClass() != read.getClass()) {
-      return fields.isOpaque() && written.equals(read)
-          ? null
-          : new Change(
-              at, OTHER_CLASS.formatted(written.getClass().getName(), read.getClass().getName()));
+    if (fields.isOpaque() && isScalaContainer(written) && isScalaContainer(read)) {
+      return compareScala(written, read, at);
+    } else if (written.getClass() != read.getClass()) {
+      return fields.isOpaque() && written.equals(read) ? null : otherClass(written, read, at);
     } else if (written.getClass().isArray() || (fields.isOpaque() && fields.hasEquals())) {
       return unless(Objects.deepEquals(written, read), at);
     } else if (fields.isOpaque()
@@ -148,6 +155,37 @@ public final class CborComparison {
       return unless(written.toString().equals(read.toString()), at);
     }
     return compareFields(written, read, at);
+  }
+
+  private static Change otherClass(Object written, Object read, @Nullable Field at) {
+    return new Change(
+        at, OTHER_CLASS.formatted(written.getClass().getName(), read.getClass().getName()));
+  }
+
+  /** Finds collections, options, tuples and case classes, whose equals fails for arrays in them. */
+  private static boolean isScalaContainer(Object value) {
+    return value instanceof scala.collection.Iterable || value instanceof Product;
+  }
+
+  private static Collection<?> partsOf(Object container) {
+    return container instanceof scala.collection.Iterable<?> all
+        ? CollectionConverters.asJavaCollection(all)
+        : partsOf(((Product) container).productIterator().toList());
+  }
+
+  private @Nullable Change compareScala(Object written, Object read, @Nullable Field at) {
+    Change change = compareInOrder(partsOf(written), partsOf(read), at);
+    if (written instanceof SortedOps<?, ?> sorted && read instanceof SortedOps<?, ?> other) {
+      boolean isReversed = sorted.ordering().isReverseOf(other.ordering());
+      return isReversed || (change != null && written.equals(read))
+          ? new Change(at, OTHER_ORDER)
+          : change;
+    }
+    boolean hasNoOrder =
+        read instanceof scala.collection.Set || read instanceof scala.collection.Map;
+    return change != null && hasNoOrder
+        ? compareInAnyOrder(partsOf(written), partsOf(read), at)
+        : change;
   }
 
   private static @Nullable Change unless(boolean isSame, @Nullable Field at) {
@@ -168,6 +206,8 @@ public final class CborComparison {
       return date.toInstant();
     } else if (value instanceof URL || value instanceof StringBuilder) {
       return value.toString();
+    } else if (value instanceof Pattern pattern) {
+      return pattern.flags() + " " + pattern;
     }
     return value instanceof JsonNode tree && tree.isNull() ? null : value;
   }
@@ -192,8 +232,13 @@ public final class CborComparison {
       Change change = compare(field.of(written), field.of(read), field);
       if (change == null || (at != null && CborFields.omits(at.member(), field.member()))) {
         continue;
-      } else if (field.isVisible() || !written.equals(read)) {
-        first = field.isVisible() ? change : new Change(field, NOT_STORED);
+      }
+      boolean shows =
+          field.isVisible()
+              || change.what().equals(OTHER_ORDER)
+              || compare(field.byGetter(written), field.byGetter(read), field) != null;
+      if (shows || !written.equals(read)) {
+        first = shows ? change : new Change(field, NOT_STORED);
         break;
       }
       doubts.accept(new Change(field, NOT_STORED).text()); // It is probably a cache.
@@ -236,7 +281,12 @@ public final class CborComparison {
     if (change == null && isDoubtful) {
       doubts.accept(new Change(at, OTHER_ORDER).text());
     }
-    boolean mayAddFields = written instanceof ArrayList || written instanceof HashMap;
+    boolean mayAddFields =
+        written instanceof ArrayList
+            || written instanceof HashMap
+            || written instanceof HashSet
+            || written instanceof TreeMap
+            || written instanceof ArrayDeque;
     return change == null && mayAddFields && written.getClass() == read.getClass()
         ? compareFields(written, read, at)
         : change;
@@ -303,6 +353,8 @@ public final class CborComparison {
       return all.stream().mapToInt(each -> fingerprint(each, depth - 1)).sum();
     } else if (value instanceof byte[] bytes) {
       return Arrays.hashCode(bytes);
+    } else if (isScalaContainer(value)) {
+      return fingerprint(partsOf(value), depth);
     }
     CborFields fields = CborFields.BY_CLASS.get(value.getClass());
     boolean isOnlyEqual = fields.all().stream().noneMatch(Field::isVisible);

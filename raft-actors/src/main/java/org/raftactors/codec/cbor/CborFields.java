@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonProperty.Access;
 import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationConfig;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClassResolver;
@@ -17,6 +18,7 @@ import com.fasterxml.jackson.databind.util.IgnorePropertiesUtil;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +43,18 @@ record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
     /** A getter may replace null by a default, which is then all that a program sees. */
     @Nullable Object of(Object owner) {
       Object value = member.getValue(owner);
-      return value == null && getter != null ? getter.getValue(owner) : value;
+      return value == null && isVisible ? byGetter(owner) : value;
+    }
+
+    @Nullable Object byGetter(Object owner) {
+      return getter == null ? null : getter.getValue(owner);
     }
   }
 
-  private static final Pattern PLATFORM = Pattern.compile("(javax?|jdk|sun|scala|kotlin)\\..*");
+  /** Kotlin's tuples are plain data classes, whose equals fails for an array in them. */
+  private static final Pattern PLATFORM =
+      Pattern.compile("(javax?|jdk|sun|scala|kotlin)\\.(?!Pair$|Triple$).*");
+
   private static final SerializationConfig CONFIG = new ObjectMapper().getSerializationConfig();
   private static final AnnotationIntrospector ANNOTATIONS = CONFIG.getAnnotationIntrospector();
 
@@ -71,8 +80,11 @@ record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
     AnnotatedClass owner = AnnotatedClassResolver.resolve(CONFIG, CONFIG.constructType(type), null);
     List<Field> fields = new ArrayList<>();
     for (AnnotatedField field : owner.fields()) {
+      String name = field.getName();
+      String property = type.isRecord() ? name : name.replaceFirst("^(_|m(?=[A-Z]))", "");
       // The getters of a record are ordinary methods, which do not speak for its components.
-      String names = (type.isRecord() ? "" : "(?i)(get|is|set)") + Pattern.quote(field.getName());
+      String either = "(" + Pattern.quote(name) + "|" + Pattern.quote(property) + ")";
+      String names = (type.isRecord() ? "" : "(?i)(get|is|set)") + either;
       List<AnnotatedMember> members = new ArrayList<>(List.of(field));
       AnnotatedMethod getter = null;
       for (AnnotatedMethod method : owner.memberMethods()) {
@@ -89,7 +101,10 @@ record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
           && !omits(owner, field)
           && members.stream().noneMatch(CborFields::isIgnored)) {
         boolean isNamed = members.stream().anyMatch(it -> it.hasAnnotation(JsonProperty.class));
-        fields.add(new Field(field, getter, isNamed || getter != null || field.isPublic()));
+        boolean isDetected =
+            (getter != null && property.equals(name))
+                || CONFIG.getDefaultVisibilityChecker(type, owner).isFieldVisible(field);
+        fields.add(new Field(field, getter, isNamed || isDetected));
       }
     }
     return List.copyOf(fields);
@@ -119,9 +134,15 @@ record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
 
   /** Tells whether a class, or the field that holds a value, excludes a field by its name. */
   static boolean omits(Annotated holder, AnnotatedField field) {
+    Set<String> ignored = ANNOTATIONS.findPropertyIgnoralByName(CONFIG, holder).getIgnored();
+    if (holder.hasAnnotation(JsonNaming.class)
+        && ignored.stream()
+            .anyMatch(it -> it.replaceAll("[-_.]", "").equalsIgnoreCase(field.getName()))) {
+      return true;
+    }
     return IgnorePropertiesUtil.shouldIgnore(
         storedName(field),
-        ANNOTATIONS.findPropertyIgnoralByName(CONFIG, holder).getIgnored(),
+        ignored,
         ANNOTATIONS.findPropertyInclusionByName(CONFIG, holder).getIncluded());
   }
 }

@@ -6,9 +6,12 @@ import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.CodecException;
 
@@ -40,6 +43,33 @@ public final class CborRemedies {
         + CodecException.adviceIn(failure)
             .or(() -> of(failure, chosen))
             .orElseGet(() -> general(failure));
+  }
+
+  /** Names the fields with a type of key that Jackson has refused, since it gives no path there. */
+  public static String placesOfKey(Class<?> root, @Nullable Throwable failure) {
+    return failure instanceof InvalidDefinitionException invalid && invalid.getType() != null
+        ? placesOfKey(
+            TypeFactory.defaultInstance().constructType(root),
+            "",
+            invalid.getType(),
+            new HashSet<>())
+        : "";
+  }
+
+  private static String placesOfKey(JavaType type, String at, JavaType key, Set<Class<?>> seen) {
+    StringBuilder places = new StringBuilder(key.equals(type.getKeyType()) ? at : "");
+    for (JavaType argument : type.getBindings().getTypeParameters()) {
+      places.append(placesOfKey(argument, at, key, seen));
+    }
+    if (seen.add(type.getRawClass())) {
+      for (CborFields.Field field : CborFields.BY_CLASS.get(type.getRawClass()).all()) {
+        String place =
+            " in the field \"%s\" of %s"
+                .formatted(field.member().getName(), type.getRawClass().getName());
+        places.append(placesOfKey(field.member().getType(), place, key, seen));
+      }
+    }
+    return places.toString();
   }
 
   private static String general(IOException failure) {
