@@ -1,5 +1,7 @@
 package org.raftactors.examples.kv;
 
+import java.util.Locale;
+
 /** Names that remoting and HTTP clients accept for a machine. */
 final class HostName {
 
@@ -11,6 +13,11 @@ final class HostName {
   private static final String IPV6 = "\\[[0-9A-Fa-f:.]+(%[A-Za-z0-9]+)?]";
 
   private HostName() {}
+
+  /** Returns a name in lower case and without a final dot. */
+  static String usual(String host) {
+    return host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+  }
 
   static boolean isValid(String host) {
     return host.matches(NAME) || host.matches(IPV6);

@@ -114,6 +114,12 @@ record NodeArguments(
       throw new BadArgumentException(
           "--http-port is '" + httpPort + "', but must not be the same as --port");
     }
+    List<Seed> seeds = seeds(list, required(given, list), hasOthers);
+    if (!joins && !seeds.contains(new Seed(nodeId, host, port))) {
+      // Remoting compares hosts as text, so two spellings must become one.
+      host = HostName.usual(host);
+      seeds.replaceAll(seed -> new Seed(seed.id(), HostName.usual(seed.host()), seed.port()));
+    }
     NodeArguments parsed =
         new NodeArguments(
             nodeId,
@@ -121,7 +127,7 @@ record NodeArguments(
             port,
             httpPort,
             host("--bind", given.getOrDefault("--bind", host), false),
-            seeds(list, required(given, list), hasOthers),
+            seeds,
             path(required(given, "--data-dir")),
             number("--partitions", given.getOrDefault("--partitions", "4"), 100_000),
             onOrOff("--bootstrap", given.getOrDefault("--bootstrap", "on")),

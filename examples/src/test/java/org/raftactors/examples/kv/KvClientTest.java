@@ -219,7 +219,7 @@ class KvClientTest {
 
   @Test
   void badNodes_areRefusedAndNoKeyIsCalledAbsent() throws Exception {
-    for (String bad : List.of("", "localhost:8081", "ht tp://x", "http://x/kv", "http://:80")) {
+    for (String bad : List.of("", "localhost", "ht tp://x", "http://x/kv", "http://:80")) {
       assertThat(kv(List.of(bad), "", "get", "a")).as(bad).isEqualTo(2);
       assertThat(err()).contains("KV_NODES has '" + bad + "'");
     }

@@ -36,6 +36,13 @@ class NodeArgumentsTest {
             new NodeArguments.Seed("n2", "127.0.0.1", 2552));
   }
 
+  @Test
+  void ownSeed_isFound_whenItIsSpelledUnlikeTheHost() throws Exception {
+    String line = String.join(" ", GOOD).replace("@127.0.0.1", "@LocalHost.");
+    var parsed = NodeArguments.parse(line.replace("127.0.0.1", "localhost").split(" "));
+    assertThat(parsed.seeds()).extracting(NodeArguments.Seed::host).containsOnly("localhost");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

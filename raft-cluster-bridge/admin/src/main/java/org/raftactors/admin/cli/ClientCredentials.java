@@ -102,6 +102,13 @@ public final class ClientCredentials {
     return Optional.empty();
   }
 
+  /** Adds a scheme to HOST:PORT. A guess must never send a token over a network in plain text. */
+  String withScheme(String address) {
+    boolean hasToken = !variable(TOKEN).isEmpty() || !variable(TOKEN_FILE).isEmpty();
+    boolean isLocal = address.matches("(?i)(localhost|127\\.0\\.0\\.1|\\[::1]):\\d+(/.*)?");
+    return (variable(CA).isEmpty() && (isLocal || !hasToken) ? "http://" : "https://") + address;
+  }
+
   private String variable(String name) {
     return environment.getOrDefault(name, "").strip();
   }

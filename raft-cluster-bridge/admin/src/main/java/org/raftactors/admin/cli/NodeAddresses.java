@@ -16,7 +16,8 @@ public final class NodeAddresses {
 
   /**
    * Reads a list such as {@code http://n1:8081,http://n2:8081}. Blanks around an address and a
-   * slash behind it do no harm.
+   * slash behind it do no harm. {@code HOST:PORT} gets the scheme https if the environment has
+   * {@code RAFT_CA}, or a token for another host than this machine, and otherwise http.
    *
    * @param name of the setting or argument, for the message
    * @param list as it was typed
@@ -36,6 +37,9 @@ public final class NodeAddresses {
     List<String> nodes = new ArrayList<>();
     for (String text : list.split(",", -1)) {
       String node = text.strip().replaceFirst("/+$", "");
+      if (node.matches("[^/@]+:\\d+(/.*)?")) {
+        node = new ClientCredentials(System.getenv()).withScheme(node);
+      }
       if (!node.matches(pattern)) {
         throw new BadArgumentException(name + " has '" + text + "', but a node is written " + form);
       }

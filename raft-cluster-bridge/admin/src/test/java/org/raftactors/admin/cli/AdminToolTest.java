@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -100,6 +101,20 @@ class AdminToolTest {
   }
 
   @Test
+  void node_isReached_withoutAScheme() throws Exception {
+    assertThat(admin("nodes", "--nodes", node.replace("http://", " "))).as(err()).isZero();
+  }
+
+  @Test
+  void missingScheme_neverExposesAToken() {
+    var token = new ClientCredentials(Map.of("RAFT_TOKEN", "t"));
+    assertThat(token.withScheme("n1:1")).isEqualTo("https://n1:1");
+    assertThat(token.withScheme("[::1]:1/admin")).isEqualTo("http://[::1]:1/admin");
+    assertThat(new ClientCredentials(Map.of("RAFT_CA", "ca.pem")).withScheme("localhost:1"))
+        .isEqualTo("https://localhost:1");
+  }
+
+  @Test
   void badLines_areRefused() throws Exception {
     assertThat(admin("--help")).isZero();
     assertThat(out()).startsWith("Usage: raft-admin COMMAND").contains("  status ");
@@ -112,8 +127,8 @@ class AdminToolTest {
     assertThat(err()).contains("'--fast' is not an argument of backup");
     assertThat(admin("backup", "--out")).isEqualTo(2);
     assertThat(admin("backup", "--out", "x", "--out", "y")).isEqualTo(2);
-    assertThat(admin("backup", "--out", "x", "--nodes", "n1:80")).isEqualTo(2);
-    assertThat(err()).contains("--nodes has 'n1:80', but a node is written http://HOST:PORT");
+    assertThat(admin("backup", "--out", "x", "--nodes", "n1")).isEqualTo(2);
+    assertThat(err()).contains("--nodes has 'n1', but a node is written http://HOST:PORT");
     assertThat(admin("backup", "--out", "x", "--nodes", "http://kv_1:80")).isEqualTo(2);
     assertThat(err()).contains("http://kv_1:80", "no underscores");
     assertThat(admin("verify")).isEqualTo(2);
