@@ -74,12 +74,15 @@ public final class RequestId {
 
   /**
    * Makes an id whose repetitions get the first answer, whatever their commands are. <b>Another
-   * command with this id is not applied, although it ends as {@code Committed}.</b> {@link
-   * #forCommand} detects that mistake.
+   * command with this id is not applied, although it ends as {@code Committed}.</b>
    *
    * @param id any text that is not empty
    * @return the id
+   * @deprecated Use {@link #of(String, String)}, which detects that mistake. This method keeps
+   *     working. All attempts of a request must use the same method, or a retry fails with {@link
+   *     RequestIdReusedException} and applies nothing.
    */
+  @Deprecated(since = "0.6.0")
   public static RequestId of(String id) {
     return new RequestId(id, 0);
   }

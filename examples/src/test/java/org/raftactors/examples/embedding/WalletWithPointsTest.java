@@ -50,7 +50,7 @@ class WalletWithPointsTest {
       var wallet = Wallet.application(system);
       node.start(wallet, List.of(points));
 
-      var id = RequestId.forCommand("order-17");
+      var id = RequestId.of("order-17", "10 points");
       var outcome = node.client(points).proposeOnce(new Deposit("alice", 10), id);
       // #named
 

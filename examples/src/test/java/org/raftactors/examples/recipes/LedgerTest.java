@@ -127,7 +127,7 @@ class LedgerTest {
         cluster.await(client.propose(new Order(account, 100, Optional.empty()))).resultOrThrow();
       }
       // #transfer
-      var id = RequestId.forCommand("pay-17");
+      var id = RequestId.of("pay-17", "30 to bob");
       var sent = client.proposeOnce(new Order("alice", 30, Optional.of("bob")), id);
       // #transfer
       assertThat(cluster.await(sent).resultOrThrow()).isEqualTo(70);

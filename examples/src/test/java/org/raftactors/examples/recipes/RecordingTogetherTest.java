@@ -526,7 +526,7 @@ class RecordingTogetherTest {
   }
 
   private static RequestId id(String text) {
-    return RequestId.of(text);
+    return RequestId.of(text, "");
   }
 
   private static NamedApplication<String, String, String> named(ActorSystem<?> system) {

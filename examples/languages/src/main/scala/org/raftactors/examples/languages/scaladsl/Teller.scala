@@ -26,7 +26,7 @@ object Teller {
     Behaviors.receive {
       case (context, PayOut(id, withdraw, replyTo)) =>
         context.ask[Request, ProposalResult[Reply]](
-            ledger, RaftRequest.writeOnce(withdraw, RequestId.forCommand(id), _)) {
+            ledger, RaftRequest.writeOnce(withdraw, RequestId.of(id, s"pay ${withdraw.amount}"), _)) {
           case Success(outcome) => Answer(describe(outcome), replyTo)
           case Failure(_)       => Answer("unknown: send it again", replyTo)
         }

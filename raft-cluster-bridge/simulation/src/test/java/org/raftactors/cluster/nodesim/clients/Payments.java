@@ -170,7 +170,7 @@ public final class Payments {
     String last = newId() + (random.nextBoolean() ? Order.REFUSED : "");
     batch.add(new Order(key, Kind.DEPOSIT, last, 1, "-"));
     List<String> commands = batch.stream().map(Order::toString).toList();
-    RequestId id = RequestId.of("batch " + last);
+    RequestId id = RequestId.of("batch " + last, "");
     calls.judge(
         calls.call(at, commands.toString(), () -> at.client(key).proposeAll(key, commands, id)),
         result -> {
@@ -183,7 +183,7 @@ public final class Payments {
   }
 
   static RequestId idOf(Order order) {
-    return RequestId.of("order " + order.request());
+    return RequestId.of("order " + order.request(), "");
   }
 
   private void sendWithId(Caller at, Order order) {
@@ -191,7 +191,8 @@ public final class Payments {
     RequestId id = idOf(order);
     retries.ifPresent(each -> each.sent(order));
     calls.judge(
-        calls.call(at, order.toString(), () -> at.client(key).propose(key, order.toString(), id)),
+        calls.call(
+            at, order.toString(), () -> at.client(key).proposeOnce(key, order.toString(), id)),
         result -> {
           if (result instanceof ProposalResult.Committed<String> committed) {
             money.confirmed(order, committed.result());
