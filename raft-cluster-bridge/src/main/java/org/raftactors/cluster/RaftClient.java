@@ -259,7 +259,11 @@ public final class RaftClient<C, Q, R> {
    * @param command the command
    * @param id names the request among those for this key
    * @return the outcome
+   * @deprecated Use {@code proposeOnce}, whose name tells it from the calls that are unsafe to
+   *     retry. This method keeps working.
    */
+  @Deprecated(since = "0.6.0")
+  @SuppressWarnings("InlineMeSuggester") // The library does not depend on that annotation.
   public CompletionStage<ProposalResult<R>> propose(String key, C command, RequestId id) {
     return proposeOnce(key, command, id);
   }
@@ -272,7 +276,11 @@ public final class RaftClient<C, Q, R> {
    * @param id names the request among those for this key
    * @param within until when there must be an outcome
    * @return the outcome
+   * @deprecated Use {@code proposeOnce}, whose name tells it from the calls that are unsafe to
+   *     retry. This method keeps working.
    */
+  @Deprecated(since = "0.6.0")
+  @SuppressWarnings("InlineMeSuggester") // The library does not depend on that annotation.
   public CompletionStage<ProposalResult<R>> propose(
       String key, C command, RequestId id, Duration within) {
     return proposeOnce(key, command, id, within);
