@@ -114,7 +114,7 @@ public interface Rows {
    * @param <T> the type of the value
    */
   default <T> void put(String name, Class<T> type, T value) {
-    put(name, Codec.of(type), value);
+    put(RowRange.bytesOf(name), type, value);
   }
 
   /**
@@ -127,6 +127,10 @@ public interface Rows {
    * @param <T> the type of the value
    */
   default <T> void put(byte[] name, Class<T> type, T value) {
+    if (value == null) {
+      throw new IllegalArgumentException(
+          "a row of " + type.getName() + " cannot be null: delete the row instead");
+    }
     put(name, Codec.of(type), value);
   }
 

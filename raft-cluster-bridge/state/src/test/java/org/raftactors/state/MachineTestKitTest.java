@@ -93,6 +93,27 @@ class MachineTestKitTest {
     assertThatThrownBy(() -> kit.run("a null")).hasMessageContaining("null does not come back");
   }
 
+  @Test
+  @SuppressWarnings("NullAway")
+  void nullAsARow_isRefusedWithAdvice() {
+    var clearing =
+        new DiskMachine<String, String, String>() {
+          @Override
+          public String apply(ApplyContext context, String key, DiskState state) {
+            state.of(key).put("row", String.class, null);
+            return key;
+          }
+
+          @Override
+          public String query(String key, DiskState state) {
+            return key;
+          }
+        };
+
+    assertThatThrownBy(() -> MachineTestKit.of(Scripted.CODECS, clearing).run("a"))
+        .hasMessageContaining("delete the row instead");
+  }
+
   record Boxed(Object value) {}
 
   @Test
