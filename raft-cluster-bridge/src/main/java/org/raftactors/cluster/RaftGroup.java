@@ -1,5 +1,6 @@
 package org.raftactors.cluster;
 
+import java.time.Duration;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -53,6 +54,9 @@ public final class RaftGroup<C, Q, R> {
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
   private static final String NODE_ID = "raft-actors.node.node-id";
+
+  /** Shorter than the default deadline, so that a warning precedes the first rejected request. */
+  private static final Duration TIME_TO_MEET = Duration.ofSeconds(3);
 
   private final ActorSystem<?> system;
   private final String name;
@@ -155,6 +159,10 @@ public final class RaftGroup<C, Q, R> {
               system
                   .receptionist()
                   .tell(Receptionist.register(directory.keyOfSize(replicas), context.getSelf()));
+              system
+                  .scheduler()
+                  .scheduleOnce(
+                      TIME_TO_MEET, directory::reportMissingReplicas, system.executionContext());
               return RaftPartition.create(
                   settings,
                   spec,

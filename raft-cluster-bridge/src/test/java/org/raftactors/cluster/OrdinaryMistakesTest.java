@@ -209,6 +209,21 @@ class OrdinaryMistakesTest {
   }
 
   @Test
+  void groupWithoutAMajority_namesItsMissingReplicas() {
+    ActorTestKit kit =
+        ActorTestKit.create(
+            ConfigFactory.parseMap(
+                Map.of("raft-actors.persistence.rocksdb.store.directory", directory.toString())));
+    try {
+      kit.spawn(RaftGroup.of(kit.system(), "ledger", 3, Register.APPLICATION).replica(2));
+
+      awaitLine("group 'ledger' needs 2 of its 3 replicas, but has not found the replicas [1, 3]");
+    } finally {
+      ActorTestKit.shutdown(kit.system(), LONG);
+    }
+  }
+
+  @Test
   void unreachableMemberWithoutANode_isLeftToPekko() {
     try (TestCluster cluster = new TestCluster(directory, "n1")) {
       ActorSystem<?> system = cluster.up("n1", ONE_PARTITION).system();

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.journal.testing.JournalNodes.await;
 
+import com.typesafe.config.ConfigFactory;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -23,12 +26,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.KeyedRow;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.core.step.StepBound;
@@ -237,6 +242,68 @@ class ReadModelTest {
       restart(nodes);
       assertModel("r/", "clear", "copied", "clear", "copied");
     }
+  }
+
+  @Test
+  void runnerOfAnotherGroup_leavesTheModelAlone(@TempDir Path data) {
+    ActorTestKit kit = actorsIn(data);
+    try {
+      var own = RaftGroup.of(kit.system(), "own", 1, Cells.application(kit.system()));
+      var other = RaftGroup.of(kit.system(), "other", 1, Cells.application(kit.system()));
+      kit.spawn(own.replica(1));
+      kit.spawn(other.replica(1));
+      put(own.client(), "a", "r/1", "1");
+      var runner = model.of(own.client(), "r/").start(kit.system());
+      assertModel("r/", "clear", "copied");
+      await(runner.stop());
+
+      var stray = model.of(other.client(), "r/").start(kit.system());
+      patiently().until(() -> stray.lastFailure().isPresent() || model.rows.isEmpty());
+      assertModel("r/", "clear", "copied");
+      assertThat(stray.lastFailure().orElseThrow()).hasMessageContaining("another cluster");
+
+      put(own.client(), "a", "r/2", "2");
+      model.of(own.client(), "r/").start(kit.system());
+      assertModel("r/", "clear", "copied");
+    } finally {
+      ActorTestKit.shutdown(kit.system(), JournalNodes.PATIENCE);
+    }
+  }
+
+  /** An early page would be followed by older values, and a late page would lose a newer value. */
+  @Test
+  void page_isCommittedExactlyAtItsToken_whenTheFeedLags(@TempDir Path data) {
+    ActorTestKit kit = actorsIn(data);
+    try {
+      var group = RaftGroup.of(kit.system(), "cells", 1, Cells.application(kit.system()));
+      kit.spawn(group.replica(1));
+      for (int lag : List.of(12, 13, 14)) { // The token falls at different places of a batch.
+        AtomicInteger commits = new AtomicInteger();
+        model.offset = "";
+        model.events.clear();
+        model.afterCommit =
+            () -> {
+              if (commits.incrementAndGet() == 1) {
+                for (int i = 0; i < lag; i++) {
+                  put(group.client(), "a", "r/before-the-page", "" + ++version);
+                }
+              } else if (commits.get() == 3) {
+                put(group.client(), "a", "r/after-the-page", "" + ++version);
+              }
+            };
+        var runner = model.of(group.client(), "r/").withBatchSize(3).start(kit.system());
+        patiently().until(() -> commits.get() > 3);
+        assertModel("r/", "clear", "copied");
+        await(runner.stop());
+      }
+    } finally {
+      ActorTestKit.shutdown(kit.system(), JournalNodes.PATIENCE);
+    }
+  }
+
+  private static ActorTestKit actorsIn(Path data) {
+    var settings = Map.of("raft-actors.persistence.rocksdb.store.directory", data.toString());
+    return ActorTestKit.create(ConfigFactory.parseMap(settings));
   }
 
   private NamedApplication<Edit, String, String> cells(ActorSystem<?> system) {

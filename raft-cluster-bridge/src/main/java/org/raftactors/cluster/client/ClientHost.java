@@ -55,7 +55,7 @@ public interface ClientHost {
 
   /**
    * Returns the ids of the clusters that recoveries have replaced, and last the cluster's own id.
-   * Ask the process's own host, once it has started. A group has no id.
+   * Ask the process's own host, once it has started. A group's id is its name.
    */
   default List<String> clusterIds() {
     return List.of();

@@ -120,6 +120,20 @@ public final class GroupDirectory implements Routes, ClientHost {
     }
   }
 
+  /** Warns if some replicas are listed, but too few to elect a leader. */
+  public void reportMissingReplicas() {
+    int majority = voters.size() / 2 + 1;
+    if (!listed.isEmpty() && listed.size() < majority) {
+      LOG.warn(
+          "group '{}' needs {} of its {} replicas, but has not found the replicas {} yet. Spawn"
+              + " them in this actor system, or on other members of its Pekko cluster",
+          name,
+          majority,
+          voters.size(),
+          voters.stream().filter(id -> !listed.containsKey(id)).map(ReplicaId::value).toList());
+    }
+  }
+
   /** Returns the actor that keeps this directory up to date. */
   Behavior<Receptionist.Listing> follower() {
     return Behaviors.setup(
@@ -231,6 +245,11 @@ public final class GroupDirectory implements Routes, ClientHost {
   @Override
   public Routes routes() {
     return this;
+  }
+
+  @Override
+  public List<String> clusterIds() {
+    return List.of(name);
   }
 
   @Override

@@ -9,8 +9,8 @@ import org.raftactors.cluster.settings.ClusterKind;
  * positive number whose upper half is a hash of the cluster's {@linkplain ClusterKind#familyOf
  * family}, and whose lower half is a hash of its id. Offsets store marks, so this never changes.
  *
- * @param ids the clusters that recoveries have replaced, and last the runner's cluster; empty for a
- *     group
+ * @param ids the clusters that recoveries have replaced, and last the runner's cluster; for a
+ *     group, its name
  * @param isRestored true if a restore or a recovery has made the runner's cluster
  */
 public record ClusterMarks(List<String> ids, boolean isRestored) {

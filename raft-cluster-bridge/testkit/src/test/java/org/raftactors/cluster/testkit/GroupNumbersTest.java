@@ -2,6 +2,7 @@ package org.raftactors.cluster.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
@@ -53,7 +54,9 @@ class GroupNumbersTest {
       new AppenderBase<>() {
         @Override
         protected void append(ILoggingEvent line) {
-          logged.complete(line.getFormattedMessage());
+          if (line.getLevel().equals(Level.ERROR)) {
+            logged.complete(line.getFormattedMessage());
+          }
         }
       };
 
