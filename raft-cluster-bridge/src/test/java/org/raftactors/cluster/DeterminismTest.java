@@ -108,6 +108,7 @@ class DeterminismTest {
           calls(
               "java.nio.file.(Path.(of|toFile)|Paths.get)\\(",
               "java.io.\\w*File\\w*(?<!Exception).<init>"),
+          "settings.LostSettings", // reads again the real files that the configuration came from
           "cluster.storage.StorageSettings"); // computes the text of a setting, and opens no file
 
   @ArchTest
