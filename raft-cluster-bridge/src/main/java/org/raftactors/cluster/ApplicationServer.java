@@ -25,6 +25,9 @@ final class ApplicationServer {
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
   private static final int CHECKS_BETWEEN_WARNINGS = 300;
 
+  /** One partition without a majority must not keep callers from the other partitions for good. */
+  private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
+
   private final ActorSystem<?> system;
   private final ProcessEnvironment process;
   private final Callable<? extends AutoCloseable> opener;
@@ -36,6 +39,7 @@ final class ApplicationServer {
   private final CompletableFuture<AutoCloseable> opened = new CompletableFuture<>();
   private final CompletableFuture<Done> stopRequested = new CompletableFuture<>();
   private final CompletableFuture<Done> closed;
+  private volatile boolean waitIsOver;
 
   ApplicationServer(
       ActorSystem<?> system,
@@ -53,10 +57,11 @@ final class ApplicationServer {
   }
 
   /** Begins to wait for the node, and completes when the server is open. */
-  CompletionStage<Done> openWhenReady() {
+  CompletionStage<Done> openWhenReady(CompletionStage<?> started) {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "raft-server", this::close);
     shutdown.addTask(CoordinatedShutdown.PhaseServiceRequestsDone(), "raft-server", this::close);
+    var unused = started.thenRunAsync(() -> waitIsOver = true, process.delayed(LONGEST_WAIT));
     check(1);
     return opened.thenApply(server -> Done.getInstance());
   }
@@ -78,7 +83,11 @@ final class ApplicationServer {
   private void onHealth(NodeHealth found, long number) {
     if (Internals.isTerminating(system)) {
       var unused = close();
-    } else if (found.ready() && decided.compareAndSet(false, true)) {
+    } else if ((found.ready() || waitIsOver) && decided.compareAndSet(false, true)) {
+      if (!found.ready()) {
+        LOG.warn(
+            "The application's server opens although the node is not ready: {}", found.problems());
+      }
       runOnNewThread(this::openNow);
     } else if (!decided.get()) {
       if (number % CHECKS_BETWEEN_WARNINGS == 0) {
@@ -91,8 +100,8 @@ final class ApplicationServer {
   private void openNow() {
     try {
       opened.complete(opener.call());
-      LOG.info("The node is ready, and the application's server is open");
-    } catch (Exception | LinkageError e) {
+      LOG.info("The application's server is open");
+    } catch (Exception | Error e) {
       String reason = "the application's server could not be opened: " + e;
       RefusedStart.shutDown(system, reason, false);
       opened.completeExceptionally(new NodeStartException(reason, e));

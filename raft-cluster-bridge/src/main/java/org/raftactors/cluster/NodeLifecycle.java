@@ -238,7 +238,7 @@ final class NodeLifecycle {
     CompletionStage<Done> end =
         hasBegunToStop() ? CompletableFuture.completedStage(Done.getInstance()) : state.stopped();
     var unused = end.thenCompose(done -> server.close());
-    return server.openWhenReady();
+    return server.openWhenReady(state.started());
   }
 
   private synchronized boolean hasBegunToStop() {

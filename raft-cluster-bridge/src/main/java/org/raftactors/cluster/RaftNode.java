@@ -277,9 +277,10 @@ public final class RaftNode implements Extension {
    * calls run on a thread of their own, and may block.
    *
    * <p>The server stays open if a partition later loses its leader or its majority, because the
-   * other partitions still serve. If {@code opener} throws, for example because its port is in use,
-   * the actor system is shut down as after a wrong setting, unless {@code terminate-when-refused}
-   * is off.
+   * other partitions still serve. For the same reason, it opens at the latest a minute after {@link
+   * #start} has completed. If {@code opener} throws, for example because its port is in use, the
+   * actor system is shut down as after a wrong setting, unless {@code terminate-when-refused} is
+   * off.
    *
    * @param opener binds the port, and returns what closes the server
    * @return completes when the server is open; fails with {@link NodeStartException} if {@code

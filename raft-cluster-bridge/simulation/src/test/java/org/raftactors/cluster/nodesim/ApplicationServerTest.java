@@ -64,6 +64,21 @@ class ApplicationServerTest {
   }
 
   @Test
+  void server_opensAfterAMinute_ifAStartedNodeStaysUnready() {
+    NodeProcess first = startAlone();
+    cluster.start().node(2).kill();
+    cluster.node(3).kill();
+    cluster.pass(20);
+
+    var opened = serve(first, () -> openServer(first));
+    cluster.pass(50);
+    assertThat(events).isEmpty();
+
+    cluster.answer(opened);
+    assertThat(events).containsExactly("opened, ready: false");
+  }
+
+  @Test
   void server_neverOpens_ifTheNodeStopsFirst() {
     NodeProcess first = startAlone();
     var opened = serve(first, () -> openServer(first));
