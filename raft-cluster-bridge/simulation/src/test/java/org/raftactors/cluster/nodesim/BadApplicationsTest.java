@@ -87,6 +87,10 @@ class BadApplicationsTest {
     cluster.pass(5);
     touchAllKeys();
     cluster.pass(15);
+    // This comes before the repair, which makes a replica silent while it replaces it.
+    assertThat(cluster.findings(code))
+        .isNotEmpty()
+        .allMatch(finding -> finding.node().equals(Optional.of(new NodeId("n1"))));
 
     List<Caller> all = cluster.site.serving().stream().<Caller>map(Machine::process).toList();
     Promptness promptness = new Promptness(cluster.site, cluster.clients);
@@ -94,9 +98,6 @@ class BadApplicationsTest {
     for (String key : List.of("k0", "k1", "k2", "k3")) {
       assertThat(promptness.slowRequests(all, key, cluster.clients.kinds())).as(key).isEmpty();
     }
-    assertThat(cluster.findings(code))
-        .isNotEmpty()
-        .allMatch(finding -> finding.node().equals(Optional.of(new NodeId("n1"))));
 
     bad.application().correct();
     restart(bad);
