@@ -24,6 +24,10 @@ final class LostSettings {
   /** The parser ends a comment only at a line feed. */
   private static final Pattern BARE_RETURN = Pattern.compile("\r[ \t]*\\S");
 
+  /** A misplaced include is one mistake with its own message, and not one for each of its lines. */
+  private static final Pattern OWN_INCLUDE =
+      Pattern.compile("\\braft-(guest|persistence(-\\w+)?)\\.conf @");
+
   private final Config config;
   private final Set<String> problems = new TreeSet<>();
   private final Set<String> files = new TreeSet<>();
@@ -59,7 +63,9 @@ final class LostSettings {
   private void checkPlace(List<String> keys, ConfigValue value) {
     String path = "." + String.join(".", keys);
     int start = path.indexOf(ROOT);
-    if (start < 0 || keys.get(0).equals("raft-actors")) {
+    if (start < 0
+        || keys.get(0).equals("raft-actors")
+        || OWN_INCLUDE.matcher(value.origin().description()).find()) {
       return;
     }
     String meant = ConfigUtil.joinPath(path.substring(start + 1).split("\\.", -1));
