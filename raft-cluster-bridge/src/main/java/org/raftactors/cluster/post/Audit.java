@@ -23,6 +23,7 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet.Kind;
+import org.raftactors.format.Feature;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.post.Forwarding;
 import org.raftactors.post.Posts;
@@ -133,17 +134,22 @@ public final class Audit {
   /** Reads all pairs of all applications. */
   public CompletionStage<?> run() {
     List<List<Object>> shape = shape();
+    boolean hadMessages = state.map().allows(Feature.KEY_MESSAGES);
     return forEach(
             (pairs, partitions) ->
                 pairs
                     .find(partitions, Kind.LIST_SENT, Kind.LIST_RECEIVED)
                     .thenAccept(found -> note(pairs, found)))
-        .thenRun(
-            () -> {
-              if (!shape().equals(shape)) {
+        .thenCompose(
+            done -> {
+              if (!hadMessages && state.map().allows(Feature.KEY_MESSAGES)) {
+                return run()
+                    .thenRun(() -> {}); // The node has just learned that rows can have pairs.
+              } else if (!shape().equals(shape)) {
                 throw new IllegalStateException("the partitions have changed during the audit");
               }
               unaudited(false);
+              return CompletableFuture.<Void>completedStage(null);
             });
   }
 
