@@ -146,7 +146,7 @@ public final class Shippers implements HeavyRun.Workload {
         client ->
             switch (way) {
               case PLAIN -> client.propose(order.key(), order, within);
-              case WITH_ID -> client.propose(order.key(), order, idOf(order), within);
+              case WITH_ID -> client.proposeOnce(order.key(), order, idOf(order), within);
               case IN_SESSION ->
                   sessions
                       .computeIfAbsent(by, any -> client.renewingSession())
@@ -226,6 +226,6 @@ public final class Shippers implements HeavyRun.Workload {
   }
 
   private static RequestId idOf(Order order) {
-    return RequestId.of("order " + order.id());
+    return RequestId.of("order " + order.id(), "");
   }
 }
