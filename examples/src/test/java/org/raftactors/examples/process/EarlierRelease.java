@@ -49,6 +49,9 @@ enum EarlierRelease {
           "/(testkit|benchmark|chaos|simulation|embedding|examples/process|demo|recipes)/"
               + "|/ThrowAwayCa|/DiskSimulation");
 
+  /** {@link SwitchOverIT} runs this recipe as the release has taught it. */
+  private static final String LEDGER = "recipes/Ledger.java";
+
   /** Replaces the only class that needs the optional Pekko Discovery, which the examples lack. */
   private static final String WITHOUT_DISCOVERY =
       """
@@ -172,7 +175,10 @@ enum EarlierRelease {
             classes);
     Stream<String> sources =
         files(main, ".java").stream()
-            .filter(file -> !NOT_OF_A_NODE.matcher(main.relativize(file).toString()).find())
+            .filter(
+                file ->
+                    file.endsWith(LEDGER)
+                        || !NOT_OF_A_NODE.matcher(main.relativize(file).toString()).find())
             .map(Path::toString);
     tool("javac", Stream.concat(options, sources).toArray(String[]::new));
     tool("jar", "c0f", jar.toString(), "-C", classes, ".");

@@ -295,7 +295,7 @@ class SwitchOverIT {
                 File.pathSeparator,
                 EarlierRelease.FOURTH.classPath(),
                 "target/test-classes",
-                "target/classes")
+                EarlierRelease.FOURTH.examples().toString())
             : System.getProperty("java.class.path");
     Path own = Files.createDirectories(directory.resolve("process-" + node));
     List<String> line = new ArrayList<>();
