@@ -36,7 +36,7 @@ final class TestCluster
   static final int PARTITIONS = 3;
 
   /** Longest wait for a condition. A machine under load needs a multiple of the usual time. */
-  static final Duration CEILING = Duration.ofMinutes(2);
+  static final Duration CEILING = Duration.ofMinutes(4);
 
   /** Setting for tests that hold wherever the leaders are. */
   static final String BALANCED = "raft-actors.leader-balancing.enabled=on";
