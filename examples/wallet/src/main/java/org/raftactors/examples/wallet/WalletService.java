@@ -3,7 +3,10 @@ package org.raftactors.examples.wallet;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.Http;
@@ -12,7 +15,6 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.Connection;
-import org.apache.pekko.pattern.Patterns;
 import org.raftactors.cluster.RaftNode;
 
 // #service
@@ -21,6 +23,7 @@ public final class WalletService {
 
   private final ActorSystem<?> system;
   private final WalletApi api;
+  private final Semaphore lateReplies = new Semaphore(0);
   private volatile boolean closing;
 
   private WalletService(ActorSystem<?> system, WalletApi api) {
@@ -59,16 +62,22 @@ public final class WalletService {
 
   private HttpResponse response(WalletApi.Reply reply) {
     var response = HttpResponse.create().withStatus(reply.status()).withEntity(reply.text() + "\n");
-    return closing ? response.addHeader(Connection.create("close")) : response;
+    if (!closing) {
+      return response;
+    }
+    lateReplies.release();
+    return response.addHeader(Connection.create("close"));
   }
 
-  /** Gives callers a second to leave their open connections, and then awaits the last requests. */
-  private void close(ServerBinding binding) {
+  /** Lets callers leave their open connections, until a second passes without a reply. */
+  private void close(ServerBinding binding) throws InterruptedException {
     binding.unbind().toCompletableFuture().join();
     closing = true;
-    Patterns.after(Duration.ofSeconds(1), system, () -> binding.terminate(Duration.ofSeconds(8)))
-        .toCompletableFuture()
-        .join();
+    Instant deadline = Instant.now().plusSeconds(4);
+    while (Instant.now().isBefore(deadline) && lateReplies.tryAcquire(1, TimeUnit.SECONDS)) {
+      lateReplies.drainPermits();
+    }
+    binding.terminate(Duration.ofSeconds(8)).toCompletableFuture().join();
   }
 }
 // #service
