@@ -44,6 +44,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -67,6 +68,7 @@ import scala.math.Ordering;
   "ArrayRecordComponent",
   "JavaUtilDate",
   "NonApiType",
+  "UnusedMethod",
   "UnusedVariable"
 }) // as users write them
 class ValueCheckTest {
@@ -288,7 +290,7 @@ class ValueCheckTest {
     record Binary(byte[] bytes, long[][] table, Set<byte[]> hashes, ByteBuffer buffer) {}
     record Dates(Set<OffsetDateTime> all, ZonedDateTime zoned, ZoneId zone) {}
     record Bags(
-        Collection<String> any, Set<String> linked, Set<String> sorted, Deque<Long> queue) {}
+        Collection<String> any, Set<String> linked, SortedSet<String> sorted, Deque<Long> queue) {}
     record Others(JsonNode tree, Map.Entry<String, Locale> entry, Set<WithoutEquals> many) {}
     record Sorting(SortedMap<Long, Long> bids) {
       Sorting {
@@ -321,6 +323,88 @@ class ValueCheckTest {
         new Others(
             JsonNodeFactory.instance.objectNode().put("n", 5L), Map.entry("a", Locale.UK), many));
     assertAccepted(new Sorting(new TreeMap<>(Map.of(1L, 1L, 2L, 2L))));
+  }
+
+  static final class Basket {
+    public List<Long> prices = List.of(1L, 2L);
+    private final Map<Long, Boolean> lookupCache = new HashMap<>();
+    private long total;
+    private @Nullable String text;
+    private boolean closed;
+
+    public long total() {
+      total = total == 0 ? prices.stream().mapToLong(price -> price).sum() : total;
+      return total;
+    }
+
+    public boolean close() {
+      closed = true;
+      return closed;
+    }
+
+    @Override
+    public String toString() {
+      text = text == null ? prices.toString() : text;
+      return text;
+    }
+  }
+
+  @Test
+  void privateField_mayBeLost_ifItIsACache() {
+    var basket = new Basket();
+    basket.lookupCache.put(basket.total(), basket.toString().isEmpty());
+    assertAccepted(basket);
+
+    basket.close();
+    assertRefused(basket, "\"closed\"", "transient");
+    basket.total = 30;
+    assertRefused(basket, "\"total\"");
+  }
+
+  @Test
+  void accessor_mayNormalizeItsField_withoutMaskingIt() {
+    record Payment(String mail, BigDecimal amount, List<Long> items) {
+      @Override
+      public String mail() {
+        return mail.strip().toLowerCase(Locale.ROOT).replace(SECRET, "***");
+      }
+
+      @Override
+      public BigDecimal amount() {
+        return amount.stripTrailingZeros();
+      }
+
+      @Override
+      public List<Long> items() {
+        return items.stream().sorted().toList();
+      }
+    }
+    record Day(Set<Payment> payments) {}
+    Set<Payment> payments = new HashSet<>();
+    for (int i = 0; i < 20; i++) {
+      payments.add(new Payment(" Ann" + i, new BigDecimal("1.50"), List.of(2L, 1L)));
+    }
+
+    assertAccepted(new Day(payments));
+    assertRefused(new Payment(SECRET, BigDecimal.ONE, List.of()), "\"mail\"");
+  }
+
+  @Test
+  void sortedCollection_isRefused_ifItsOrderWouldChange() {
+    record Sorted(SortedSet<Long> numbers) {}
+    record Names(Set<String> names) {}
+    record Prices(Map<Long, Long> prices) {}
+    var rising = new TreeSet<>(Long::compare);
+    assertAccepted(new Sorted(rising));
+    rising.addAll(List.of(17L, 2L));
+    assertAccepted(new Sorted(rising));
+    assertAccepted(new Prices(new TreeMap<>(Map.of(17L, 1L, 2L, 1L))));
+
+    assertRefused(new Sorted(new TreeSet<>((a, b) -> Long.compare(b, a))), "order");
+    assertRefused(new Sorted(new TreeSet<>(Comparator.comparing(Object::toString))), "order");
+    assertRefused(new Prices(new TreeMap<>(Comparator.reverseOrder())), "\"prices\"", "order");
+    assertRefused(new Names(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)), "order");
+    assertRefused(new Names(new TreeSet<>(List.of("b", "q"))), "\"names\"", "SortedSet");
   }
 
   /** Like many entities, its subclasses are equal if their ids are. */

@@ -53,7 +53,8 @@ public final class CborComparison {
       "holds a %s, which would come back as a %s. Declare its exact class, or a sealed type whose"
           + " classes have different stored names";
   private static final String OTHER_ORDER =
-      "would not keep its order. Use a List, or sort it in the constructor of its class";
+      "would not keep its order. Use a List, declare a SortedSet or SortedMap with the natural"
+          + " order, or sort it in the constructor of its class";
   private static final String OTHER_KEYS =
       "would come back with other keys, because a map stores a key as its toString(). Use strings,"
           + " numbers or enums, or annotate the only component of the key with @JsonValue";
@@ -109,7 +110,7 @@ public final class CborComparison {
   /**
    * Describes the first change and its remedy without any value, or returns null if there is none.
    *
-   * @param doubts gets the changes that {@code equals} allows, and that correct programs may have
+   * @param doubts gets the changes that correct programs may have
    */
   public static @Nullable String findChange(Object written, Object read, Consumer<String> doubts) {
     Change change = new CborComparison(doubts).compare(written, read, null);
@@ -237,16 +238,32 @@ public final class CborComparison {
           field.isVisible()
               || change.what().equals(OTHER_ORDER)
               || compare(field.byGetter(written), field.byGetter(read), field) != null;
-      if (shows || !written.equals(read)) {
-        first = shows ? change : new Change(field, NOT_STORED);
+      Change found = shows ? change : new Change(field, NOT_STORED);
+      if (shows ? !isNormalized(field, written, read) : !isCache(field, written, read)) {
+        first = found;
         break;
       }
-      doubts.accept(new Change(field, NOT_STORED).text()); // It is probably a cache.
+      doubts.accept(found.text());
     }
     if (first != null) {
       visited.remove(new Pair(written, read));
     }
     return first;
+  }
+
+  /** Equal answers of the getter are not enough, because it may also hide or mask data. */
+  private boolean isNormalized(Field field, Object written, Object read) {
+    return field.getter() != null
+        && CborEquivalents.differOnlyInForm(field.of(written), field.of(read))
+        && compare(field.byGetter(written), field.byGetter(read), field) == null;
+  }
+
+  private boolean isCache(Field field, Object written, Object read) {
+    String name = field.member().getName();
+    return written.equals(read)
+        || name.matches("_?cached?([A-Z].*)?|.*Cache")
+        || (CborEquivalents.fillCache(read, name)
+            && compare(field.of(written), field.of(read), field) == null);
   }
 
   private @Nullable Change compareContainers(
@@ -257,10 +274,14 @@ public final class CborComparison {
       @Nullable Field at) {
     Comparator<?> order = orderOf(written);
     Comparator<?> orderRead = orderOf(read);
-    boolean hasOwnOrder = order != null && !order.equals(Comparator.naturalOrder());
+    boolean losesComparator =
+        order != null
+            && !order.equals(Comparator.naturalOrder())
+            && (orderRead == null || orderRead.equals(Comparator.naturalOrder()))
+            && !(read instanceof List)
+            && !CborEquivalents.sortsNaturally(order);
     // This holds even without elements, since later elements would be sorted in the wrong order.
-    if ((hasOwnOrder && Comparator.naturalOrder().equals(orderRead))
-        || (written instanceof PriorityQueue && orderRead == null)) {
+    if (losesComparator || (written instanceof PriorityQueue && orderRead == null)) {
       return new Change(at, OTHER_ORDER);
     }
     if (written instanceof Set
@@ -270,13 +291,13 @@ public final class CborComparison {
       return new Change(at, OTHER_CLASS.formatted("Set", "List"));
     }
     Change change = compareInOrder(elements, copies, at);
-    boolean isDoubtful = hasOwnOrder && orderRead == null;
+    boolean isDoubtful = written instanceof SortedSet && orderRead == null;
     if (change != null && (elements instanceof Set || written instanceof PriorityQueue)) {
       change = compareInAnyOrder(elements, copies, at);
-      if (change == null && hasOwnOrder && elements instanceof Set) {
+      if (change == null && order != null && elements instanceof Set) {
         return new Change(at, OTHER_ORDER);
       }
-      isDoubtful = written instanceof SortedSet || written instanceof LinkedHashSet;
+      isDoubtful = written instanceof LinkedHashSet;
     }
     if (change == null && isDoubtful) {
       doubts.accept(new Change(at, OTHER_ORDER).text());
@@ -361,7 +382,7 @@ public final class CborComparison {
     int hash =
         fields.hasEquals() && isOnlyEqual && !(value instanceof Record) ? value.hashCode() : 0;
     for (Field field : fields.all()) {
-      hash = 31 * hash + (field.isVisible() ? fingerprint(field.of(value), depth - 1) : 0);
+      hash = 31 * hash + (field.isVisible() ? fingerprint(field.shownBy(value), depth - 1) : 0);
     }
     return hash;
   }

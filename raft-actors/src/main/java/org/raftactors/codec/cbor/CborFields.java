@@ -46,6 +46,10 @@ record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
       return value == null && isVisible ? byGetter(owner) : value;
     }
 
+    @Nullable Object shownBy(Object owner) {
+      return getter == null ? member.getValue(owner) : getter.getValue(owner);
+    }
+
     @Nullable Object byGetter(Object owner) {
       return getter == null ? null : getter.getValue(owner);
     }
