@@ -138,24 +138,21 @@ final class HostedRequests<C, R> {
 
   CompletionStage<ProposalResult<R>> propose(
       HostedSender session, String key, C command, Duration within) {
-    return plain(session, key, body(key, command), within)
-        .thenApply(end -> outcome(end, this::result));
+    return plain(session, key, body(key, command), within, end -> outcome(end, this::result));
   }
 
   CompletionStage<ProposalResult<R>> propose(String key, C command, RequestId id, Duration within) {
-    return once(key, body(key, command), id, within).thenApply(end -> outcome(end, this::result));
+    return once(key, body(key, command), id, within, end -> outcome(end, this::result));
   }
 
   CompletionStage<ProposalResult<List<R>>> proposeAll(
       HostedSender session, String key, List<? extends C> commands, Duration within) {
-    return plain(session, key, batch(key, commands), within)
-        .thenApply(end -> outcome(end, this::results));
+    return plain(session, key, batch(key, commands), within, end -> outcome(end, this::results));
   }
 
   CompletionStage<ProposalResult<List<R>>> proposeAll(
       String key, List<? extends C> commands, RequestId id, Duration within) {
-    return once(key, batch(key, commands), id, within)
-        .thenApply(end -> outcome(end, this::results));
+    return once(key, batch(key, commands), id, within, end -> outcome(end, this::results));
   }
 
   CompletionStage<ProposalResult<R>> proposeTyped(String key, C command, Duration within) {
@@ -169,8 +166,9 @@ final class HostedRequests<C, R> {
   CompletionStage<ProposalResult<R>> proposeInFlow(
       String key, C command, @Nullable RequestId id, Duration within) {
     Body body = body(key, command);
-    return (id == null ? plain(inOrder, key, body, within) : once(key, body, id, within))
-        .thenApply(this::outcomeInFlow);
+    return id == null
+        ? plain(inOrder, key, body, within, this::outcomeInFlow)
+        : once(key, body, id, within, this::outcomeInFlow);
   }
 
   /** Returns an id that can be {@linkplain #renew renewed}, which happens without the command. */
@@ -184,8 +182,7 @@ final class HostedRequests<C, R> {
       return CompletableFuture.completedFuture(
           ProposalResult.Rejected.of(RejectCause.LEVEL_NOT_RAISED, within));
     }
-    return once(key, Body.NONE, id, within)
-        .thenApply(end -> outcome(end, answer -> Done.getInstance()));
+    return once(key, Body.NONE, id, within, end -> outcome(end, answer -> Done.getInstance()));
   }
 
   /** Tells whether the cluster's format level allows renewals, and else asks for that level. */
@@ -236,12 +233,12 @@ final class HostedRequests<C, R> {
             engine.process().secureRandom().nextLong());
     long keep = keepMillis(within);
     return send(
-            withTickets,
-            key,
-            body,
-            within,
-            at -> new HostedEntry.Prepare(at, id, timeToLive.toMillis(), keep, body))
-        .thenApply(end -> outcome(end, done -> new Ticket(done.position(), id.high(), id.low())));
+        withTickets,
+        key,
+        body,
+        within,
+        at -> new HostedEntry.Prepare(at, id, timeToLive.toMillis(), keep, body),
+        end -> outcome(end, done -> new Ticket(done.position(), id.high(), id.low())));
   }
 
   CompletionStage<ProposalResult<TicketOutcome<R>>> decide(
@@ -249,9 +246,13 @@ final class HostedRequests<C, R> {
     HostedEntry entry =
         new HostedEntry.Decide(
             ticket.position(), new Id(ticket.stamp(), ticket.nonce()), commit, Body.NONE);
-    return engine
-        .submit(withTickets, scope, keys -> entry, 0, RaftClient.checked(within))
-        .thenApply(end -> outcome(end, answer -> decided(ticket, answer)));
+    return engine.submit(
+        withTickets,
+        scope,
+        keys -> entry,
+        0,
+        RaftClient.checked(within),
+        end -> outcome(end, answer -> decided(ticket, answer)));
   }
 
   private TicketOutcome<R> decided(Ticket ticket, HostedEnd.Answered answer) {
@@ -277,12 +278,12 @@ final class HostedRequests<C, R> {
     Id request = randomId();
     long keep = keepMillis(within);
     return send(
-            withIds,
-            key,
-            body,
-            within,
-            at -> new HostedEntry.SetTimer(at, timer, request, keep, millis, 0, body))
-        .thenApply(end -> outcome(end, done -> Done.getInstance()));
+        withIds,
+        key,
+        body,
+        within,
+        at -> new HostedEntry.SetTimer(at, timer, request, keep, millis, 0, body),
+        end -> outcome(end, done -> Done.getInstance()));
   }
 
   CompletionStage<ProposalResult<Boolean>> cancelTimer(String key, String name, Duration within) {
@@ -290,12 +291,12 @@ final class HostedRequests<C, R> {
     Id request = randomId();
     long keep = keepMillis(within);
     return send(
-            withIds,
-            key,
-            Body.NONE,
-            within,
-            at -> new HostedEntry.CancelTimer(at, timer, request, keep))
-        .thenApply(end -> outcome(end, answer -> answer.outcome().kind() == Outcome.Kind.DONE));
+        withIds,
+        key,
+        Body.NONE,
+        within,
+        at -> new HostedEntry.CancelTimer(at, timer, request, keep),
+        end -> outcome(end, answer -> answer.outcome().kind() == Outcome.Kind.DONE));
   }
 
   private Id randomId() {
@@ -309,12 +310,17 @@ final class HostedRequests<C, R> {
         engine.exactlyOnce().idTimeToLive().toMillis(), 2 * RaftClient.checked(within).toMillis());
   }
 
-  private CompletionStage<HostedEnd> plain(
-      HostedSender session, String key, Body body, Duration within) {
-    return send(session, key, body, within, at -> new HostedEntry.Plain(at, body));
+  private <T> CompletionStage<T> plain(
+      HostedSender session,
+      String key,
+      Body body,
+      Duration within,
+      Function<HostedEnd, T> decoder) {
+    return send(session, key, body, within, at -> new HostedEntry.Plain(at, body), decoder);
   }
 
-  private CompletionStage<HostedEnd> once(String key, Body body, RequestId id, Duration within) {
+  private <T> CompletionStage<T> once(
+      String key, Body body, RequestId id, Duration within, Function<HostedEnd, T> decoder) {
     // Below this level the gate asks, unless it rejects the request. A remote gate then stops.
     if (host.map().allows(Feature.KEY_OWNERS)) {
       var unused = mayRenew();
@@ -326,15 +332,17 @@ final class HostedRequests<C, R> {
         key,
         body,
         within,
-        at -> new HostedEntry.Once(at, id.id(), fingerprint, keep, body));
+        at -> new HostedEntry.Once(at, id.id(), fingerprint, keep, body),
+        decoder);
   }
 
-  private CompletionStage<HostedEnd> send(
+  private <T> CompletionStage<T> send(
       HostedSender sender,
       String key,
       Body body,
       Duration within,
-      LongFunction<HostedEntry> entry) {
+      LongFunction<HostedEntry> entry,
+      Function<HostedEnd, T> decoder) {
     Objects.requireNonNull(key, "key");
     long sum = 0;
     for (Command command : body.commands()) {
@@ -349,7 +357,8 @@ final class HostedRequests<C, R> {
             owned,
             keys -> entry.apply(keys.position(key)),
             bytes,
-            RaftClient.checked(within));
+            RaftClient.checked(within),
+            decoder);
   }
 
   private Body body(String key, C command) {

@@ -3,6 +3,7 @@ package org.raftactors.cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,6 +38,15 @@ final class PlainRequests<C, Q, R> {
 
   /** The commands of the replicated journal recognise their own retries. */
   private static final String JOURNAL_PACKAGE = "org.raftactors.journal.";
+
+  /** The journal sends these by itself. It uses only the public API, so it cannot say so. */
+  private static final Set<String> JOURNAL_UPKEEP =
+      Set.of(
+          JOURNAL_PACKAGE + "machine.Query$Poll",
+          JOURNAL_PACKAGE + "machine.Query$FindLeftovers",
+          JOURNAL_PACKAGE + "machine.Command$Advance",
+          JOURNAL_PACKAGE + "machine.Command$Sweep",
+          JOURNAL_PACKAGE + "machine.Command$NoteRestore");
 
   private final AtomicBoolean warnsOfRetries;
   private final ClientHost host;
@@ -113,8 +123,9 @@ final class PlainRequests<C, Q, R> {
     }
     KeySpace space = host.keys();
     long position = named != null ? 0 : space.position(key);
+    ClientEngine counting = engineFor(command);
     Optional<ProposalResult<R>> refusal =
-        engine.refusalWhileFull(named != null ? named.id() : engine.ownerOf(position));
+        counting.refusalWhileFull(named != null ? named.id() : engine.ownerOf(position));
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(refusal.get());
     }
@@ -122,9 +133,14 @@ final class PlainRequests<C, Q, R> {
     host.check(command, bytes);
     Duration deadline = RaftClient.checked(within);
     if (named != null) {
-      return engine.propose(named.id(), bytes, deadline, outcomes);
+      return counting.propose(named.id(), bytes, deadline, outcomes);
     }
-    return engine.propose(space, position, bytes, deadline, outcomes);
+    return counting.propose(space, position, bytes, deadline, outcomes);
+  }
+
+  private ClientEngine engineFor(@Nullable Object request) {
+    boolean isUpkeep = request != null && JOURNAL_UPKEEP.contains(request.getClass().getName());
+    return isUpkeep ? engine.internal() : engine;
   }
 
   private static void warnOfRetries(String type) {
@@ -145,9 +161,9 @@ final class PlainRequests<C, Q, R> {
     }
     KeySpace space = host.keys();
     byte[] bytes = encoded(query);
-    return engine
-        .read(space, space.position(key), bytes, level, RaftClient.checked(within))
-        .thenApply(results::decoded);
+    return engineFor(query)
+        .read(
+            space, space.position(key), bytes, level, RaftClient.checked(within), results::decoded);
   }
 
   CompletionStage<ReadResult<R>> read(
@@ -159,9 +175,8 @@ final class PlainRequests<C, Q, R> {
 
   private CompletionStage<ReadResult<R>> read(
       MappedPartition partition, Q query, ReadLevel level, Duration within) {
-    return engine
-        .read(partition, encoded(query), level, RaftClient.checked(within))
-        .thenApply(results::decoded);
+    return engine.read(
+        partition, encoded(query), level, RaftClient.checked(within), results::decoded);
   }
 
   /** A service that passes on its callers' bytes must not let them read the messages of keys. */

@@ -13,6 +13,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.Codecs;
 import org.raftactors.PartitionId;
@@ -145,6 +146,7 @@ public final class RaftClient<C, Q, R> {
   }
 
   /** {@return a view whose reads and plain proposals count as the library's own requests} */
+  @InternalApi
   public RaftClient<C, Q, R> internal() {
     return new RaftClient<>(this, plain.internal(), hosted, typed);
   }

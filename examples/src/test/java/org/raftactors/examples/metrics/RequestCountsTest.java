@@ -9,15 +9,20 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.raftactors.ApplyContext;
+import org.raftactors.Codec;
 import org.raftactors.Codecs;
 import org.raftactors.ReadLevel;
+import org.raftactors.RejectCause;
+import org.raftactors.UnknownReason;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftRequest;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.metrics.RaftMetrics;
 import org.raftactors.post.Posts;
@@ -30,7 +35,7 @@ class RequestCountsTest {
 
   private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
-  /** The first letter of a command is its key. Every query throws. */
+  /** The first letter of a command is its key. A query of the key a throws. */
   private static final class Machine implements DiskMachine<String, String, String> {
     @Override
     public String apply(ApplyContext context, String command, DiskState state) {
@@ -44,7 +49,10 @@ class RequestCountsTest {
 
     @Override
     public String query(String key, DiskState state) {
-      throw new IllegalStateException("a bug");
+      if (key.equals("a")) {
+        throw new IllegalStateException("a bug");
+      }
+      return "text";
     }
   }
 
@@ -85,6 +93,27 @@ class RequestCountsTest {
       if (OS.LINUX.isCurrentOs()) {
         assertThat(registry.get("raft.resident.memory.bytes").gauge().value()).isBetween(1e7, 1e11);
       }
+    }
+  }
+
+  @Test
+  void answers_countAsFailures_ifTheClientCannotDecodeThem() {
+    try (var cluster =
+        TestCluster.builderPerSystem(RequestCountsTest::application).nodes(1).start()) {
+      var client = cluster.remote().client(new Codecs<>(TEXT, TEXT, Codec.of(Long.class)));
+      Duration within = Duration.ofMinutes(1);
+      for (CompletionStage<?> answer :
+          List.of(
+              client.propose("b", "b", within),
+              client.proposeOnce("b", "b", RequestId.of("1", "b"), within),
+              client.read("b", "b", ReadLevel.LINEARIZABLE, within))) {
+        assertThatThrownBy(() -> cluster.await(answer)).hasStackTraceContaining("decode");
+      }
+
+      var counters = ClientCounters.get(cluster.remoteSystem());
+      assertThat(counters.committedWrites() + counters.answeredReads()).isZero();
+      assertThat(counters.unknownWrites(UnknownReason.RESULT_LOST)).isEqualTo(2);
+      assertThat(counters.rejectedReads(RejectCause.ANSWER_UNREADABLE)).isOne();
     }
   }
 

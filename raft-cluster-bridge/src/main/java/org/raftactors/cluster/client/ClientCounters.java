@@ -104,6 +104,17 @@ public final class ClientCounters implements Extension {
     return rejection;
   }
 
+  /** Returns what an outcome counts as if decoding it throws. A {@code tell} answers the same. */
+  static Object unreadable(Object outcome) {
+    Object result = outcome instanceof HostedEnd end ? resultOf(end) : outcome;
+    if (result instanceof ReadResult.Answered) {
+      return Rejections.of(RejectCause.ANSWER_UNREADABLE).asReadResult();
+    }
+    return result instanceof Rejection
+        ? result
+        : new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
+  }
+
   /** A stage that fails counts as a rejection, because its request was not applied. */
   private static Object resultOf(HostedEnd end) {
     if (end instanceof HostedEnd.Answered answer) {

@@ -256,7 +256,7 @@ public final class ClientEngine {
           rounds.answered(this);
         }
         long nanos = release(owner, command.length(), result) - began;
-        waiting.complete(decoder.apply(counted(owner, result, nanos)));
+        waiting.complete(decoded(owner, result, nanos, decoder));
       } catch (Throwable e) { // The stage fails as it would in thenApply.
         waiting.completeExceptionally(
             e instanceof CompletionException ? e : new CompletionException(e));
@@ -276,6 +276,19 @@ public final class ClientEngine {
     }
     ProposalResult<R> refusal = admission.refusal(partition).asProposalResult();
     return Optional.of(counted(partition, refusal, AT_ONCE));
+  }
+
+  /** Decodes an outcome before it is counted, because an unreadable answer is no success. */
+  private <O, T> T decoded(PartitionId owner, O outcome, long nanos, Function<O, T> decoder) {
+    T value;
+    try {
+      value = decoder.apply(outcome);
+    } catch (Throwable e) {
+      counted(owner, ClientCounters.unreadable(outcome), nanos);
+      throw e;
+    }
+    counted(owner, outcome, nanos);
+    return value;
   }
 
   private <T> T counted(PartitionId partition, T outcome, long nanos) {
@@ -307,75 +320,102 @@ public final class ClientEngine {
   }
 
   /**
-   * Sends a hosted request until it is answered. The stage never fails.
+   * Sends a hosted request until it is answered. The stage fails only if the decoder throws.
    *
    * @param entry makes the entry, and does not throw
    * @param bytes size of its commands
    */
-  public CompletionStage<HostedEnd> submit(
+  public <T> CompletionStage<T> submit(
       HostedSender sender,
       HostedScope scope,
       Function<KeySpace, HostedEntry> entry,
       int bytes,
-      Duration deadline) {
+      Duration deadline,
+      Function<HostedEnd, T> decoder) {
     KeySpace present = new KeySpace(environment.routes().map().initialPartitions());
     HostedEntry made = entry.apply(present);
     PartitionId owner = scope.partition() != null ? scope.partition() : ownerOf(made.position());
     Rejection refusal = admit(owner, bytes, RejectCause.COMMAND_TOO_LARGE);
     if (refusal != null) {
       return CompletableFuture.completedFuture(
-          new HostedEnd.Unanswered(counted(owner, refusal.asProposalResult(), AT_ONCE)));
+              new HostedEnd.Unanswered(counted(owner, refusal.asProposalResult(), AT_ONCE)))
+          .thenApply(decoder);
     }
     long began = environment.now();
     CompletableFuture<HostedEnd> answer = new CompletableFuture<>();
+    CompletionStage<T> stage =
+        answer.thenApply(
+            end -> {
+              Object outcome = end instanceof HostedEnd.Unanswered no ? no.result() : end;
+              return decoded(owner, end, release(owner, bytes, outcome) - began, decoder);
+            });
     sender.submit(
         new HostedCall(
             scope,
             keys -> keys.equals(present) ? made : entry.apply(keys),
             began + deadline.toNanos(),
-            end -> {
-              Object outcome = end instanceof HostedEnd.Unanswered no ? no.result() : end;
-              answer.complete(counted(owner, end, release(owner, bytes, outcome) - began));
-            }));
-    return answer;
+            answer::complete));
+    return stage.thenApply(Function.identity()); // A caller's cancel must not skip the release.
   }
 
   /** Reads from the owner of a key. The stage never fails. */
   public CompletionStage<ReadResult<byte[]>> read(
       KeySpace keys, long position, byte[] query, ReadLevel level, Duration deadline) {
+    return read(keys, position, query, level, deadline, Function.identity());
+  }
+
+  /** Reads from the owner of a key. The stage fails only if the decoder throws. */
+  public <T> CompletionStage<T> read(
+      KeySpace keys,
+      long position,
+      byte[] query,
+      ReadLevel level,
+      Duration deadline,
+      Function<ReadResult<byte[]>, T> decoder) {
     traffic.accept(position);
-    return read(
-        ownerOf(position), new PendingRead(reading, keys, position, null, query, level, deadline));
+    var read = new PendingRead(reading, keys, position, null, query, level, deadline);
+    return read(ownerOf(position), read, decoder);
   }
 
   /** Reads from a partition, as long as it has the given range. The stage never fails. */
   public CompletionStage<ReadResult<byte[]>> read(
       MappedPartition partition, byte[] query, ReadLevel level, Duration deadline) {
-    return read(
-        partition.id(),
-        new PendingRead(reading, Addressed.NO_KEYS, 0, partition, query, level, deadline));
+    return read(partition, query, level, deadline, Function.identity());
   }
 
-  private CompletionStage<ReadResult<byte[]>> read(PartitionId owner, PendingRead read) {
+  /** Reads from a partition. The stage fails only if the decoder throws. */
+  public <T> CompletionStage<T> read(
+      MappedPartition partition,
+      byte[] query,
+      ReadLevel level,
+      Duration deadline,
+      Function<ReadResult<byte[]>, T> decoder) {
+    var read = new PendingRead(reading, Addressed.NO_KEYS, 0, partition, query, level, deadline);
+    return read(partition.id(), read, decoder);
+  }
+
+  private <T> CompletionStage<T> read(
+      PartitionId owner, PendingRead read, Function<ReadResult<byte[]>, T> decoder) {
     int bytes = read.query.length();
     Rejection refusal = admit(owner, bytes, RejectCause.QUERY_TOO_LARGE);
     if (refusal != null) {
-      return CompletableFuture.completedFuture(counted(owner, refusal.asReadResult(), AT_ONCE));
+      return CompletableFuture.completedFuture(
+          decoded(owner, refusal.asReadResult(), AT_ONCE, decoder));
     }
     long began = environment.now();
     reads.add(read);
-    CompletionStage<ReadResult<byte[]>> answer =
+    CompletionStage<T> answer =
         read.answer.thenApply(
             result -> {
               reads.remove(read);
               read.ended();
-              return counted(owner, result, release(owner, bytes, result) - began);
+              return decoded(owner, result, release(owner, bytes, result) - began, decoder);
             });
     read.follow().run();
     if (origin.closed) {
       reads.forEach(ClientEngine::abandon);
     }
-    return answer;
+    return answer.thenApply(Function.identity()); // A caller's cancel must not skip the release.
   }
 
   /**

@@ -154,7 +154,8 @@ record NodeCarrier(
                     : new HostedEntry.Once(
                         keys.position(key), id, 0, 12 * DEADLINE.toMillis(), body),
             packet.size() + body.commands().stream().mapToInt(each -> each.length()).sum(),
-            DEADLINE)
+            DEADLINE,
+            end -> end)
         .thenApply(NodeCarrier::verdictOf);
   }
 

@@ -269,7 +269,7 @@ class FollowingTest implements Routes, HostedGate {
     HostedEntry entry =
         new HostedEntry.Once(UPPER, new Id(1, 1), 0, 1000, Body.of(Command.of(new byte[1])));
     return client.submit(
-        sender, new HostedScope(null, List.of(lowerKey())), keys -> entry, 1, within);
+        sender, new HostedScope(null, List.of(lowerKey())), keys -> entry, 1, within, end -> end);
   }
 
   private static String lowerKey() {
@@ -297,7 +297,7 @@ class FollowingTest implements Routes, HostedGate {
   private CompletionStage<HostedEnd> sentInASession(
       HostedScope scope, TestProbe<RaftPartition.Command> replica) {
     HostedEntry entry = new HostedEntry.Plain(UPPER, Body.of(Command.of(new byte[1])));
-    var end = client.submit(client.sender(this, true), scope, keys -> entry, 1, EVER);
+    var end = client.submit(client.sender(this, true), scope, keys -> entry, 1, EVER, it -> it);
     answer(next(replica, ProposeHosted.class), Outcome.of(Outcome.Kind.OPENED));
     next(replica, ProposeHosted.class);
     return end;

@@ -33,7 +33,6 @@ public final class ClientOfCluster implements JournalCluster {
   private static final long LIST_AGAIN_NANOS = Duration.ofMillis(100).toNanos();
 
   private final RaftClient<Command, Query, Answer> client;
-  private final RaftClient<Command, Query, Answer> internal;
   private final Supplier<List<ClusterPartition>> partitions;
   private final boolean isNamed;
   private final JournalSetup setup;
@@ -54,11 +53,10 @@ public final class ClientOfCluster implements JournalCluster {
       boolean isNamed,
       JournalSetup setup) {
     this.client = client;
-    this.internal = client.internal();
     this.partitions = partitions;
     this.isNamed = isNamed;
     this.setup = setup;
-    this.notes = new RestoreNotes(internal);
+    this.notes = new RestoreNotes(client);
   }
 
   @Override
@@ -77,14 +75,14 @@ public final class ClientOfCluster implements JournalCluster {
         no ->
             no.isPresent()
                 ? completedStage(no.get().asProposalResult())
-                : clientFor(command).propose(Slices.key(command.slice()), command, within));
+                : client.propose(Slices.key(command.slice()), command, within));
   }
 
   @Override
   public CompletionStage<ReadResult<Answer>> read(Query query, ReadLevel level, Duration within) {
     String key = Slices.key(query.slice());
     if (!hasReached && !isMisdirected()) {
-      return clientFor(query)
+      return client
           .read(key, query, level, within)
           .thenCompose(
               first -> {
@@ -97,7 +95,7 @@ public final class ClientOfCluster implements JournalCluster {
                     : completedStage(first);
               });
     } else if (!(query instanceof Query.Poll)) {
-      return isMisdirected() ? misdirected() : clientFor(query).read(key, query, level, within);
+      return isMisdirected() ? misdirected() : client.read(key, query, level, within);
     }
     // A full disk must not stop queries.
     return afterNote(
@@ -105,14 +103,7 @@ public final class ClientOfCluster implements JournalCluster {
         no ->
             no.isPresent() && no.get().reason() != RejectReason.NO_SPACE
                 ? completedStage(no.get().asReadResult())
-                : clientFor(query).read(key, query, level, within));
-  }
-
-  /** The journal sends some requests by itself, also while the application is idle. */
-  private RaftClient<Command, Query, Answer> clientFor(Object request) {
-    boolean isPolling = request instanceof Query.Poll || request instanceof Command.Advance;
-    boolean isCleaning = request instanceof Query.FindLeftovers || request instanceof Command.Sweep;
-    return isPolling || isCleaning ? internal : client;
+                : client.read(key, query, level, within));
   }
 
   private <T> CompletionStage<T> afterNote(
