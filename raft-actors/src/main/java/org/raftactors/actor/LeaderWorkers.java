@@ -24,6 +24,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.settings.BackgroundWork;
 import org.raftactors.snapshot.TimerLimit;
 import org.raftactors.stream.OpenStreams;
 import org.raftactors.util.BackOff;
@@ -91,7 +92,8 @@ public final class LeaderWorkers {
     this.timers = timers;
     this.settings = settings;
     this.replicas = replicas;
-    this.work = work;
+    boolean standsStill = BackgroundWork.isOff(context.getSystem().settings().config());
+    this.work = standsStill ? any -> Behaviors.stopped() : work;
     this.draining = draining;
     this.leaderships = Leaderships.get(context.getSystem());
   }

@@ -32,7 +32,6 @@ import org.raftactors.cluster.status.LeaderWait;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
-import org.raftactors.settings.BackgroundWork;
 
 /**
  * The leaders of the partitions: waits for them, moves them, and runs work beside those on this
@@ -183,11 +182,10 @@ public final class RaftLeaders {
       throw new IllegalArgumentException("name = \"" + name + "\": already runs on this node");
     }
     replicas.startAll();
-    boolean standsStill = BackgroundWork.isOff(system.settings().config());
     CompletableFuture<Done> stopped = new CompletableFuture<>();
     ActorRef<Done> owner =
         system.systemActorOf(
-            owner(name, application, standsStill ? any -> Behaviors.stopped() : work, stopped),
+            owner(name, application, work, stopped),
             "raft-work-" + registrations.incrementAndGet(),
             Props.empty());
     return () -> {

@@ -28,13 +28,17 @@ public record ArchiveSettings(
   /** The section of the settings. */
   public static final String PATH = "raft-actors.log-archive";
 
-  /** Reads and checks the section. */
+  /** Reads and checks the section. Without background work, the archive is off. */
   public static ArchiveSettings read(Config config) {
+    return read(config, BackgroundWork.isOff(config));
+  }
+
+  /** Reads and checks the section, and leaves out the place if the node must not write to it. */
+  public static ArchiveSettings read(Config config, boolean standsStill) {
     SettingsReader in = SettingsReader.of(config, PATH);
     Duration every = in.duration("every", Duration.ofSeconds(1), Duration.ofSeconds(30));
     String directory = in.text("directory").strip();
     String store = in.text("store").strip();
-    boolean standsStill = BackgroundWork.isOff(config);
     var settings =
         new ArchiveSettings(
             standsStill ? "" : directory,
