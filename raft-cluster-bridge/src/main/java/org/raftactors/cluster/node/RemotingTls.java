@@ -5,7 +5,6 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.raftactors.cluster.pekko.HandshakeDeadline;
-import org.raftactors.cluster.pekko.RemotingShutdownDeadline;
 import org.raftactors.security.NodeTls;
 import org.raftactors.security.PeerEngine;
 import org.raftactors.security.Security;
@@ -33,7 +32,6 @@ public final class RemotingTls implements SSLEngineProvider {
                     new IllegalArgumentException(
                         "raft-node-tls.conf and raft-guest-tls.conf need"
                             + " raft-actors.security.tls.certificate, key and ca"));
-    RemotingShutdownDeadline.install(system);
   }
 
   /** Gets the address of this node: remoting does not tell that of the other side. */

@@ -14,7 +14,7 @@ import org.apache.pekko.actor.SystemGuardian;
  * Keeps the process alive when its actor system terminates without a coordinated shutdown. Pekko
  * Cluster then starts that shutdown as if the member had been downed, for which the library's
  * include files end the process. Only the first reason counts, so this extension gives the true
- * reason before the cluster's actors stop.
+ * reason before the cluster's actors stop. It also installs the {@link RemotingShutdownDeadline}.
  */
 public final class PlainTermination extends AbstractExtensionId<PlainTermination>
     implements Extension {
@@ -34,6 +34,7 @@ public final class PlainTermination extends AbstractExtensionId<PlainTermination
       ActorRef hook = system.systemActorOf(Props.create(Hook.class), "raft-termination");
       system.systemGuardian().tell(SystemGuardian.RegisterTerminationHook$.MODULE$, hook);
     }
+    RemotingShutdownDeadline.installIfNeeded(system);
     return this;
   }
 

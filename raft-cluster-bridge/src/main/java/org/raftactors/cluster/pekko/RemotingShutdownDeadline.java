@@ -4,7 +4,6 @@ import java.time.Duration;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
@@ -38,12 +37,14 @@ public final class RemotingShutdownDeadline extends AbstractActor {
     getContext().watch(system.guardian());
   }
 
-  /** Starts the actor, which does nothing until the system terminates. */
-  public static void install(ActorSystem owner) {
-    ExtendedActorSystem system = (ExtendedActorSystem) owner;
-    system.systemActorOf(
-        Props.create(RemotingShutdownDeadline.class, () -> new RemotingShutdownDeadline(system)),
-        "raft-remoting-shutdown-deadline");
+  /** Starts the actor if remoting uses TLS. It does nothing until the system terminates. */
+  static void installIfNeeded(ExtendedActorSystem system) {
+    String transport = system.settings().config().getString("pekko.remote.artery.transport");
+    if (transport.equalsIgnoreCase("tls-tcp") && !system.isTerminating()) {
+      system.systemActorOf(
+          Props.create(RemotingShutdownDeadline.class, () -> new RemotingShutdownDeadline(system)),
+          "raft-remoting-shutdown-deadline");
+    }
   }
 
   @Override

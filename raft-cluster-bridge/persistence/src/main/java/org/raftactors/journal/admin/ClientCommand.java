@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.AddressFromURIString;
 import org.apache.pekko.event.Logging;
@@ -26,6 +25,7 @@ abstract class ClientCommand implements Callable<Boolean> {
 
   private static final String NODES = "raft-actors.remote.nodes";
   private static final String EXTENSIONS = "pekko.library-extensions";
+  private static final String TERMINATION = "org.raftactors.cluster.pekko.PlainTermination";
   private static final String MODE = JournalSettings.PATH + ".mode";
 
   /**
@@ -85,9 +85,7 @@ abstract class ClientCommand implements Callable<Boolean> {
         // Remoting warns about each connection that its own termination closes.
         system.eventStream().setLogLevel(Logging.ErrorLevel());
         var unused = system.terminate();
-        // If the application configures Pekko's TLS itself, the termination may never complete.
-        var end = system.getWhenTerminated().toCompletableFuture().thenApply(ended -> true);
-        end.completeOnTimeout(false, 10, TimeUnit.SECONDS).join();
+        system.getWhenTerminated().toCompletableFuture().join();
       }
     }
   }
@@ -129,9 +127,9 @@ abstract class ClientCommand implements Callable<Boolean> {
               .formatted(NODES));
     }
     String mode = application.getString(MODE);
-    List<String> ofPekko =
+    List<String> kept =
         application.getStringList(EXTENSIONS).stream()
-            .filter(name -> name.startsWith("org.apache.pekko."))
+            .filter(name -> name.startsWith("org.apache.pekko.") || name.equals(TERMINATION))
             .toList();
     Map<String, Object> chosen =
         Map.ofEntries(
@@ -140,7 +138,7 @@ abstract class ClientCommand implements Callable<Boolean> {
             Map.entry(
                 MODE + "-of-nodes",
                 mode.equals("client") ? application.getString(MODE + "-of-nodes") : mode),
-            Map.entry(EXTENSIONS, ofPekko),
+            Map.entry(EXTENSIONS, kept),
             Map.entry("pekko.remote.artery.canonical.port", port));
     return ConfigFactory.parseMap(chosen)
         .withFallback(ConfigFactory.parseString(OF_A_CLIENT))
