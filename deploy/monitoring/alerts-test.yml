@@ -440,10 +440,10 @@ tests:
         eval_time: 58m
         exp_samples: [{labels: '{alertname="RaftTwoPekkoClusters"}', value: 1}]
 
-  # One working runner is enough.
+  # A working runner does not hide another runner of the same name.
   - interval: 1m
     input_series:
-      - {series: 'raft_projection_delay_seconds{node="n1", projection="p"}', values: 100x60}
+      - {series: 'raft_projection_delay_seconds{node="n1", projection="p"}', values: 0x60}
       - {series: 'raft_projection_delay_seconds{node="n2", projection="p"}', values: 0x20 100x40}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 19m, exp_samples: []}
@@ -455,6 +455,7 @@ tests:
   - interval: 1m
     input_series:
       - {series: 'raft_projection_delay_seconds{node="n1", projection="p"}', values: 0x5 stale}
+      - {series: 'raft_projection_delay_seconds{node="n1", projection="consumer of Cart 0-255"}', values: 0x5 stale}
       - {series: 'raft_projection_delay_seconds{node="n2", projection="p"}', values: 0x20 stale}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 19m, exp_samples: []}

@@ -355,7 +355,7 @@ groups:
             failed" in the logs.
 
       - alert: RaftProjectionBehind
-        expr: min by (job, projection) (raft_projection_delay_seconds) > 60
+        expr: max by (job, projection) (raft_projection_delay_seconds) > 60
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -365,7 +365,7 @@ groups:
 
       - alert: RaftProjectionMissing
         expr: >-
-          count by (job, projection) (count_over_time(raft_projection_delay_seconds[6h]))
+          count by (job, projection) (count_over_time(raft_projection_delay_seconds{projection!~"consumer of .*"}[6h]))
           unless count by (job, projection) (raft_projection_delay_seconds)
         for: 3m
         labels: {severity: warning}

@@ -1,8 +1,6 @@
 package org.raftactors.monitoring;
 
-import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
@@ -84,19 +82,6 @@ public final class LogText {
           isPlain ? Character.toString(c) : (c > 0xffff ? "\\U%08x" : "\\u%04x").formatted(c));
     }
     return (text.length() == key.length() ? "'" : "$'") + text + "'";
-  }
-
-  /**
-   * Logs the keys at which a projection has failed, if the application's data may be logged.
-   *
-   * @param projection its name
-   * @param keys is evaluated only in that case
-   */
-  public static void traceKeys(String projection, Stream<String> keys) {
-    if (payloads.isTraceEnabled()) {
-      List<String> quoted = keys.distinct().limit(20).map(LogText::key).toList();
-      payloads.trace("projection {} has failed at the keys {}", projection, quoted);
-    }
   }
 
   /**

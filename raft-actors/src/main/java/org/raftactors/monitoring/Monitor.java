@@ -162,6 +162,22 @@ public final class Monitor implements Extension {
     journal = samples;
   }
 
+  /**
+   * Reports that the consumer of a stream has failed. While it keeps failing at one position, the
+   * metrics and {@code explain} show it as a projection that is behind. The report ends three
+   * minutes after the last failure. The queries of the replicated journal call this themselves.
+   *
+   * @param system the consumer's actor system
+   * @param stream names the stream, and becomes part of a metric's label
+   * @param position where the failed run of the stream had begun
+   * @param reason a clause for the finding
+   */
+  public static void consumerFailed(
+      ActorSystem<?> system, String stream, long position, String reason) {
+    ProjectionDelays.get(system)
+        .consumerFailed(stream, system.address().hostPort(), position, reason);
+  }
+
   /** {@return the figures of the replicated journal, or empty if it is not in use here} */
   public Optional<JournalSample> journal() {
     return Optional.ofNullable(journal).map(Supplier::get);

@@ -1,8 +1,10 @@
 package org.raftactors.monitoring;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -25,7 +27,8 @@ public final class ProjectionDelays implements Extension {
   }
 
   /**
-   * What a runner says about itself. It travels as CBOR, and has none of the application's data.
+   * What a runner says about itself. It travels as CBOR, and may name a key, so it must not be
+   * logged.
    *
    * @param process the address of the runner's actor system
    * @param millis the time by which the projection is behind
@@ -34,7 +37,7 @@ public final class ProjectionDelays implements Extension {
    */
   public record Report(String name, String process, long millis, String reason, boolean ended) {}
 
-  private record Noted(Report report, long nanos, boolean isOwn) {
+  private record Noted(Report report, long nanos, long lifeNanos) {
     Report at(long now) {
       long millis = report.millis + (report.ended ? (now - nanos) / 1_000_000 : 0);
       return new Report(report.name, report.process, millis, report.reason, report.ended);
@@ -47,8 +50,13 @@ public final class ProjectionDelays implements Extension {
   /** A client repeats its reports with each round of probes, at least twice in this time. */
   private static final long REMEMBERED = Duration.ofSeconds(25).toNanos();
 
+  /** Supervisors restart a failed projection within this time, unless it has moved elsewhere. */
+  private static final long RESTARTED_WITHIN = Duration.ofMinutes(3).toNanos();
+
   private final ProcessEnvironment process;
-  private final Map<String, Noted> reports = new TreeMap<>();
+
+  /** A running runner is its own key, and a runner that has ended is kept under its name. */
+  private final Map<Object, Noted> reports = new LinkedHashMap<>();
 
   private ProjectionDelays(ProcessEnvironment process) {
     this.process = process;
@@ -58,33 +66,62 @@ public final class ProjectionDelays implements Extension {
     return ID.apply(system);
   }
 
-  /** Keeps the report of a runner in this process, or of a client's runner. */
-  public synchronized void note(Report report, boolean isOwn) {
-    String key = isOwn ? report.name() : report.name() + " " + report.process();
-    if (reports.containsKey(key) || unexpired().size() < MOST_REPORTS) {
-      reports.put(key, new Noted(report, process.nanoTime(), isOwn));
+  /** Keeps the report of a client's runner for a short time. */
+  public void heard(Report report) {
+    put(List.of(report.name(), report.process()), report, REMEMBERED);
+  }
+
+  /** Keeps the report of a runner in this process, until that runner is forgotten. */
+  public void note(Object runner, Report report) {
+    put(runner, report, Long.MAX_VALUE);
+  }
+
+  /** Keeps the last report of a runner that has failed, for its successor. */
+  public void ended(Report report, boolean wasRestarted) {
+    put(report.name(), report, wasRestarted ? RESTARTED_WITHIN : Long.MAX_VALUE);
+  }
+
+  /** Returns the delay of a projection whose last runner in this process has failed. */
+  public synchronized Optional<Long> inheritedMillis(String name) {
+    return Optional.ofNullable(unexpired().get(name)).map(it -> it.at(process.nanoTime()).millis);
+  }
+
+  /** The delay of a consumer is the time between its first and last failure at one position. */
+  synchronized void consumerFailed(String name, String node, long position, String reason) {
+    Object key = List.of(name, position);
+    Noted last = unexpired().get(key);
+    long millis =
+        last == null ? 0 : last.report.millis + (process.nanoTime() - last.nanos) / 1_000_000;
+    if (last != null || reports.size() < MOST_REPORTS / 4) { // The rest is kept for runners.
+      put(key, new Report("consumer of " + name, node, millis, reason, false), RESTARTED_WITHIN);
     }
   }
 
-  /** Drops the report of a runner in this process that was stopped on purpose. */
-  public synchronized void forget(String name) {
-    reports.remove(name);
+  private synchronized void put(Object key, Report report, long lifeNanos) {
+    if (reports.containsKey(key) || unexpired().size() < MOST_REPORTS) {
+      reports.put(key, new Noted(report, process.nanoTime(), lifeNanos));
+    }
+  }
+
+  /** Drops the report of a runner, or that of the failed runner with a name. */
+  public synchronized void forget(Object runnerOrName) {
+    reports.remove(runnerOrName);
   }
 
   /** Returns one report for each projection. */
   public synchronized List<Report> all() {
-    return best(unexpired().values().stream().map(each -> each.at(process.nanoTime())));
+    return worst(unexpired().values().stream().map(each -> each.at(process.nanoTime())));
   }
 
-  private Map<String, Noted> unexpired() {
-    reports.values().removeIf(each -> !each.isOwn && process.nanoTime() - each.nanos > REMEMBERED);
+  private Map<Object, Noted> unexpired() {
+    reports.values().removeIf(each -> process.nanoTime() - each.nanos > each.lifeNanos);
     return reports;
   }
 
-  /** Chooses the least delay of each projection, because one working runner is enough. */
-  public static List<Report> best(Stream<Report> reports) {
-    Map<String, Report> best = new TreeMap<>();
-    reports.forEach(each -> best.merge(each.name, each, (a, b) -> a.millis <= b.millis ? a : b));
-    return List.copyOf(best.values());
+  /** Chooses the longest delay of each name, because its runners may fill different databases. */
+  public static List<Report> worst(Stream<Report> reports) {
+    Map<String, Report> worst = new TreeMap<>();
+    reports.forEach(each -> worst.merge(each.name, each, (a, b) -> a.millis > b.millis ? a : b));
+    return List.copyOf(worst.values());
   }
 }

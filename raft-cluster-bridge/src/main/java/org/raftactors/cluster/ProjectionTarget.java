@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.projection.Target;
-import org.raftactors.monitoring.LogText;
 import org.raftactors.stream.FollowedCommand;
 
 /** Connects a runner, which knows only bytes and offsets, to the application's types. */
@@ -89,7 +89,7 @@ record ProjectionTarget<C, E, Q, R, T>(
   }
 
   @Override
-  public Commit handle(List<Committed<FollowedCommand>> entries) {
+  public Commit handle(List<Committed<FollowedCommand>> entries, Consumer<String> failedKey) {
     if (entries.isEmpty()) {
       return commitOf(transaction -> {});
     }
@@ -99,7 +99,10 @@ record ProjectionTarget<C, E, Q, R, T>(
             handler.handle(within, entries.stream().map(this::decoded).toList());
           } catch (Exception e) {
             if (entries.size() == 1) {
-              LogText.traceKeys(name, entries.get(0).commands().stream().flatMap(this::keysOf));
+              entries.get(0).commands().stream()
+                  .flatMap(this::keysOf)
+                  .findFirst()
+                  .ifPresent(failedKey);
             }
             throw e;
           }

@@ -57,8 +57,9 @@ import org.raftactors.stream.FollowedCommand;
  *
  * <p><b>Other clusters.</b> The offset has a fingerprint of its cluster. A restore or a recovery of
  * that cluster counts as a gap. In any other cluster, the runner changes nothing, and ends with an
- * {@link IllegalArgumentException}. A {@link RaftGroup} is known only by its name, so delete the
- * offset if you delete a group's data.
+ * {@link IllegalArgumentException}. A {@link RaftGroup} is known only by its name and its log. A
+ * runner also ends if that log has never had the offset's position, but cannot notice a new log
+ * that has grown past it. So delete the offset if you delete a group's data.
  *
  * <p><b>Holds.</b> A runner makes every replica keep its log from the stored offset on, even while
  * the handler fails. This includes the logs of partitions whose split the projection has not

@@ -5,11 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.raftactors.Committed;
 import org.raftactors.cluster.projection.RowPages;
 import org.raftactors.cluster.projection.Target;
-import org.raftactors.monitoring.LogText;
 import org.raftactors.post.Changes;
 import org.raftactors.post.RowPage;
 import org.raftactors.stream.FollowedCommand;
@@ -43,10 +42,10 @@ record RowTarget<T>(
   }
 
   @Override
-  public Commit copy(RowPage page) {
+  public Commit copy(RowPage page, Consumer<String> failedKey) {
     return commitOf(
         within -> {
-          run(within, page.rows().stream().map(this::put).toList());
+          run(within, page.rows().stream().map(this::put).toList(), failedKey);
           if (page.next().length == 0) {
             handler.copied(within);
           }
@@ -54,18 +53,22 @@ record RowTarget<T>(
   }
 
   @Override
-  public Commit handle(List<Committed<FollowedCommand>> entries) {
-    return change(entries, new byte[0]);
+  public Commit handle(List<Committed<FollowedCommand>> entries, Consumer<String> failedKey) {
+    return change(entries, new byte[0], failedKey);
   }
 
   @Override
-  public Commit change(List<Committed<FollowedCommand>> entries, byte[] cursor) {
+  public Commit change(
+      List<Committed<FollowedCommand>> entries, byte[] cursor, Consumer<String> failedKey) {
     List<FollowedCommand> commands =
         entries.stream().flatMap(each -> each.commands().stream()).toList();
     return commitOf(
         within -> {
           for (FollowedCommand command : commands) {
-            run(within, stepsOf(Objects.requireNonNull(command.run()).changes(), cursor));
+            run(
+                within,
+                stepsOf(Objects.requireNonNull(command.run()).changes(), cursor),
+                failedKey);
           }
         });
   }
@@ -119,12 +122,12 @@ record RowTarget<T>(
     return new Step<>(row.key(), within -> handler.put(within, new KeyedRow(row)));
   }
 
-  private void run(T within, List<Step<T>> steps) throws Exception {
+  private void run(T within, List<Step<T>> steps, Consumer<String> failedKey) throws Exception {
     for (Step<T> step : steps) {
       try {
         step.work().run(within);
       } catch (Exception e) {
-        LogText.traceKeys(name, Stream.of(step.key()));
+        failedKey.accept(step.key());
         throw e;
       }
     }

@@ -119,7 +119,7 @@ class MonitoredClusterTest {
           RaftNode.get(systems.get(0)).client(application("n1"));
       checkFigures(prometheus, client);
       ProjectionDelays.get(systems.get(0))
-          .note(new ProjectionDelays.Report("orders", "", 1_500, "", false), true);
+          .note("runner", new ProjectionDelays.Report("orders", "", 1_500, "", false));
       awaitSeries(prometheus, "raft_projection_delay_seconds{projection='orders'} == 1.5");
       checkScrape();
       checkDashboard(prometheus);

@@ -110,7 +110,7 @@ class MetricsPageTest {
       state_machines A state machine is `installing` a snapshot, `missing` its state, `stalled` in a call, or `blocked` by a command that it cannot read.
       sleeping_partitions See [Sleep](partitions.md#sleep).
       moving_partitions This covers the whole cluster.
-      projection_delay_seconds Take the minimum of all nodes. See [Projections](projections.md#health).
+      projection_delay_seconds Take the maximum of all nodes. See [Projections](projections.md#health).
       splits_total Add up all nodes.
       merges_total Add up all nodes.
       moves_total Add up all nodes.
@@ -203,7 +203,7 @@ class MetricsPageTest {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     var system = cluster.system(cluster.leaderOf(new PartitionId(1)));
     ProjectionDelays.get(system)
-        .note(new ProjectionDelays.Report("orders", "", 0, "", false), true);
+        .note("runner", new ProjectionDelays.Report("orders", "", 0, "", false));
     try (RaftMetrics metrics = RaftMetrics.of(system)) {
       metrics.bindTo(registry);
       return registry.scrape();

@@ -270,6 +270,30 @@ class ReadModelTest {
     }
   }
 
+  @Test
+  void runnerOfAWipedGroup_leavesTheModelAlone(@TempDir Path data) {
+    for (String directory : List.of("first", "empty")) {
+      ActorTestKit kit = actorsIn(data.resolve(directory));
+      try {
+        var group = RaftGroup.of(kit.system(), "cells", 1, Cells.application(kit.system()));
+        kit.spawn(group.replica(1));
+        var runner = model.of(group.client(), "r/").start(kit.system());
+        if (directory.equals("first")) {
+          List.of("a", "b", "c", "d", "e").forEach(key -> put(group.client(), key, "r/1", "1"));
+        } else {
+          patiently()
+              .until(
+                  () -> runner.whenEnded().toCompletableFuture().isDone() || model.rows.isEmpty());
+          assertThat(runner.lastFailure().orElseThrow())
+              .hasMessageContaining("deleted or replaced");
+        }
+        assertModel("r/", "clear", "copied");
+      } finally {
+        ActorTestKit.shutdown(kit.system(), JournalNodes.PATIENCE);
+      }
+    }
+  }
+
   /** An early page would be followed by older values, and a late page would lose a newer value. */
   @Test
   void page_isCommittedExactlyAtItsToken_whenTheFeedLags(@TempDir Path data) {

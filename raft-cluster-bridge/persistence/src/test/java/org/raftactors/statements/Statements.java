@@ -37,10 +37,15 @@ final class Statements implements RaftProjection.RowHandler<Connection> {
   private static void run(Connection sql, String text, Object... values) throws SQLException {
     try (PreparedStatement statement = sql.prepareStatement(text)) {
       for (int i = 0; i < values.length; i++) {
-        statement.setObject(i + 1, values[i]);
+        statement.setObject(i + 1, values[i] instanceof String it ? storable(it) : values[i]);
       }
       statement.executeUpdate();
     }
+  }
+
+  /** PostgreSQL refuses U+0000 in a text. This escape keeps different keys different. */
+  private static String storable(String text) {
+    return text.replace("\1", "\1\1").replace("\0", "\1\2");
   }
 }
 // #recipe

@@ -170,6 +170,13 @@ class StatementsTest {
     patiently()
         .untilAsserted(
             () -> assertThat(sql(left)).containsExactly("600", "900", "905", "5", "300", "905"));
+
+    List<String> unusual = List.of("nul\0", "nul\1\2");
+    String count = "SELECT count(*) FROM statements WHERE account LIKE 'nul%'";
+    unusual.forEach(account -> book(2, List.of(deposit(account, 1, ""))));
+    patiently().until(() -> sql(count), List.of("2")::equals);
+    unusual.forEach(account -> book(2, List.of(deposit(account, 0, "erase"))));
+    unusual.forEach(booked::remove);
   }
 
   /** The table has a line that the restore undoes. */

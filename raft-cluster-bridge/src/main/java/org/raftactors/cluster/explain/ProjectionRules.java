@@ -16,7 +16,7 @@ final class ProjectionRules {
     Stream<Report> all =
         survey.nodes().stream()
             .flatMap(node -> survey.facts(node.id()).projections().orElse(List.of()).stream());
-    for (Report each : ProjectionDelays.best(all)) {
+    for (Report each : ProjectionDelays.worst(all)) {
       if (each.ended() || each.millis() >= LONG_DELAY.toMillis()) {
         String state = each.ended() ? "has ended" : "is " + Words.time(each.millis()) + " behind";
         String text = "The projection '%s' at %s %s: %s";
@@ -26,9 +26,8 @@ final class ProjectionRules {
                 text.formatted(each.name(), each.process(), state, each.reason()))
             .figure("delayMillis", each.millis())
             .remedy(
-                "Read the log of that process. If the handler fails, set its logger"
-                    + " org.raftactors.payloads to TRACE to see the key and the exception's"
-                    + " message, and look at that key with the command `rows`.");
+                "Read the log of that process, and look at the key with the command `rows`. To see"
+                    + " the exception's message, set the logger org.raftactors.payloads to TRACE.");
       }
     }
   }

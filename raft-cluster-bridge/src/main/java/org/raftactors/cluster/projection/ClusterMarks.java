@@ -34,6 +34,17 @@ public record ClusterMarks(List<String> ids, boolean isRestored) {
     return Stream.concat(Stream.of(markOf(id())), stored.stream()).distinct().limit(2).toList();
   }
 
+  /** Throws if no restore explains why the log has never had the position of an offset. */
+  void checkOtherHistory(List<Long> stored) {
+    if (!stored.isEmpty() && !isRestored) {
+      throw new IllegalArgumentException(
+          ("the log of %s has never had the position of the stored offset, so its data was probably"
+                  + " deleted or replaced. Nothing was changed. Check the data directories. To fill"
+                  + " the projection from the present data, delete its stored offset")
+              .formatted(id()));
+    }
+  }
+
   /**
    * Throws unless an offset belongs to this cluster, or to one whose place it may take. A replaced
    * cluster is refused, because its runner and the new runner would clear the data in turns.

@@ -3,7 +3,6 @@ package org.raftactors.cluster.projection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.monitoring.LogText;
@@ -26,6 +25,9 @@ final class Delay {
   private long since;
   private String reason = SLOW;
 
+  /** True from a start after a failed runner until the first tick, which replaces its report. */
+  private boolean isRestart;
+
   // These three say what has happened since the last tick.
   private boolean advanced;
   private boolean caughtUp;
@@ -37,8 +39,9 @@ final class Delay {
     this.process = ProcessEnvironment.of(system);
     this.reports = ProjectionDelays.get(system);
     // A runner that is restarted after each failure must not hide how long that has gone on.
-    Stream<Report> earlier = reports.all().stream().filter(each -> each.name().equals(name));
-    this.since = process.nanoTime() - 1_000_000 * earlier.mapToLong(Report::millis).sum();
+    Optional<Long> inherited = reports.inheritedMillis(name);
+    this.isRestart = inherited.isPresent();
+    this.since = process.nanoTime() - 1_000_000 * inherited.orElse(0L);
   }
 
   void advanced() {
@@ -67,7 +70,8 @@ final class Delay {
     }
     // The age compares two wall clocks, so it is used only while there is a lasting backlog.
     Instant oldest = oldestCommand.filter(any -> !caughtUp).orElseGet(process::now);
-    report(Duration.between(oldest, process.now()).toMillis(), reason, false);
+    reports.note(this, report(Duration.between(oldest, process.now()).toMillis(), reason, false));
+    forgetPredecessor();
     advanced = false;
     caughtUp = false;
     hindered = false;
@@ -75,14 +79,23 @@ final class Delay {
 
   void ended(@Nullable Throwable failure) {
     if (failure == null) {
-      reports.forget(name);
+      forgetPredecessor();
     } else {
-      report(0, String.valueOf(LogText.redact(failure).getMessage()), true);
+      reports.ended(
+          report(0, String.valueOf(LogText.redact(failure).getMessage()), true), isRestart);
+    }
+    reports.forget(this);
+  }
+
+  private void forgetPredecessor() {
+    if (isRestart) {
+      reports.forget(name);
+      isRestart = false;
     }
   }
 
-  private void report(long ageMillis, String why, boolean ended) {
+  private Report report(long ageMillis, String why, boolean ended) {
     long millis = Math.max(ageMillis, (process.nanoTime() - since) / 1_000_000);
-    reports.note(new Report(name, address, millis, why, ended), true);
+    return new Report(name, address, millis, why, ended);
   }
 }

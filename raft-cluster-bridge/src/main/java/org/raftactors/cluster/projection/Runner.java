@@ -57,6 +57,7 @@ import org.slf4j.LoggerFactory;
 public final class Runner {
   private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
   private static final Duration TICK = Duration.ofSeconds(1);
+  private static final int LONGEST_KEY = 200;
 
   /**
    * A projection, and what its runner tells the application.
@@ -107,7 +108,7 @@ public final class Runner {
   /** Pages and batches take turns, so that a long copy does not make the logs pile up. */
   private boolean batchHasTurn;
 
-  /** Names the first log entry of the present call, if it has entries. */
+  /** Names the first log entry of the present call, and the key at which it has failed. */
   private String subject = "";
 
   private boolean calling;
@@ -260,7 +261,9 @@ public final class Runner {
     } else {
       batchHasTurn = false;
       Target.Commit work =
-          rows == null ? setup.target().handle(entries) : rows.change(entries, offset.cursor());
+          rows == null
+              ? setup.target().handle(entries, this::failedAt)
+              : rows.change(entries, offset.cursor(), this::failedAt);
       commit(work, batch.after(), () -> backlog.remove(batch));
       subject = entries.isEmpty() ? "" : " at entry " + entries.get(0).token().asText();
     }
@@ -285,7 +288,7 @@ public final class Runner {
       await(steps.pages().at(offset.cursor()), read -> page = read, true);
     } else if (backlog.hasReached(offset, page.token())) {
       RowProgress next = RowProgress.of(steps.pages().prefix(), page.result().next());
-      commit(steps.copy(page.result()), offset.with(next), () -> page = null);
+      commit(steps.copy(page.result(), this::failedAt), offset.with(next), () -> page = null);
     }
     return calling;
   }
@@ -359,7 +362,7 @@ public final class Runner {
       } else if (end.isPresent() && rows == null) {
         SortedMap<PartitionId, Token> rest = new TreeMap<>(offset.tokens());
         rest.remove(at.partition());
-        commit(setup.target().handle(List.of()), offset.with(rest), () -> {});
+        commit(setup.target().handle(List.of(), this::failedAt), offset.with(rest), () -> {});
         return true;
       } else if (isGap(failure)) {
         gapFound(lineage, setup.gap().apply(at, failure));
@@ -388,6 +391,10 @@ public final class Runner {
       gapChecked = true;
       call(setup.target()::load, this::loaded);
       return;
+    }
+    boolean wouldClear = rows != null || setup.target().rebuilder().isPresent();
+    if (wouldClear && gap.getCause() instanceof ForeignTokenException) {
+      setup.logs().marks().checkOtherHistory(offset.clusters());
     }
     if (rows == null) {
       beginRebuild(lineage, setup.target().rebuilder().orElseThrow(() -> gap));
@@ -466,6 +473,13 @@ public final class Runner {
                         failed(failure, redact ? LogText.redact(failure) : failure);
                       }
                     }));
+  }
+
+  /** Runs on the handler's thread. Findings show the key, but the log must not. */
+  private void failedAt(String key) {
+    String shown =
+        LogText.key(key.length() > LONGEST_KEY ? key.substring(0, LONGEST_KEY) + "..." : key);
+    actor.execute(() -> subject += " for the key " + shown);
   }
 
   private void failed(Throwable failure, Throwable logged) {

@@ -3,6 +3,7 @@ package org.raftactors.cluster.projection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Committed;
 import org.raftactors.PartitionId;
@@ -10,7 +11,10 @@ import org.raftactors.Token;
 import org.raftactors.post.RowPage;
 import org.raftactors.stream.FollowedCommand;
 
-/** The application's handler and offset store, without their types. */
+/**
+ * The application's handler and offset store, without their types. A commit passes the key at which
+ * its handler has failed to {@code failedKey}.
+ */
 public interface Target {
 
   /** A change of the projected data that is committed together with an offset. */
@@ -39,17 +43,18 @@ public interface Target {
     Commit clear();
 
     /** Returns the commit that adds the rows of a page. */
-    Commit copy(RowPage page);
+    Commit copy(RowPage page, Consumer<String> failedKey);
 
     /** Returns the commit that makes those changes of some entries that begin before a cursor. */
-    Commit change(List<Committed<FollowedCommand>> entries, byte[] cursor);
+    Commit change(
+        List<Committed<FollowedCommand>> entries, byte[] cursor, Consumer<String> failedKey);
   }
 
   /** Blocks, and returns the stored offset. */
   String load() throws Exception;
 
   /** Returns the commit that decodes and handles some entries, which may be none. */
-  Commit handle(List<Committed<FollowedCommand>> entries);
+  Commit handle(List<Committed<FollowedCommand>> entries, Consumer<String> failedKey);
 
   /** Returns the rebuilder, if the application has given one. */
   Optional<Rebuilder> rebuilder();

@@ -173,7 +173,7 @@ final class ClientDesk {
   void count(MapMessage.Load load) {
     if (load.cluster().equals(state.clusterId())) {
       traffic.sawElsewhere(load.requests(), load.positions());
-      load.projection().ifPresent(report -> projections.note(report, false));
+      load.projection().ifPresent(projections::heard);
     }
   }
 }

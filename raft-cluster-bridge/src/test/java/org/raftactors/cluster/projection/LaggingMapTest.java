@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -140,7 +141,7 @@ class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
   }
 
   @Override
-  public Commit handle(List<Committed<FollowedCommand>> entries) {
+  public Commit handle(List<Committed<FollowedCommand>> entries, Consumer<String> failedKey) {
     return (expected, next) -> calls.add("handle");
   }
 

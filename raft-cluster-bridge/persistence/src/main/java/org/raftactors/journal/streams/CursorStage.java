@@ -4,11 +4,13 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.Outlet;
 import org.apache.pekko.stream.SourceShape;
+import org.apache.pekko.stream.SubscriptionWithCancelException.NonFailureCancellation;
 import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.journal.machine.Stored;
 import org.raftactors.journal.reading.Cursor;
 import org.raftactors.journal.reading.Receiver;
+import org.raftactors.monitoring.LogText;
 
 /**
  * Opens a cursor for each run of a stream, and emits the changes of its batches. The stage holds
@@ -28,9 +31,16 @@ final class CursorStage extends GraphStage<SourceShape<Stored>> {
   private final SourceShape<Stored> shape = SourceShape.of(out);
   private final Executor turns;
   private final Function<Receiver, Cursor> cursors;
+  private final BiConsumer<Long, String> consumerFailed;
 
-  /** Takes the executor of the poll, which alone may make and call the cursors. */
-  CursorStage(Executor turns, Function<Receiver, Cursor> cursors) {
+  /**
+   * Takes the executor of the poll, which alone may make and call the cursors.
+   *
+   * @param consumerFailed gets the first offset of a run that has failed downstream, and the reason
+   */
+  CursorStage(
+      Executor turns, Function<Receiver, Cursor> cursors, BiConsumer<Long, String> consumerFailed) {
+    this.consumerFailed = consumerFailed;
     this.turns = turns;
     this.cursors = cursors;
   }
@@ -50,6 +60,8 @@ final class CursorStage extends GraphStage<SourceShape<Stored>> {
     private @Nullable Cursor cursor;
     private Queue<Stored> batch = new ArrayDeque<>(0);
     private boolean hasEnded;
+    private @Nullable String first;
+    private long firstOffset;
 
     Logic() {
       super(shape);
@@ -82,6 +94,16 @@ final class CursorStage extends GraphStage<SourceShape<Stored>> {
     }
 
     @Override
+    public void onDownstreamFinish(Throwable cause) {
+      if (first != null && !(cause instanceof NonFailureCancellation)) {
+        consumerFailed.accept(
+            firstOffset,
+            "it fails with %s at or after %s".formatted(LogText.rootClass(cause), first));
+      }
+      cancelStage(cause);
+    }
+
+    @Override
     public void postStop() {
       withCursor(Cursor::close);
     }
@@ -99,6 +121,11 @@ final class CursorStage extends GraphStage<SourceShape<Stored>> {
     public void next(List<Stored> changes) {
       inStream.invoke(
           () -> {
+            if (first == null) {
+              Stored change = changes.get(0);
+              first = "number " + change.number() + " of " + LogText.key(change.id());
+              firstOffset = change.offset();
+            }
             batch = new ArrayDeque<>(changes);
             push(out, batch.remove());
           });

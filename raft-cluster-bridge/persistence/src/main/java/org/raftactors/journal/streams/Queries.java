@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
@@ -34,6 +35,8 @@ import org.raftactors.journal.reading.Selection;
 import org.raftactors.journal.reading.SharedPoll;
 import org.raftactors.journal.reading.SlicesCursor;
 import org.raftactors.journal.reading.SlicesCursor.Extent;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.Monitor;
 
 /** The queries of one actor system, as streams of changes that are not deserialized yet. */
 public final class Queries implements Extension {
@@ -76,7 +79,8 @@ public final class Queries implements Extension {
   /** Emits the events of an entity between two inclusive numbers. */
   public Source<Stored, NotUsed> ofEntity(String id, long from, long to, boolean isLive) {
     Objects.requireNonNull(id, "a query needs a persistence id");
-    return source(receiver -> new EntityCursor(poll, id, from, to, isLive, receiver));
+    return source(
+        receiver -> new EntityCursor(poll, id, from, to, isLive, receiver), (at, reason) -> {});
   }
 
   /** Emits the selected changes after an offset. The stream fails if the offset is not ours. */
@@ -94,7 +98,11 @@ public final class Queries implements Extension {
     }
     long position = after;
     Extent extent = isLive ? Extent.LIVE : Extent.CURRENT;
-    return source(receiver -> new SlicesCursor(poll, selection, position, extent, receiver));
+    String name =
+        LogText.escape(selection.name()) + " " + selection.minSlice() + "-" + selection.maxSlice();
+    return source(
+        receiver -> new SlicesCursor(poll, selection, position, extent, receiver),
+        (at, reason) -> Monitor.consumerFailed(connection.system(), name, at, reason));
   }
 
   /**
@@ -149,8 +157,9 @@ public final class Queries implements Extension {
     }
   }
 
-  private Source<Stored, NotUsed> source(Function<Receiver, Cursor> cursors) {
-    return Source.fromGraph(new CursorStage(port::execute, cursors));
+  private Source<Stored, NotUsed> source(
+      Function<Receiver, Cursor> cursors, BiConsumer<Long, String> consumerFailed) {
+    return Source.fromGraph(new CursorStage(port::execute, cursors, consumerFailed));
   }
 
   // Writes that arrive together wake the poll once.

@@ -13,9 +13,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.journal.testing.Postgres;
+import org.raftactors.monitoring.ProjectionDelays;
 
 /** What the manual tells operators to do with the offsets of a projection in PostgreSQL. */
 @Tag("long")
@@ -40,6 +42,34 @@ class StoredOffsetsTest {
       project(nodes, postgres, 8);
 
       assertThat(projected(postgres)).containsExactlyInAnyOrderElementsOf(written);
+    }
+  }
+
+  @Test
+  void failingHandler_isReportedAsADelay_withItsEntity() throws IOException {
+    try (Postgres postgres = Postgres.start();
+        JournalNodes nodes = JournalNodes.alone(1, Projector.SETTINGS);
+        Projector projector = new Projector(nodes.system(1), postgres.url(DATABASE))) {
+      ActorSystem<?> system = nodes.system(1);
+      postgres.sql(DATABASE, Projector.TABLE.replace("item TEXT", "item VARCHAR(3)"));
+      await(new Entity(system, "Cart|ann").persist("fig"));
+      await(new Entity(system, "Cart|bob").persist("too long"));
+      ClientCounters requests = ClientCounters.get(system);
+      long writes = requests.committedWrites();
+      projector.createOffsetTables();
+      projector.bySlices("NAME", 0, 1023);
+
+      Awaitility.await()
+          .atMost(JournalNodes.PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(ProjectionDelays.get(system).all())
+                      .filteredOn(report -> report.millis() > 0)
+                      .singleElement()
+                      .asString()
+                      .contains(
+                          "consumer of Cart 0-1023", "PSQLException", "number 1 of 'Cart|bob'"));
+      assertThat(requests.committedWrites()).as("without the query's own writes").isEqualTo(writes);
     }
   }
 

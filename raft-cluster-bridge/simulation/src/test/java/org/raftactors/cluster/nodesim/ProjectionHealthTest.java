@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.raftactors.Applied;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.OffsetStore;
@@ -15,6 +17,7 @@ import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ProjectionDelays;
 
 /** A projection that is stuck, dead or in the wrong cluster says so. */
@@ -110,6 +113,59 @@ class ProjectionHealthTest
       cluster.ask(any -> work.stop());
       cluster.pass(1);
       assertThat(ProjectionDelays.get(at.system()).all()).isEmpty();
+    }
+  }
+
+  @Test
+  void deadRunner_staysVisible_whileOthersOfItsNameAreHealthy() {
+    try (var cluster = new ApplicationCluster(1, Map.of()).start()) {
+      var at = cluster.any();
+      new ProjectionHealthTest().startWithRebuild(cluster, at);
+      offset = "v1 4 1.1.99.1";
+      cluster.call(at, () -> projection(at).start(at.system()));
+      new ProjectionHealthTest().startWithRebuild(cluster, cluster.remote(cluster.node(1)));
+      cluster.pass(200);
+
+      assertThat(delayAt(at)).isGreaterThan(200_000);
+      assertThat(findings(cluster)).singleElement().asString().contains("has ended");
+    }
+  }
+
+  @Test
+  void consumer_isReported_whileItKeepsFailingAtOnePosition() {
+    try (var cluster = new ApplicationCluster(1, Map.of()).start()) {
+      for (long position : List.of(1L, 2L, 2L)) {
+        assertThat(findings(cluster)).isEmpty();
+        Monitor.consumerFailed(cluster.any().system(), "carts", position, "it fails");
+        cluster.pass(35);
+      }
+      assertThat(findings(cluster)).singleElement().asString().contains("consumer of carts");
+
+      cluster.pass(150);
+      assertThat(findings(cluster)).isEmpty();
+    }
+  }
+
+  @Test
+  void finding_namesTheKeyAtWhichAHandlerFails() {
+    try (var node = new RecordingNode()) {
+      node.propose("ann", "add").resultOrThrow();
+      RaftProjection.Handler<List<String>, Applied<String, String>> failing =
+          (copy, entries) -> {
+            throw new IOException("secret");
+          };
+      node.ask(
+          client ->
+              completedStage(
+                  RaftProjection.ofOutcomes("copy", client, this, failing)
+                      .start(node.machine.process().system())));
+      node.cluster.pass(45);
+
+      assertThat(node.cluster.findings("projection-behind"))
+          .singleElement()
+          .asString()
+          .contains("for the key 'ann'")
+          .doesNotContain("secret");
     }
   }
 
