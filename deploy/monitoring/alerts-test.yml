@@ -115,6 +115,15 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'raft_commands_suspended_keys', values: 0x20 1x40}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 19m, exp_samples: []}
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: [{labels: '{alertname="RaftKeySuspended"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'raft_commit_latency_seconds_bucket{le="0.01"}', values: 0+60x20 1200x40}
       - {series: 'raft_commit_latency_seconds_bucket{le="5.0"}', values: 0+60x60}
       - {series: 'raft_commit_latency_seconds_bucket{le="+Inf"}', values: 0+60x60}

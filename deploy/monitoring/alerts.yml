@@ -138,6 +138,15 @@ groups:
             Commands have thrown exceptions at {{ $labels.node }} and had no effect, and the log of that node has the
             stack traces.
 
+      - alert: RaftKeySuspended
+        expr: max_over_time(raft_commands_suspended_keys[5m]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            A command has run for too long, and {{ $labels.node }} has rejected the commands of its key, so run explain to
+            find the key and the class of the command.
+
       - alert: RaftSlowCommits
         expr: histogram_quantile(0.99, sum by (job, node, le) (rate(raft_commit_latency_seconds_bucket[5m]))) > 0.5
         for: 10m

@@ -106,6 +106,14 @@ public final class RejectCause {
           "The command failed with an exception, and had no effect. The leader's log has the stack"
               + " trace.");
 
+  /** The command's key is suspended, because this or an earlier command has run for too long. */
+  public static final RejectCause KEY_SUSPENDED =
+      lasting(
+          "key-suspended",
+          RejectReason.TOO_LARGE,
+          "The key is suspended, because one of its commands has run for too long. The command had"
+              + " no effect, and can be retried once the key is resumed.");
+
   /** The command would send a message of more than 64 KiB. */
   public static final RejectCause MESSAGE_TOO_LARGE =
       lasting(

@@ -136,6 +136,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
     ResultBudget.get(context.getSystem());
     TableBudget.get(context.getSystem());
     Determinism.of(context.getSystem());
+    CommandWatch.timeoutOf(context.getSystem());
     this.peers = new HashMap<>(peers);
     this.backoff =
         BackOff.of(

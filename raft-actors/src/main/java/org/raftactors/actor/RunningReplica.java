@@ -103,6 +103,7 @@ final class RunningReplica<C, Q, R> {
   private final LogReaders logReaders;
   private final LogPurge purge;
   private final MachineWatch machineWatch;
+  private final CommandWatch commandWatch;
   private final FirstElection firstElection;
   private final StateMachineRecovery<C, Q, R> recovery;
 
@@ -154,6 +155,7 @@ final class RunningReplica<C, Q, R> {
             new ReplicaLog(context, incarnation, core, this::durable, hosted::progress),
             unanswered.progress());
     this.machineWatch = new MachineWatch(blueprint, unanswered, monitor);
+    this.commandWatch = new CommandWatch(context.getSystem(), incarnation, core, unanswered);
     this.digests =
         new Digests(blueprint, peers, AlarmCounters.get(context.getSystem()), monitor.failures());
     this.writeChecks = new WriteChecks(context, incarnation, core, peers, recovered.durable());
@@ -333,6 +335,7 @@ final class RunningReplica<C, Q, R> {
       start.applied(applied.index(), applied.bytes());
       core.applied(applied.index(), now);
     } else if (message instanceof ShellMessage.Tick) {
+      commandWatch.tick(timerAt, now);
       timerAt = NEVER;
       core.avoidLeading(incarnation.blueprint().environment().lookup().isDrained());
       core.tick(now, clock.wallClockMillis());
@@ -509,5 +512,6 @@ final class RunningReplica<C, Q, R> {
     unanswered.abandon(answers.afterElection());
     stop();
     snapshots.close();
+    commandWatch.close(clock.nanos());
   }
 }

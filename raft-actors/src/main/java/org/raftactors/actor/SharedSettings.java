@@ -31,6 +31,7 @@ public final class SharedSettings {
       TailBudget.get(system);
       StartLimiter.get(system);
       Determinism.of(system);
+      CommandWatch.timeoutOf(system);
       SnapshotLimits.get(system);
       LinksOfSystem.checkSettings(system.settings().config());
     } catch (ConfigException e) {

@@ -38,6 +38,9 @@ final class OwnMachine {
   private boolean applying;
   private boolean inOtherCall;
 
+  /** Until then, the present call does not count as stalled. */
+  private long excusedUntil = Long.MIN_VALUE;
+
   OwnMachine(CoreSettings settings) {
     this.settings = settings;
   }
@@ -122,7 +125,12 @@ final class OwnMachine {
   /** It has returned from a call, or begun one that is for no entry: a query or a view. */
   void moved(long now, boolean isInOtherCall) {
     inOtherCall = isInOtherCall;
+    excusedUntil = Long.MIN_VALUE;
     busySince = applying || inOtherCall ? now : ReplicaState.NEVER;
+  }
+
+  void excuse(long until) {
+    excusedUntil = until;
   }
 
   private boolean isStalled(long now) {
@@ -138,7 +146,7 @@ final class OwnMachine {
       return MachineCondition.MISSING;
     } else if (blocked) {
       return MachineCondition.BLOCKED;
-    } else if (isStalled(now)) {
+    } else if (isStalled(now) && now >= excusedUntil) {
       return MachineCondition.STALLED;
     }
     return withheld ? MachineCondition.STARTING : MachineCondition.SERVING;

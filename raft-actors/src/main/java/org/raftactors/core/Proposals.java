@@ -236,6 +236,11 @@ final class Proposals {
     return append(EntryKind.NO_OP, Payload.EMPTY);
   }
 
+  /** Appends an entry of the leader itself, for which nobody waits. */
+  void appendHosted(Payload payload) {
+    append(EntryKind.HOSTED, payload);
+  }
+
   /** Members from the new entry on. */
   void appendConfiguration(Configuration configuration) {
     append(EntryKind.CONFIGURATION, Payload.of(ConfigurationFormat.writeEntry(configuration)));

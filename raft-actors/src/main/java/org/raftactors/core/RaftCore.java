@@ -177,6 +177,29 @@ public final class RaftCore {
     step(now, () -> replica.evaluated(round, records));
   }
 
+  /** Tells whether this replica leads, and neither hands over nor is sealed. */
+  public boolean canInterpose() {
+    return state.isLeader() && !replica.transfers.isActive() && !latestFence().sealed();
+  }
+
+  /**
+   * Appends a hosted entry that needs no evaluation ahead of all gathered proposals, and voids the
+   * open round. Only while {@link #canInterpose} holds.
+   */
+  public void interpose(Payload hosted, long now) {
+    step(now, () -> replica.interpose(hosted));
+  }
+
+  /** Lets the present call of the state machine last until a time before it counts as stalled. */
+  public void excuseMachine(long until) {
+    state.machine.excuse(until);
+  }
+
+  /** Tells whether the state machine has stalled, and another voter should therefore lead. */
+  public boolean givesWayForStall(long now) {
+    return machineCondition(now) == MachineCondition.STALLED && !state.canServe();
+  }
+
   /**
    * A linearizable read. Its waiter is handed back exactly once: with an {@link Effect.ServeRead}
    * or an {@link Effect.RejectRead}.

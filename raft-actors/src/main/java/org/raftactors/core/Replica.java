@@ -285,6 +285,12 @@ final class Replica {
     }
   }
 
+  void interpose(Payload hosted) {
+    Replication leading = Objects.requireNonNull(replication);
+    proposals.appendHosted(hosted);
+    leading.sendAppends();
+  }
+
   private boolean commitWhatAMajorityHas(Replication leading) {
     long index = leading.committable();
     if (index <= state.commitIndex()) {

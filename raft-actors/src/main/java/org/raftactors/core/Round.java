@@ -12,7 +12,12 @@ import org.raftactors.core.log.LogEntry;
  *
  * @param waiters of the entries. A waiter is null if an earlier round may have run and so changed
  *     its decoded command
+ * @param admittedAt the monotonic time at which the leader has taken each proposal
  * @param mostBytes the room for uncommitted entries. The round ends with the record that fills it
  */
 @InternalApi
-public record Round(List<LogEntry> entries, List<@Nullable Object> waiters, long mostBytes) {}
+public record Round(
+    List<LogEntry> entries,
+    List<@Nullable Object> waiters,
+    List<Long> admittedAt,
+    long mostBytes) {}

@@ -43,7 +43,8 @@ final class Rounds {
       waiters.add(i < offeredBefore ? null : gathered.get(i).waiter());
     }
     beganAt = now;
-    open = new Round(entries, waiters, mostBytes);
+    open =
+        new Round(entries, waiters, admittedAt.stream().limit(entries.size()).toList(), mostBytes);
     return open;
   }
 

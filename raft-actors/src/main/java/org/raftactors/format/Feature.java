@@ -80,6 +80,9 @@ public enum Feature {
       "An empty cluster is created, and all its initial nodes read this level. An operator runs"
           + " `raft-admin raise-level 7`."),
 
+  /** A leader suspends the key of a command that runs for too long. */
+  SUSPENDED_KEYS(7, 6),
+
   /** An operator can replace an event of the journal. */
   REPLACED_EVENTS(7, 6),
   ;

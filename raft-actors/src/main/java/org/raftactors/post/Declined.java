@@ -19,6 +19,7 @@ public final class Declined extends RuntimeException {
       Map.of(
           0x4261636b6c6f6721L, RejectCause.MESSAGE_BACKLOG_FULL,
           0x4974546872657721L, RejectCause.COMMAND_FAILED,
+          0x53757370656e6421L, RejectCause.KEY_SUSPENDED,
           0x4e6f745265616421L, RejectCause.COMMAND_UNREADABLE,
           0x546f6f4c61726765L, RejectCause.MESSAGE_TOO_LARGE);
 

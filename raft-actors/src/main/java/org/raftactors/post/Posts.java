@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -40,6 +41,7 @@ public final class Posts implements Extension {
 
   final Map<Relay, Post.Backlog> backlogs = new ConcurrentHashMap<>();
   private final Map<Relay.Host, Post.Overdue> overdue = new ConcurrentHashMap<>();
+  private final Map<Relay.Host, Suspension.Summary> suspended = new ConcurrentHashMap<>();
 
   /** The weight of the letters that relays hold on the heap, and of the leaders' timetables. */
   public final HeapShare held;
@@ -115,6 +117,21 @@ public final class Posts implements Extension {
         .sorted(Comparator.comparingLong(Forwarding.Pair::partition))
         .limit(MOST_LATE_PAIRS)
         .toList();
+  }
+
+  public void noteSuspensions(Relay.Host replica, Suspension.Summary summary) {
+    suspended.compute(replica, (same, before) -> summary.keys() == 0 ? null : summary);
+  }
+
+  /**
+   * Returns the suspended keys of the partitions that are led from here, by the partitions' ids.
+   */
+  public Map<Long, Suspension.Summary> suspensions() {
+    Map<Long, Suspension.Summary> led = new TreeMap<>();
+    suspended.entrySet().stream()
+        .filter(each -> each.getKey().leads())
+        .forEach(each -> led.put(each.getKey().partition(), each.getValue()));
+    return led;
   }
 
   /** Returns the number of pairs whose numbers do not fit, which the node's audit sets. */

@@ -1,6 +1,7 @@
 package org.raftactors.post;
 
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.post.IdRows;
@@ -29,6 +30,9 @@ public interface Recorder {
      */
     Object run(ApplyContext context, Object command, boolean hasCaller, Changes changes);
 
+    /** Lets the next command report its reads, and notice that it is aborted. */
+    void watch(RunningCommand command);
+
     /** Takes back all changes since {@link #beginEntry}. */
     void undoEntry();
 
@@ -54,4 +58,9 @@ public interface Recorder {
 
   /** Changes the rows of request ids, before or after the commands of an entry. */
   void changeIds(ApplyContext context, Consumer<IdRows> change);
+
+  Suspension.Summary suspensions();
+
+  /** Returns the applied record of a key that is suspended or was resumed lately, or else null. */
+  @Nullable Suspension suspensionOf(String key);
 }

@@ -215,6 +215,22 @@ public final class RaftCluster {
   }
 
   /**
+   * Lets the commands of a suspended key run again. The finding {@code key-suspended} names such
+   * keys. Their waiting messages, scheduled commands and timers follow within about a minute.
+   *
+   * @param partition the partition of the finding
+   * @param key the suspended key
+   * @param grant the time that each command of the key may take during the next hour, if that is
+   *     more than the settings allow. The whole partition waits for such a command. At most an
+   *     hour; zero grants nothing
+   * @return false if the key is not suspended, and has not been within the last hour. A retry is
+   *     safe after any failure
+   */
+  public CompletionStage<Boolean> resumeKey(PartitionId partition, String key, Duration grant) {
+    return post.resume(partition, key, grant);
+  }
+
+  /**
    * Lets audits and repairs reach an outbox. Its relay calls this.
    *
    * @param application empty for the main application

@@ -85,7 +85,7 @@ class ConfigurationPageTest {
           new Job(
               "Starting, restarting and sleeping",
               "See [many partitions](partitions.md) and [sleep](partitions.md#sleep).",
-              "starts|sleep|determinism|background-work|node\\.(eager|background)|partition\\.(restart|\\w+-stall|compare)"),
+              "starts|sleep|determinism|recording|background-work|node\\.(eager|background)|partition\\.(restart|\\w+-stall|compare)"),
           new Job(
               "Moving, splitting and merging partitions",
               "See [placement](placement.md) and [elastic partitions](elastic.md).",

@@ -3,9 +3,11 @@ package org.raftactors.actor.machine;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.RejectCause;
 import org.raftactors.codec.CodecException;
@@ -33,6 +35,8 @@ import org.raftactors.post.Changes;
 import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
 import org.raftactors.post.Recorder;
+import org.raftactors.post.RunningCommand;
+import org.raftactors.post.Suspension;
 
 /**
  * Runs the commands of one {@link Round} at a leader, and returns their records. The commands run
@@ -69,6 +73,9 @@ final class Evaluation<C, R> {
 
   /** The command that runs or has just failed; null if it could not be decoded. */
   private @Nullable C running;
+
+  /** The call that the shell has aborted, with which the round ends. */
+  private @Nullable RunningCommand aborted;
 
   /** A request of the round, with its place and its bytes as a hosted entry. */
   private record Request(int place, LogEntry entry, Payload bytes, Envelope read) {
@@ -109,6 +116,7 @@ final class Evaluation<C, R> {
     List<Payload> records = new ArrayList<>(round.entries().size());
     long began = clock.nanos();
     long bytes = 0;
+    applier.slowFailures.forgetUpTo(round.admittedAt().get(0));
     do {
       Payload record = evaluate(request(records.size()));
       records.add(record);
@@ -117,9 +125,15 @@ final class Evaluation<C, R> {
     } while (records.size() < round.entries().size()
         && bytes < Math.min(ROUND_BYTES.get(), round.mostBytes())
         && !memory.isFull()
+        && aborted == null
         && clock.nanos() - began < ROUND_NANOS);
     memory.end();
     return records;
+  }
+
+  /** Returns the suspension whose command has given its thread back in this round, or null. */
+  @Nullable Suspension returned() {
+    return aborted == null ? null : aborted.suspension();
   }
 
   private Request request(int place) {
@@ -198,12 +212,32 @@ final class Evaluation<C, R> {
   }
 
   private Verdict runCommands(Request request) {
+    HostedEntry entry = request.read.entry();
+    long admittedAt = round.admittedAt().get(request.place);
+    Verdict ofCopy = applier.slowFailures.find(entry.position(), request.bytes, admittedAt);
+    if (ofCopy != null) {
+      return ofCopy;
+    }
+    long began = clock.nanos();
+    Verdict verdict = runAll(request, began);
+    long took = verdict instanceof Verdict.Failed ? clock.nanos() - began : 0;
+    boolean delivers = entry.body().packet() != null;
+    // Equal plain commands are separate requests, but a void round offers an aborted one again.
+    boolean mayRecur = !(entry instanceof HostedEntry.Plain) || delivers || aborted != null;
+    if (mayRecur && took >= DeliveryPace.LONGEST_NANOS) {
+      // A relay may have stopped waiting, and must learn of the failure from its next delivery.
+      long until = clock.nanos() + (delivers && returned() == null ? took : 0);
+      applier.slowFailures.add(entry.position(), request.bytes, verdict, until);
+    }
+    return verdict;
+  }
+
+  private Verdict runAll(Request request, long began) {
     int count = request.body().commands().size();
     Packet divisible = count > 1 ? request.body().packet() : null;
     if (divisible != null && applier.pace.limit(divisible) < count) {
       return divide(divisible, applier.pace.limit(divisible));
     }
-    long began = clock.nanos();
     List<Verdict.Run> runs = new ArrayList<>(count);
     Changes changes = new Changes();
     long room =
@@ -230,12 +264,13 @@ final class Evaluation<C, R> {
       ApplicationFailures.rethrowIfFatal(e);
       ApplicationFailures.rethrowIfOfStorage(e);
       draft.undoEntry();
+      Throwable cause = aborted == null ? e : Objects.requireNonNull(aborted.failure());
       // After a failure, the relay sends all pairs of the delivery at once, so they must fit, too.
       long fitting =
           1 + (runs.size() + 1) * DeliveryPace.LONGEST_NANOS / Math.max(1, clock.nanos() - began);
       return divisible != null && fitting < count
           ? divide(divisible, (int) fitting)
-          : failure(request, runs.size(), e);
+          : failure(request, runs.size(), cause);
     }
   }
 
@@ -244,7 +279,6 @@ final class Evaluation<C, R> {
     return new Verdict.Failed(fitting, COMMAND_FAILED, Verdict.Failed.TOO_SLOW);
   }
 
-  @SuppressWarnings("unchecked") // The draft runs the state machine of these types.
   private Verdict.Run runCommand(Request request, int place, Changes changes) {
     Body body = request.body();
     boolean hasCaller =
@@ -254,17 +288,55 @@ final class Evaluation<C, R> {
     running = command;
     R result =
         calls.call(
-            (at, same) -> (R) draft.run(at, same, hasCaller, changes),
+            (at, same) -> runWatched(begin(body, place, same), at, same, hasCaller, changes),
             post.recorder().records()
                 ? context.of(body, place, () -> applier.secureRandom)
                 : context.of(body, place),
             request.entry,
             command);
     byte[] encoded = result == null && !hasCaller ? null : applier.encode(result, 0, request.entry);
-    if (result != null && hasCaller && post.recorder().records()) {
+    if (result != null && post.recorder().records()) {
       applier.values.verify(applier.codecs.result(), result, encoded);
     }
     return new Verdict.Run(encoded, changes.endCommand());
+  }
+
+  /** Throws if the command's key is suspended. */
+  private RunningCommand begin(Body body, int place, C command) {
+    Packet delivery = body.packet();
+    String key =
+        delivery != null
+            ? delivery.letters().get(place).to()
+            : applier
+                .keyOf(command)
+                .filter(it -> it.length() <= Suspension.LONGEST_KEY)
+                .orElse(null);
+    Suspension known = key == null ? null : post.recorder().suspensionOf(key);
+    if (known != null && known.rejectsCommands()) {
+      throw new Declined(RejectCause.KEY_SUSPENDED);
+    }
+    long granted = known == null ? 0 : known.grantedMillis();
+    return new RunningCommand(key, command.getClass(), granted, clock::nanos);
+  }
+
+  @SuppressWarnings("unchecked") // The draft runs the state machine of these types.
+  private R runWatched(
+      RunningCommand call, ApplyContext at, C command, boolean hasCaller, Changes changes) {
+    draft.watch(call);
+    applier.progress.running(call);
+    Object result;
+    try {
+      if (applier.progress.isEnded()) {
+        throw new Declined(RejectCause.COMMAND_FAILED);
+      }
+      result = draft.run(at, command, hasCaller, changes);
+    } finally {
+      applier.progress.running(null);
+      call.end();
+      aborted = call.failure() == null ? null : call;
+    }
+    call.throwIfAborted(); // The application may have swallowed the interrupt.
+    return (R) result;
   }
 
   @SuppressWarnings("unchecked") // by the same codec

@@ -30,6 +30,7 @@ import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
 import org.raftactors.post.Posts;
 import org.raftactors.post.Relay;
+import org.raftactors.post.Suspension;
 import org.raftactors.process.Stages;
 import org.raftactors.settings.BackgroundWork;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,7 @@ final class HostPost implements Relay.Host, Carrier {
 
   private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(Relay.class));
   private static final Duration DEADLINE = Duration.ofSeconds(5);
+  private static final int REPORTS_OF_A_RETURN = 60;
 
   private final ActorContext<HostMessage> actor;
   private final ActorRef<RaftPartition.Command> shell;
@@ -54,6 +56,7 @@ final class HostPost implements Relay.Host, Carrier {
   private final BooleanSupplier leads;
   private @Nullable Carrier carrier;
   private @Nullable Relay relay;
+  private Suspension.Summary suspensions = Suspension.Summary.NONE;
 
   /** Null unless this replica has searched it as a leader. */
   private Post.@Nullable Schedule searched;
@@ -111,10 +114,40 @@ final class HostPost implements Relay.Host, Carrier {
       forgetSchedule();
     }
     Post post = tenancy.post();
-    return post == null ? Long.MAX_VALUE : post.timetable().nextMillis();
+    if (post == null) {
+      return Long.MAX_VALUE;
+    }
+    show(post.recorder().suspensions());
+    return Math.min(post.timetable().nextMillis(), suspensions.nextMillis());
   }
 
-  /** Adds an entry if it finds due commands, and returns the log time of the next call. */
+  private void show(Suspension.Summary present) {
+    if (!present.equals(suspensions)) {
+      suspensions = present;
+      Posts.get(actor.getSystem()).noteSuspensions(this, present);
+    }
+  }
+
+  /** Tells the key's present leader that an aborted command has ended. */
+  void commandReturned(Suspension suspension) {
+    reportReturn(suspension, REPORTS_OF_A_RETURN);
+  }
+
+  /** If all attempts fail, the key waits for an operator. */
+  private void reportReturn(Suspension suspension, int attempts) {
+    Carrier way =
+        Objects.requireNonNullElse(Posts.get(actor.getSystem()).carrierOf(blueprint.spec()), this);
+    var answer = way.propose(suspension.key(), suspension.request(Suspension.Stage.RETURNED, 0));
+    tasks.when(
+        answer.exceptionally(unknown -> Post.MISFIT),
+        verdict -> {
+          if (verdict != Post.DONE && attempts > 1) {
+            tasks.after(DEADLINE, () -> reportReturn(suspension, attempts - 1));
+          }
+        });
+  }
+
+  /** Adds entries for due commands and suspensions, and returns the log time of the next call. */
   long addDue(long now, List<HostedEntry> entries) {
     Post post = tenancy.post();
     if (post == null) {
@@ -127,10 +160,16 @@ final class HostPost implements Relay.Host, Carrier {
       long position = blueprint.environment().lookup().keySpace().position(due.get(0).from());
       entries.add(new HostedEntry.Plain(position, Body.carrying(Packet.Kind.DUE, due)));
     }
-    return searched.nextMillis();
+    Suspension next = suspensions.next();
+    if (next != null && next.untilMillis() <= now) {
+      long position = blueprint.environment().lookup().keySpace().position(next.key());
+      entries.add(new HostedEntry.Plain(position, next.request(Suspension.Stage.EXPIRED, 0)));
+    }
+    return Math.min(searched.nextMillis(), suspensions.nextMillis());
   }
 
   void forgetSchedule() {
+    show(Suspension.Summary.NONE);
     if (searched != null) {
       searched.forget();
       Posts.get(actor.getSystem()).noteOverdue(this, null);

@@ -49,7 +49,8 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   private final WriteAlarms alarms;
   private final CommandCalls<C, R> calls;
   private final HostAnswers<?, R> answers;
-  private final UnansweredRequests.Progress progress;
+  final UnansweredRequests.Progress progress;
+  final SlowFailures slowFailures = new SlowFailures();
   final CommandCheck check;
   final ValueCheck values;
   final Codecs<C, ?, R> codecs;
@@ -255,13 +256,15 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   /** Reports the exception of a command that this leader has run. */
   void failed(Throwable thrown, @Nullable C command) {
     String type = command == null ? "command that cannot be decoded" : command.getClass().getName();
-    Optional<String> key;
+    alarms.commandFailed(new PartitionId(partition), type, keyOf(command), thrown);
+  }
+
+  Optional<String> keyOf(@Nullable C command) {
     try {
-      key = Optional.ofNullable(command).flatMap(codecs::keyOfCommand);
+      return Optional.ofNullable(command).flatMap(codecs::keyOfCommand);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
-      key = Optional.empty(); // The key function may have the same bug as the command.
+      return Optional.empty(); // The key function may have the same bug as the command.
     }
-    alarms.commandFailed(new PartitionId(partition), type, key, thrown);
   }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -273,9 +274,10 @@ public final class StateMachineHost<C, Q, R> {
     progress.otherCall(true);
     ReplicaClock clock = blueprint.environment().clock();
     long quietMillis = Duration.ofNanos(clock.nanos() - appliedAt).toMillis();
-    List<Payload> records =
-        new Evaluation<>(round, clock, quietMillis, contextAt(first), hosted, calls, rows)
-            .run(produced);
+    var evaluation =
+        new Evaluation<>(round, clock, quietMillis, contextAt(first), hosted, calls, rows);
+    List<Payload> records = evaluation.run(produced);
+    Optional.ofNullable(evaluation.returned()).ifPresent(post::commandReturned);
     progress.otherCall(false);
     return records;
   }

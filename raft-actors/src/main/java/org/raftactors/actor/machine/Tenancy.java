@@ -127,6 +127,11 @@ public final class Tenancy {
         : uses.keySet().stream().map(use -> use.what).collect(Collectors.joining(", and "));
   }
 
+  /** Tells whether the host has begun, and has not yet stopped. */
+  public synchronized boolean isRunning() {
+    return uses.containsKey(Use.RUNNING);
+  }
+
   /** The incarnation has ended, or is about to. */
   boolean isLeft() {
     return left;

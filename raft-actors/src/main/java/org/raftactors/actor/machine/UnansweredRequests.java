@@ -13,6 +13,7 @@ import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.DrainRate;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Uncertainty;
+import org.raftactors.post.RunningCommand;
 
 /**
  * Requests that the state machine's host has not answered. Each client gets exactly one answer,
@@ -42,6 +43,25 @@ public final class UnansweredRequests {
     private volatile HostedProgress hosted = HostedProgress.NONE;
     private volatile long scheduledMillis = Long.MAX_VALUE;
     private Place lastServed = new Place();
+    private volatile @Nullable RunningCommand running;
+
+    /** The recorded command that the host is running, or null. */
+    public @Nullable RunningCommand running() {
+      return running;
+    }
+
+    void running(@Nullable RunningCommand command) {
+      running = command;
+    }
+
+    public long returnedCalls() {
+      return returnedCalls.getAcquire();
+    }
+
+    /** Tells whether the shell has ended, so that nobody would abort a further command. */
+    boolean isEnded() {
+      return answeredIndex.get() == ENDED;
+    }
 
     /** The log time at which a leader must ask the host for due scheduled commands. */
     public long scheduledMillis() {

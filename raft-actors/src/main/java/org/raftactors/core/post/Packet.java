@@ -52,10 +52,14 @@ public record Packet(Kind kind, List<Letter> letters) {
     /** Lets each key send its due scheduled commands to itself. Needs format level 6. */
     DUE,
     /** Asks for a {@code RowPage}. Release 0.5.0 cannot read this query. */
-    ROW_PAGE;
+    ROW_PAGE,
+    /** Changes the {@code Suspension} of each key. Needs format level 7. */
+    SUSPEND,
+    /** Asks for the {@code Suspension} of a key. The answer has no letter if there is none. */
+    SUSPENSION;
 
     public boolean isCommand() {
-      return compareTo(RESET) <= 0 || this == HOLD || this == DUE;
+      return compareTo(RESET) <= 0 || this == HOLD || this == DUE || this == SUSPEND;
     }
   }
 

@@ -98,6 +98,20 @@ class EvaluationTest {
   }
 
   @Test
+  void slowFailure_answersItsWaitingCopiesButNotALaterRetry() {
+    replica.nanosOfACommand = 3_000_000_000L;
+    Payload request = once(1, body("throw"));
+
+    assertThat(round(request)).containsExactly("command-failed");
+    assertThat(round(request, request)).containsExactly("command-failed", "command-failed");
+    assertThat(replica.nanos).isEqualTo(replica.nanosOfACommand);
+
+    replica.admittedAt = replica.nanos;
+    assertThat(round(request)).containsExactly("command-failed");
+    assertThat(replica.nanos).isEqualTo(2 * replica.nanosOfACommand);
+  }
+
+  @Test
   void foreignKey_leavesNoIdOnTheHeap() {
     replica.records = false;
 

@@ -133,7 +133,8 @@ class HostReplayTest {
 
   private List<Payload> evaluate(long index) {
     LogEntry entry = new LogEntry(index, 1, index, EntryKind.COMMAND, Payload.of(READABLE));
-    host.tell(new HostMessage.Evaluate(new Round(List.of(entry), List.of("nobody"), 1)));
+    host.tell(
+        new HostMessage.Evaluate(new Round(List.of(entry), List.of("nobody"), List.of(0L), 1)));
     while (true) {
       if (shell.receiveMessage(CEILING) instanceof ShellMessage.Evaluated answer) {
         return answer.records();

@@ -35,6 +35,8 @@ import org.raftactors.core.write.DurableState;
 import org.raftactors.post.Changes;
 import org.raftactors.post.Post;
 import org.raftactors.post.Recorder;
+import org.raftactors.post.RunningCommand;
+import org.raftactors.post.Suspension;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -63,6 +65,7 @@ final class RecordingReplica implements Recorder {
 
   long nanosOfACommand;
   long nanos;
+  long admittedAt;
   private final Post post =
       (Post)
           Proxy.newProxyInstance(
@@ -118,6 +121,7 @@ final class RecordingReplica implements Recorder {
         new Round(
             entries,
             new ArrayList<@Nullable Object>(Collections.nCopies(entries.size(), "nobody")),
+            Collections.nCopies(entries.size(), admittedAt),
             Long.MAX_VALUE);
     return new Evaluation<>(
             round,
@@ -169,6 +173,16 @@ final class RecordingReplica implements Recorder {
   }
 
   @Override
+  public Suspension.Summary suspensions() {
+    return Suspension.Summary.NONE;
+  }
+
+  @Override
+  public @Nullable Suspension suspensionOf(String key) {
+    return null;
+  }
+
+  @Override
   public Draft draft(ValueCheck check) {
     return new Counting();
   }
@@ -195,6 +209,9 @@ final class RecordingReplica implements Recorder {
         default -> "" + count;
       };
     }
+
+    @Override
+    public void watch(RunningCommand command) {}
 
     @Override
     public void undoEntry() {

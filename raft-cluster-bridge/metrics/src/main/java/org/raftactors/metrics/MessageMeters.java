@@ -3,6 +3,7 @@ package org.raftactors.metrics;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.post.Forwarding;
 import org.raftactors.post.Posts;
+import org.raftactors.post.Suspension;
 
 /** The messages between keys and the scheduled commands, in the partitions that a node leads. */
 final class MessageMeters {
@@ -22,6 +23,10 @@ final class MessageMeters {
         "raft.messages.stalled.pairs",
         "Pairs of keys whose messages these partitions hold back for an operator",
         () -> posts.backlog().stalledPairs());
+    meters.gauge(
+        "raft.commands.suspended.keys",
+        "Keys that are suspended after a slow command, in the partitions that this node leads",
+        () -> posts.suspensions().values().stream().mapToLong(Suspension.Summary::keys).sum());
     meters.gauge(
         "raft.messages.differing.pairs",
         "Pairs of keys whose numbers do not fit, as the audit of this node has found",

@@ -81,6 +81,9 @@ enum Code {
   KEY_NOT_OWNED,
   /** Commands have thrown an exception at a recording leader within the last five minutes. */
   COMMANDS_FAILING,
+
+  /** The commands of a key are rejected, because one of them has run for too long. */
+  KEY_SUSPENDED,
   /** Because of a bug of the library, some recorded requests had no effect and needed a retry. */
   OUTCOMES_VOID,
   /** Recording leaders reject writes, because the named nodes may run an older release. */

@@ -2,6 +2,7 @@ package org.raftactors.cluster.explain;
 
 import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.monitoring.LogText;
 import org.raftactors.post.Posts;
 
 /** Reports the messages and scheduled commands that are late, or that need an operator. */
@@ -62,6 +63,26 @@ record MessageRules(NodeId node, Findings findings) {
     }
     backlog(facts);
     scheduled(facts.scheduledDelayMillis());
+    facts.suspended().ifPresent(keys -> keys.forEach(this::suspended));
+  }
+
+  private void suspended(NodeFacts.SuspendedKey facts) {
+    String key = LogText.key(facts.key());
+    String text = "The key %s of %s is suspended %s, because its command %s has run for too long";
+    String end =
+        facts
+            .remainingMillis()
+            .map(rest -> "for another " + Words.time(rest))
+            .orElse("until you resume it");
+    String remedy =
+        "The log of the leader of that time shows where the command was. Deploy a fix, and run"
+            + " `resume-key %d --key %s`. If the command only needs more time, add `--grant 1m`.";
+    findings
+        .warning(Code.KEY_SUSPENDED, text.formatted(key, facts.partition(), end, facts.command()))
+        .at(node)
+        .in(facts.partition())
+        .figure("keysInPartition", facts.keys())
+        .remedy(remedy.formatted(facts.partition().value(), key));
   }
 
   private void scheduled(long delayMillis) {

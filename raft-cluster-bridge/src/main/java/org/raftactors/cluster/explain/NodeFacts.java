@@ -72,6 +72,7 @@ public record NodeFacts(
    * @param forwarding has keys, which no finding may show; release 0.4.0 leaves it out
    * @param scheduledDelayMillis the time for which the oldest due command has waited to be sent
    * @param late some pairs whose messages or scheduled commands are late; empty before 0.6.0
+   * @param suspended some suspended keys; empty before 0.6.0
    */
   public record Messages(
       long waiting,
@@ -82,7 +83,22 @@ public record NodeFacts(
       List<String> outboxFields,
       Optional<List<Forwarding.Pair>> forwarding,
       long scheduledDelayMillis,
-      Optional<List<Forwarding.Pair>> late) {}
+      Optional<List<Forwarding.Pair>> late,
+      Optional<List<SuspendedKey>> suspended) {}
+
+  /**
+   * A key whose commands are rejected.
+   *
+   * @param command the class of the command that has run for too long
+   * @param remainingMillis empty if only an operator resumes the key
+   * @param keys the number of suspended keys in the partition
+   */
+  public record SuspendedKey(
+      PartitionId partition,
+      String key,
+      String command,
+      Optional<Long> remainingMillis,
+      long keys) {}
 
   /**
    * The trouble of the database that holds the rows of the node's state machines.

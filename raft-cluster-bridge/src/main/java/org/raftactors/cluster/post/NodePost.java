@@ -2,6 +2,7 @@ package org.raftactors.cluster.post;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -37,7 +38,9 @@ import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.format.Feature;
 import org.raftactors.post.Carrier;
+import org.raftactors.post.Post;
 import org.raftactors.post.Posts;
+import org.raftactors.post.Suspension;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -184,6 +187,31 @@ public final class NodePost {
       }
     }
     return carrierOf(home).rows(key, page);
+  }
+
+  /** Resumes the suspension that a key has now. Gives false if the key has no such record. */
+  public CompletionStage<Boolean> resume(PartitionId partition, String key, Duration grant) {
+    MappedPartition home = state.map().partitions().get(partition);
+    if (home == null) {
+      return CompletableFuture.failedStage(state.noSuchPartition(partition));
+    } else if (grant.isNegative() || grant.compareTo(Suspension.REMEMBERED) > 0) {
+      String text = "the granted time is " + grant.toSeconds() + " s, but must be from 0 to 1 hour";
+      return CompletableFuture.failedStage(new IllegalArgumentException(text));
+    } else if (!state.map().allows(Feature.SUSPENDED_KEYS)) {
+      return completedStage(false);
+    }
+    NodeCarrier carrier = carrierOf(home);
+    return carrier
+        .read(key, new Packet(Packet.Kind.SUSPENSION, List.of(Letter.none(key, ""))))
+        .thenCompose(
+            found -> {
+              if (found.isEmpty()) {
+                return completedStage(false);
+              }
+              var request =
+                  Suspension.of(found.get(0)).request(Suspension.Stage.RESUMED, grant.toMillis());
+              return carrier.propose(key, request).thenApply(verdict -> verdict == Post.DONE);
+            });
   }
 
   /** See {@link Pairs#redeliver}. */

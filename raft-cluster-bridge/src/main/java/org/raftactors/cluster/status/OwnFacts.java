@@ -2,6 +2,7 @@ package org.raftactors.cluster.status;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -59,6 +60,7 @@ import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.post.IdLifetime;
 import org.raftactors.post.Post;
 import org.raftactors.post.Posts;
+import org.raftactors.post.Suspension;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.security.Security;
 import org.raftactors.security.SecurityStatus;
@@ -185,7 +187,24 @@ record OwnFacts(
         List.copyOf(posts.outboxFields()),
         Optional.of(posts.forwarding().busy()),
         posts.scheduledDelayMillis(now),
-        Optional.of(posts.latePairs(now)));
+        Optional.of(posts.latePairs(now)),
+        Optional.of(suspended(posts, now)));
+  }
+
+  /** Cuts very long keys, so that the facts fit into a message. */
+  private static List<NodeFacts.SuspendedKey> suspended(Posts posts, long now) {
+    List<NodeFacts.SuspendedKey> all = new ArrayList<>();
+    for (var led : posts.suspensions().entrySet()) {
+      PartitionId id = new PartitionId(led.getKey());
+      for (Suspension each : led.getValue().examples()) {
+        String key =
+            each.key().length() > 1024 ? each.key().substring(0, 1024) + "..." : each.key();
+        boolean ends = each.stage() == Suspension.Stage.RETURNED;
+        var rest = Optional.of(Math.max(0, each.untilMillis() - now)).filter(any -> ends);
+        all.add(new NodeFacts.SuspendedKey(id, key, each.command(), rest, led.getValue().keys()));
+      }
+    }
+    return all.stream().limit(Suspension.MOST_NAMED).toList();
   }
 
   /**

@@ -36,11 +36,11 @@ public final class Repeater<T> implements Channel<T> {
     due.add(request);
   }
 
+  /** Ends the requests that must not be repeated, because their other answers are ignored now. */
   @Override
   public List<Request<T>> handOver() {
+    List.copyOf(unrepeated).forEach(this::giveUp);
     rewind();
-    due.addAll(unrepeated);
-    unrepeated.clear();
     List<Request<T>> open = List.copyOf(due);
     due.clear();
     return open;

@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URLEncoder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.monitoring.LogText;
 import picocli.CommandLine.Command;
@@ -46,6 +48,19 @@ final class MessageCommands {
               .toList());
     }
     return rows.size() == 1 ? List.of("No pair is stalled.") : Columns.aligned(rows, 4, 7);
+  }
+
+  @Command(name = "resume-key")
+  static boolean resume(
+      @Parameters(paramLabel = "PARTITION") PartitionId partition,
+      @Option(names = "--key", paramLabel = "KEY", required = true) String key,
+      @Option(names = "--grant", paramLabel = "TIME") Optional<Duration> grant,
+      @Mixin Target.Json target)
+      throws InterruptedException {
+    String path = "/raft/resume-key?partition=" + partition.value();
+    path += "&key=" + URLEncoder.encode(key, UTF_8);
+    path += grant.map(time -> "&grant-millis=" + time.toMillis()).orElse("");
+    return post(target, path, "The key is resumed. Its waiting messages follow within a minute.");
   }
 
   @Command(name = "hold-pair")

@@ -8,6 +8,7 @@ import static org.apache.pekko.http.javadsl.server.Directives.post;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +27,7 @@ record MessageRoutes(RaftCluster cluster) {
     List<String> pair = List.of("partition", "from", "to", "reused");
     List<String> message = List.of("partition", "from", "to", "number");
     List<String> page = List.of("key", "partition", "page");
+    List<String> grant = List.of("partition", "key", "grant-millis");
     return pathPrefix(
         "raft",
         () ->
@@ -34,6 +36,7 @@ record MessageRoutes(RaftCluster cluster) {
                     "stalled-pairs",
                     () -> get(() -> Parameters.answer(List.of("audit"), this::list))),
                 path("rows", () -> get(() -> Parameters.answer(page, this::rows))),
+                path("resume-key", () -> post(() -> Parameters.answer(grant, this::resume))),
                 path("hold-pair", () -> post(() -> Parameters.answer(keys, this::hold))),
                 path("redeliver", () -> post(() -> Parameters.answer(pair, this::redeliver))),
                 path("drop-message", () -> post(() -> Parameters.answer(message, this::drop)))));
@@ -84,6 +87,14 @@ record MessageRoutes(RaftCluster cluster) {
     return report;
   }
 
+  private CompletionStage<HttpResponse> resume(Parameters given) {
+    Duration grant =
+        Duration.ofMillis(given.has("grant-millis") ? given.number("grant-millis") : 0);
+    return answer(
+        cluster.resumeKey(given.partition("partition"), given.text("key"), grant),
+        "that key is not suspended. Take the partition and the key from the command explain");
+  }
+
   private CompletionStage<HttpResponse> hold(Parameters given) {
     return answer(cluster.holdPair(pair(given, 0)).thenApply(done -> true));
   }
@@ -110,6 +121,15 @@ record MessageRoutes(RaftCluster cluster) {
   }
 
   private static CompletionStage<HttpResponse> answer(CompletionStage<Boolean> change) {
+    return answer(
+        change,
+        "that message is not the next message of a stalled pair. Either an earlier call"
+            + " has dropped it, or it was delivered, or the keys or the number are not as"
+            + " the list of stalled pairs shows them");
+  }
+
+  private static CompletionStage<HttpResponse> answer(
+      CompletionStage<Boolean> change, String refusal) {
     return change.handle(
         (done, failure) -> {
           if (Stages.cause(failure) instanceof IllegalArgumentException wrong) {
@@ -122,12 +142,7 @@ record MessageRoutes(RaftCluster cluster) {
           }
           return done
               ? AdminRoutes.json(StatusCodes.OK, Reports.object().put("accepted", true))
-              : AdminRoutes.error(
-                  StatusCodes.CONFLICT,
-                  "refused",
-                  "that message is not the next message of a stalled pair. Either an earlier call"
-                      + " has dropped it, or it was delivered, or the keys or the number are not as"
-                      + " the list of stalled pairs shows them");
+              : AdminRoutes.error(StatusCodes.CONFLICT, "refused", refusal);
         });
   }
 

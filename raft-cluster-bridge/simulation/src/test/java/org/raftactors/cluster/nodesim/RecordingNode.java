@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -29,23 +30,38 @@ final class RecordingNode implements AutoCloseable {
     void run(ApplyContext context, String key, String verb, DiskState state);
   }
 
-  final SteeredCluster cluster = new SteeredCluster(1, Map.of(StateDisk.SETTING, true), false);
-  final Machine machine = cluster.node(1);
+  final SteeredCluster cluster;
+  final Machine machine;
   Code code = (context, key, verb, state) -> {};
+
   private @Nullable RaftClient<String, String, String> client;
 
   RecordingNode() {
-    machine.install(
+    this(1, Map.of());
+  }
+
+  /** Makes it the first node of a cluster, whose nodes all have the same code. */
+  RecordingNode(int nodes, Map<String, Object> settings) {
+    Map<String, Object> all = new TreeMap<>(settings);
+    all.put(StateDisk.SETTING, true);
+    cluster = new SteeredCluster(nodes, all, false);
+    machine = cluster.node(1);
+    cluster.site.machines().forEach(this::install);
+    cluster.start();
+  }
+
+  private void install(Machine at) {
+    Counter counter = new Counter(Optional.of(this));
+    at.install(
         process -> {
-          var factory = StateStore.get(process.system()).recording(new Counter(Optional.of(this)));
+          var factory = StateStore.get(process.system()).recording(counter);
           var application =
               RaftApplication.of(
                   Ledger.CODECS.withKeys(command -> command.split(" ", 2)[0], key -> key), factory);
           var started = process.node().start(application);
-          client = process.node().client(application);
+          client = at.equals(machine) ? process.node().client(application) : client;
           return started;
         });
-    cluster.start();
   }
 
   /** The optional keeps the store from warning of each field of the simulation. */

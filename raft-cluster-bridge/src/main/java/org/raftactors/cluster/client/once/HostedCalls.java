@@ -43,7 +43,11 @@ final class HostedCalls implements Listener<HostedCall> {
   private static final Rejected<byte[]> MALFORMED = Rejections.of(RejectCause.REQUEST_MALFORMED);
 
   private static final Set<RejectCause> FAILURES =
-      Set.of(RejectCause.COMMAND_FAILED, RejectCause.KEY_NOT_OWNED, RejectCause.MESSAGE_TOO_LARGE);
+      Set.of(
+          RejectCause.COMMAND_FAILED,
+          RejectCause.KEY_SUSPENDED,
+          RejectCause.KEY_NOT_OWNED,
+          RejectCause.MESSAGE_TOO_LARGE);
 
   /** The time after a final refusal for which the answers to other copies are awaited. */
   private static final long LAST_WAIT = Duration.ofSeconds(10).toNanos();

@@ -434,10 +434,11 @@ class HostedPipelineTest implements HostedEffects {
   }
 
   @Test
-  void failedRequestInDoubt_isHandedOver_atASplit() {
+  void failedRequestInDoubt_isUnknownAndNotRepeated_atASplit() {
     failInDoubt();
 
-    assertThat(calls.handOver()).singleElement().matches(Request::isInDoubt);
+    assertThat(calls.handOver()).isEmpty();
+    assertThat(ends).isEqualTo(Map.of(0L, UNKNOWN));
   }
 
   @Test

@@ -3,6 +3,7 @@ package org.raftactors.state.rows;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
+import org.raftactors.post.RunningCommand;
 
 /**
  * One user's way to the database. It reports the first failure of the storage to the lease, and
@@ -13,6 +14,11 @@ final class Access implements AutoCloseable {
   private final Lease lease;
   private volatile @Nullable StorageFailure failure;
   private volatile boolean closed;
+
+  /**
+   * The last recorded command. Other threads may see an earlier one, which is not theirs either.
+   */
+  private @Nullable RunningCommand watched;
 
   Access(Lease lease) {
     this.lease = lease;
@@ -25,11 +31,29 @@ final class Access implements AutoCloseable {
   /** Runs a step that uses the database. The step must not call the application. */
   <T extends @Nullable Object> T get(Supplier<T> step) {
     check();
+    RunningCommand command = running();
+    if (command != null) {
+      command.readBegins();
+    }
     try {
       return step.get();
     } catch (StorageFailure e) {
       throw failed(e);
+    } finally {
+      if (command != null) {
+        command.readEnds();
+      }
     }
+  }
+
+  void watch(RunningCommand command) {
+    watched = command;
+  }
+
+  /** Returns the recorded command that the calling thread is running, or null. */
+  @Nullable RunningCommand running() {
+    RunningCommand command = watched;
+    return command != null && command.isOnThisThread() ? command : null;
   }
 
   /** Runs a step as {@link #get} does. */

@@ -15,6 +15,7 @@ import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.post.Changes;
 import org.raftactors.post.Declined;
+import org.raftactors.post.RunningCommand;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.storage.Reader;
@@ -119,6 +120,10 @@ final class Call implements DiskState {
       throw new IllegalStateException(
           "a DiskState and its Rows are valid only during the call of apply or query that"
               + " received them, and only on the thread of that call");
+    }
+    RunningCommand command = access.running();
+    if (command != null) {
+      command.throwIfAborted();
     }
   }
 

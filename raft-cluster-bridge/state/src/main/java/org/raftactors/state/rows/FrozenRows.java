@@ -54,6 +54,7 @@ final class FrozenRows implements AutoCloseable {
 
   private int lowestVersion(Reader reader) {
     if (Section.OF_IDS.stream().anyMatch(section -> section.hasRows(reader, spaces))
+        || Section.SUSPENDED.hasRows(reader, spaces)
         || Section.SCHEDULED.hasRows(reader, spaces)) {
       return SnapshotWriter.WITH_IDS;
     }

@@ -45,7 +45,8 @@ record LetterRows(Call call) {
   }
 
   void put(Section section, Letter letter) {
-    byte[] body = section == Section.WAITING ? letter.body() : new byte[0];
+    byte[] body =
+        section == Section.WAITING || section == Section.SUSPENDED ? letter.body() : new byte[0];
     ByteBuffer value = ByteBuffer.allocate(MARK_BYTES + body.length);
     value.putLong(letter.number()).putLong(letter.sentAt());
     value.putLong(letter.previous()).putLong(letter.hash()).put(body);

@@ -29,6 +29,7 @@ import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
 import org.raftactors.post.Recorder;
 import org.raftactors.post.RowPage;
+import org.raftactors.post.Suspension;
 
 /**
  * The rules by which a partition sends, receives and settles letters. Everything durable is in
@@ -56,6 +57,7 @@ final class RowsPost implements Post {
   private final Writes writes;
   private final Recorder recorder;
   private final Timetable timetable;
+  final SuspendedRows suspended;
 
   /** Lacks the letters of the open entry. Null until it is needed. */
   private @Nullable BacklogCount count;
@@ -76,6 +78,7 @@ final class RowsPost implements Post {
     this.reads = reads;
     this.writes = writes;
     this.timetable = new Timetable(this, reads);
+    this.suspended = new SuspendedRows(reads);
   }
 
   @Override
@@ -249,6 +252,7 @@ final class RowsPost implements Post {
   /** Notes a restore, a split or a merge. */
   void rowsReplaced() {
     timetable.forget();
+    suspended.rowsReplaced();
     count = null;
     due = null;
     ofEntry.clear();
@@ -338,6 +342,7 @@ final class RowsPost implements Post {
               case STALL -> stall(rows, letter);
               case DUE -> sendDue(call, context, letter.from(), command.letters().size());
               case HOLD -> hold(rows, letter);
+              case SUSPEND -> suspended.change(rows, letter, context.timestamp().toEpochMilli());
               default -> settle(rows, letter, command.kind() == Packet.Kind.RESUME);
             }
           }
@@ -409,6 +414,10 @@ final class RowsPost implements Post {
             case NEXT -> nextOfEach(rows, asked);
             case ROW_PAGE ->
                 call.access.get(new RowScan(call, RowPage.Query.of(asked))::read).asLetters();
+            case SUSPENSION -> {
+              String key = owned(call, asked.get(0).from(), asked.get(0)).from();
+              yield SuspendedRows.find(call, key).map(Suspension::asLetter).stream().toList();
+            }
             case ROWS -> {
               Letter key = owned(call, asked.get(0).from(), asked.get(0));
               yield call.access.get(() -> KeyPage.read(call, key));

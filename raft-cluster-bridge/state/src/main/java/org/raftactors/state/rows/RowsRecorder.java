@@ -10,6 +10,8 @@ import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.post.IdRows;
 import org.raftactors.post.Changes;
 import org.raftactors.post.Recorder;
+import org.raftactors.post.RunningCommand;
+import org.raftactors.post.Suspension;
 import org.raftactors.state.DiskMachine;
 
 /**
@@ -94,6 +96,16 @@ final class RowsRecorder<C> implements Recorder {
   }
 
   @Override
+  public Suspension.Summary suspensions() {
+    return rows.post().suspended.summary();
+  }
+
+  @Override
+  public @Nullable Suspension suspensionOf(String key) {
+    return rows.post().suspended.of(key);
+  }
+
+  @Override
   public Draft draft(ValueCheck check) {
     return new RowsDraft(records ? check : null);
   }
@@ -144,6 +156,11 @@ final class RowsRecorder<C> implements Recorder {
         call.note(Changes.Kind.CLOCK, "", ByteBuffer.allocate(Long.BYTES).putLong(clock).array());
       }
       return result;
+    }
+
+    @Override
+    public void watch(RunningCommand command) {
+      base.access.watch(command);
     }
 
     @Override

@@ -29,7 +29,9 @@ enum Section {
   /** The commands that a key has scheduled, in the order of their times. */
   SCHEDULED(9),
   /** The time of each scheduled command by its name. */
-  TIMES(10);
+  TIMES(10),
+  /** The record of a key that is suspended, or was resumed lately. */
+  SUSPENDED(11);
 
   static final List<Section> OF_IDS = List.of(IDS_0, IDS_1, IDS_2, IDS_3);
 

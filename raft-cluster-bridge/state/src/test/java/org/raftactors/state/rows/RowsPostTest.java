@@ -19,6 +19,8 @@ import org.raftactors.core.post.Packet.Kind;
 import org.raftactors.post.Declined;
 import org.raftactors.post.OfflinePost;
 import org.raftactors.post.Post;
+import org.raftactors.post.Suspension;
+import org.raftactors.post.Suspension.Stage;
 
 /** The rules of the messages between keys, with the test in the place of the relay. */
 class RowsPostTest {
@@ -47,6 +49,12 @@ class RowsPostTest {
 
     int take(Kind kind, Letter... letters) {
       return Post.take(post, replica.nextEntry(), new Packet(kind, List.of(letters)), place -> {});
+    }
+
+    void suspension(long id, Stage stage, long millis) {
+      replica.millis = millis;
+      take(Kind.SUSPEND, new Suspension("a", "Slow", id, stage, 0, 0, 0).asLetter());
+      replica.end();
     }
 
     List<Letter> waiting() {
@@ -79,6 +87,32 @@ class RowsPostTest {
     assertThat(target.take(Kind.DELIVER, sent.get(2))).isEqualTo(Post.MISFIT);
     target.replica.owned = key -> true;
     assertThat(target.take(Kind.DELIVER, sent.get(2))).isEqualTo(Post.DONE);
+  }
+
+  @Test
+  void suspension_survivesASnapshotAndLateChangesOfAnEarlierOne() throws IOException {
+    sender.suspension(1, Stage.HANGING, 0);
+    sender.suspension(2, Stage.HANGING, 0);
+    List.of(Stage.RETURNED, Stage.RESUMED).forEach(late -> sender.suspension(1, late, 0));
+    sender.suspension(2, Stage.EXPIRED, 0);
+    assertThat(target.post.recorder().suspensionOf("a")).isNull();
+
+    target.replica.restore(1, sender.replica.snapshot());
+
+    assertThat(target.post.recorder().suspensionOf("a"))
+        .isEqualTo(new Suspension("a", "Slow", 2, Stage.HANGING, Long.MAX_VALUE, 1, 0));
+  }
+
+  @Test
+  void suspension_leavesNothing_afterAnHour() {
+    sender.suspension(1, Stage.HANGING, 0);
+    sender.suspension(1, Stage.RESUMED, 0);
+    sender.suspension(1, Stage.RETURNED, 0);
+    assertThat(sender.post.recorder().suspensions().nextMillis()).isEqualTo(3_600_000);
+
+    sender.suspension(1, Stage.EXPIRED, 3_600_000);
+
+    assertThat(node.rows()).isZero();
   }
 
   @Test

@@ -101,6 +101,9 @@ final class Claims {
     refute("outcomes-void", (claims, finding) -> true);
     refute("level-not-raised", (claims, finding) -> claims.isAllWell());
     refuteAt("commands-failing", Claims::hasFailedNoCommand);
+    refuteAt(
+        "key-suspended",
+        (claims, at) -> !sets(at, "raft-actors.partition.state-machine-dispatcher"));
     refute("unstable-leader", Claims::hasFewerTerms);
     refute("projection-behind", (claims, finding) -> claims.isAllWell());
     refute("overloaded", (claims, finding) -> claims.isAllWell());
