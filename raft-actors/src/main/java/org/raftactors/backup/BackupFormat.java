@@ -12,7 +12,8 @@ import org.raftactors.format.Feature;
  * <pre>
  * preamble  magic (8 bytes), version (int), length of the header (int)
  * header    cluster id (int length, UTF-8), time of the beginning in milliseconds (long),
- *           number of partitions (int); what may follow in it is skipped
+ *           number of partitions (int), the byte 1 if {@link BackupSelection#isEven}, which
+ *           release 0.5.0 ignores; what may follow in it is skipped
  * check     CRC32C of preamble and header (int)
  * frames    kind 0: nothing, to keep a connection alive while a snapshot is being taken
  *           kind 1 (byte), partition (long), size (long), CRC32C (int), and then the snapshot of
@@ -51,6 +52,8 @@ final class BackupFormat {
   static final int SECTION_BYTES = 1 + 8 + 8 + 4;
   static final int TRAILER_BYTES = 1 + 8 + 8 + 32 + 4;
 
+  static final byte EVEN = 1;
+
   static final byte NOTHING = 0;
   static final byte SECTION = 1;
   static final byte RESHAPED_SECTION = 2;
@@ -82,12 +85,16 @@ final class BackupFormat {
   }
 
   /** Preamble, header and check. */
-  static ByteBuffer header(int version, String clusterId, long createdAtMillis, int partitions) {
+  static ByteBuffer header(
+      int version, String clusterId, long createdAtMillis, int partitions, boolean even) {
     byte[] cluster = clusterId.getBytes(StandardCharsets.UTF_8);
-    int length = 4 + cluster.length + 8 + 4;
+    int length = 4 + cluster.length + 8 + 4 + (even ? 1 : 0);
     ByteBuffer out = allocate(PREAMBLE_BYTES + length + CHECK_BYTES);
     out.put(MAGIC).putInt(version).putInt(length);
     out.putInt(cluster.length).put(cluster).putLong(createdAtMillis).putInt(partitions);
+    if (even) {
+      out.put(EVEN);
+    }
     CRC32C crc = new CRC32C();
     crc.update(out.duplicate().flip());
     out.putInt((int) crc.getValue());

@@ -35,6 +35,14 @@ public interface BackupSelection {
   }
 
   /**
+   * {@return true if all snapshots are of one instant, and no earlier restore or recovery has taken
+   * some partitions further back than others}
+   */
+  default boolean isEven() {
+    return false;
+  }
+
+  /**
    * Has the next snapshot taken.
    *
    * @return empty once the backup is whole; or a failure that names partition and reason

@@ -81,7 +81,8 @@ public final class BackupStream extends InputStream {
             Math.max(version, BackupFormat.versionOf(source.level())),
             source.clusterId(),
             createdAtMillis,
-            source.initialPartitions());
+            source.initialPartitions(),
+            source.isEven());
     this.headerCheck = frame.getInt(frame.limit() - BackupFormat.CHECK_BYTES);
     account(frame);
   }

@@ -38,6 +38,7 @@ final class BackupWalk implements Closeable {
   private String clusterId = "";
   private long createdAtMillis;
   private int partitions;
+  private boolean even;
   private int headerCheck;
   private String part = "header";
   private long frameAt;
@@ -120,6 +121,11 @@ final class BackupWalk implements Closeable {
     clusterId = new String(cluster, StandardCharsets.UTF_8);
     createdAtMillis = rest.getLong();
     partitions = rest.getInt();
+    even = rest.hasRemaining() && rest.get() == BackupFormat.EVEN;
+  }
+
+  boolean isEven() {
+    return even;
   }
 
   /** Reads the layout, if a good trailer says that there is one. A bad one is met at the end. */

@@ -85,6 +85,9 @@ public enum Feature {
 
   /** An operator can replace an event of the journal. */
   REPLACED_EVENTS(7, 6),
+
+  /** Recording leaders delete the marks of pairs in which a key has no rows. */
+  FORGOTTEN_PAIRS(7, 6),
   ;
 
   /** The highest format level that this release reads. */

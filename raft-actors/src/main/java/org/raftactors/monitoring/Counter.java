@@ -61,5 +61,8 @@ public enum Counter {
   ARCHIVE_ROUNDS_WITHOUT_POINT,
 
   /** Bytes of the segments and bases that this node has stored in the log archive. */
-  ARCHIVE_BYTES
+  ARCHIVE_BYTES,
+
+  /** Pairs of keys whose last mark a leader on this node has had deleted. */
+  FORGOTTEN_PAIRS
 }

@@ -21,4 +21,20 @@ public interface Carrier {
 
   /** Reads linearizably. */
   CompletionStage<List<Letter>> read(String key, Packet query);
+
+  /**
+   * Tells whether the partitions are <i>even</i>, which means that no restore or recovery has ever
+   * taken some of them further back than others.
+   */
+  default boolean isEven() {
+    return false;
+  }
+
+  /**
+   * Tells whether a letter that still waits proves that its target has not forgotten it. A target
+   * forgets a pair only after the sender, but an uneven restore can bring the sender's letter back.
+   */
+  default boolean mayReopen(Letter pair) {
+    return isEven() || pair.from().equals(pair.to());
+  }
 }

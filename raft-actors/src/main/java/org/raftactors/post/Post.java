@@ -98,6 +98,9 @@ public interface Post {
   /** Answers a query. */
   List<Letter> query(Packet query);
 
+  /** Tells whether the application has rows in a key of this partition. */
+  boolean hasRows(String key);
+
   /** Finds letters to some keys that are not stalled, in a short time and in the pairs' order. */
   Page scan(KeyRange targets, @Nullable Letter after, int limit, long weight);
 

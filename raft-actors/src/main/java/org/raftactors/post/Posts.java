@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -45,6 +46,9 @@ public final class Posts implements Extension {
 
   /** The weight of the letters that relays hold on the heap, and of the leaders' timetables. */
   public final HeapShare held;
+
+  /** Each pass of a {@link PairSweep} needs a permit, which bounds the node's work and memory. */
+  final Semaphore sweeps = new Semaphore(4);
 
   private final Forwarding forwarding;
   private final Set<String> outboxFields = new ConcurrentSkipListSet<>();

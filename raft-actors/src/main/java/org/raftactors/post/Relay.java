@@ -176,6 +176,26 @@ public final class Relay {
     return post.query(new Packet(Kind.NEXT, marks));
   }
 
+  /**
+   * Lets a target take a first letter that is too old for its floor. If the sender still has the
+   * letter after the mark was read, the target had not received it by then. This replica may be
+   * deposed, so its own rows cannot tell. The reset fails if the mark or the floor has changed
+   * since.
+   *
+   * @return the verdict on the reset
+   */
+  private CompletionStage<Integer> reopen(Letter mark) {
+    return carrier
+        .read(mark.from(), new Packet(Kind.NEXT, List.of(mark)))
+        .thenApply(next -> next.get(0))
+        .thenCompose(
+            first ->
+                first.isTooOldFor(mark)
+                    ? carrier.propose(
+                        mark.to(), Body.carrying(Kind.RESET, List.of(mark, first.opening())))
+                    : completedStage(Post.MISFIT));
+  }
+
   private Lane laneOf(KeyRange range) {
     return lanes.computeIfAbsent(range, Lane::new);
   }
@@ -322,14 +342,20 @@ public final class Relay {
     private CompletionStage<List<Letter>> offer(Letter letter) {
       return carrier
           .read(letter.to(), new Packet(Kind.MARKS, List.of(letter.none())))
-          .thenCompose(
-              marks ->
-                  letter.follows(marks.get(0))
-                      ? carrier
-                          .propose(letter.to(), Body.carrying(Kind.DELIVER, List.of(letter)))
-                          .thenApply(end -> end == Post.DONE ? List.of(letter.mark()) : List.of())
-                      : completedStage(
-                          marks.get(0).number() >= letter.number() ? marks : List.of()));
+          .thenCompose(marks -> offer(letter, marks.get(0)));
+    }
+
+    private CompletionStage<List<Letter>> offer(Letter letter, Letter mark) {
+      if (letter.follows(mark)) {
+        return carrier
+            .propose(letter.to(), Body.carrying(Kind.DELIVER, List.of(letter)))
+            .thenApply(end -> end == Post.DONE ? List.of(letter.mark()) : List.of());
+      } else if (letter.isTooOldFor(mark) && carrier.mayReopen(letter)) {
+        return reopen(mark)
+            .thenCompose(end -> end == Post.DONE ? offer(letter) : completedStage(List.of()));
+      }
+      return completedStage(
+          mark.numberBeside(letter) >= letter.number() ? List.of(mark) : List.of());
     }
 
     private void failed(Letter letter, Throwable failure) {
@@ -513,13 +539,22 @@ public final class Relay {
       Map<List<String>, Letter> reached = new LinkedHashMap<>();
       for (int i = 0; i < marks.size(); i++) {
         Letter mark = marks.get(i);
+        boolean isTooOld = next.get(i).isTooOldFor(mark);
         if (next.get(i).follows(mark)) {
           reached.put(mark.pair(), mark);
-          if (mark.number() >= oldest.get(i).number()) {
+          if (mark.numberBeside(next.get(i)) >= oldest.get(i).number()) {
             delivered.add(mark);
           }
+        } else if (isTooOld && carrier.mayReopen(mark)) {
+          unanswered++;
+          when(reopen(mark), end -> reopened(end == Post.DONE), failure -> reopened(false));
         } else if (nextAfter(List.of(mark.none())).get(0).matches(oldest.get(i))) {
-          stalls.put(oldest.get(i), "its target has another number than the sender expects");
+          stalls.put(
+              oldest.get(i),
+              isTooOld
+                  ? "it is so old that its target may have received it before a restore or a"
+                      + " recovery"
+                  : "its target has another number than the sender expects");
         }
       }
       settle();
@@ -529,17 +564,24 @@ public final class Relay {
         if (mark != null && letter.follows(mark)) {
           reached.put(letter.pair(), letter);
           due.add(letter);
-        } else if (mark == null || letter.number() > mark.number()) {
+        } else if (mark == null || letter.number() > mark.numberBeside(letter)) {
           lag();
         }
       }
       if (!due.isEmpty()) {
         deliverInParts(due);
-      } else if (lagging && stalls.isEmpty()) {
+      } else if (lagging && stalls.isEmpty() && unanswered == 0) {
         rest();
       } else {
         finish();
       }
+    }
+
+    /** The lane lags by now, so its next scan finds the letter again. */
+    private void reopened(boolean done) {
+      broken |= !done;
+      unanswered--;
+      finish();
     }
 
     private void deliverInParts(List<Letter> letters) {

@@ -11,6 +11,13 @@
  * <p>A restored sender can use a number again, so each letter has a hash over all letters of its
  * pair. A pair <i>stalls</i> if the target refuses a command, or if its mark is not of the sender's
  * letters. A stalled pair keeps its letters until an operator resumes it.
+ *
+ * <p>The {@link org.raftactors.post.PairSweep} deletes the marks of keys that have ended. In their
+ * place, each partition keeps one number, its <i>floor</i>, which is at least the time of every
+ * mark that it has deleted. A pair that begins again gets a time above its sender's floor, and a
+ * target without a mark takes only a first letter above its own floor. So no late copy of a
+ * forgotten letter is applied. Times serve only as ordered numbers here, and wrong clocks do not
+ * affect that promise.
  */
 @InternalApi
 @NullMarked

@@ -169,14 +169,14 @@ class BackupFileTest {
     // The very bytes of a section, once more or in another backup: the checks know their place.
     byte[] one = bytes(source);
     byte[] other = bytes(new Source("other", List.of(foreign)));
-    int start = BackupFormat.header(1, CLUSTER, 0, 2).remaining();
+    int start = BackupFormat.header(1, CLUSTER, 0, 2, false).remaining();
     int length = BackupFormat.SECTION_BYTES + source.snapshots().get(0).length;
     ByteArrayOutputStream twice = new ByteArrayOutputStream();
     twice.write(one, 0, start + length);
     twice.write(one, start, one.length - start);
     refused(twice.toByteArray());
     ByteArrayOutputStream mixed = new ByteArrayOutputStream();
-    mixed.write(other, 0, BackupFormat.header(1, "other", 0, 1).remaining());
+    mixed.write(other, 0, BackupFormat.header(1, "other", 0, 1, false).remaining());
     mixed.write(one, start, one.length - start);
     refused(mixed.toByteArray());
   }

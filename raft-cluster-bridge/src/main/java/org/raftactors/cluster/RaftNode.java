@@ -53,6 +53,7 @@ import org.raftactors.monitoring.Monitor;
 import org.raftactors.pekko.Versions;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.settings.BackgroundWork;
 
 /**
  * This process as a node of a cluster: it holds the replicas that the cluster's map gives to it. An
@@ -176,6 +177,7 @@ public final class RaftNode implements Extension {
     Config bound = HostCluster.withChosenPort(config, system.address().getPort());
     this.settings = ProcessEnvironment.of(system).call(() -> NodeSettings.read(bound));
     PartitionSettings partitionSettings = StorageSettings.partitionSettings(config);
+    BackgroundWork.forgetPairsAfter(config); // A wrong value must stop the node, not each replica.
     this.addresses = new Addresses(system, settings.roster());
     this.state = new NodeState(settings, ProcessEnvironment.of(system));
     state.doubtfulSettings().addAll(DoubtfulSettings.warn(config, ProcessEnvironment.of(system)));

@@ -6,14 +6,16 @@ import org.raftactors.PartitionId;
 /**
  * A sender and a target between which no message is delivered until an operator acts, or until the
  * target accepts a refused message, which a recording leader retries every minute. Obtained from
- * {@link RaftCluster#stalledPairs}. The messages of a pair are numbered from 1.
+ * {@link RaftCluster#stalledPairs}. The messages of a pair are numbered from 1. The numbers begin
+ * again if the pair was forgotten, because one of its keys had no rows.
  *
  * @param partition the partition of the sender
  * @param from the sender's key
  * @param to the target's key
  * @param refused true if the target has refused message {@code next}, and in the lists of held,
  *     late and cycling pairs. False if the numbers of the two keys do not fit, because a restore or
- *     a recovery has taken one key further back than the other
+ *     a recovery has taken one key further back than the other, or if the message is {@link
+ *     #tooOld}
  * @param sent the last message that the sender has sent
  * @param settled the last message that the sender knows to have arrived. If it is above {@code
  *     received}, the target has lost the effects of messages
@@ -36,4 +38,17 @@ public record StalledPair(
     long settled,
     long received,
     long next,
-    Optional<String> command) {}
+    Optional<String> command) {
+
+  /**
+   * Tells whether the pair's first message is so old that its target may have received it, and
+   * forgotten the pair, before a restore or a recovery. That also holds for the pair's other
+   * waiting messages. Pass this pair to {@link RaftCluster#redeliver} only if the target lacks
+   * their effects.
+   *
+   * @return true if an operator must decide whether the waiting messages are delivered
+   */
+  public boolean tooOld() {
+    return !refused && next == 1 && received == 0 && sent > 0;
+  }
+}

@@ -75,7 +75,7 @@ class RoutesPageTest {
       HEADER
       GET /cluster/explain | | Returns the [findings](explain.md) about the whole cluster. | 200 whatever it finds; 503 if the node cannot answer
       GET /raft/partitions/{id}/explain | | Returns the findings about one partition. | 200 whatever it finds; 404 for an unknown partition; 503 if the node cannot answer
-      GET /raft/rows | `key`, [`partition`], [`page`] | Returns a page of the command [`rows`](commands.md#raft-admin-rows), with the key's `partition` and its `items`. An item has `kind`, and `name` and `value` as the command prints them, and may have `number` and `time`. A printable name is also in `plainName`, without quotes and escapes. Pass `next` as `page` until it is empty. | 200; 409 without a `DiskMachine`, for an unknown partition, or if a node runs an earlier release; 503
+      GET /raft/rows | `key`, [`partition`], [`page`] | Returns a page of the command [`rows`](commands.md#raft-admin-rows), with the key's `partition` and its `items`. An item has `kind`, and `name` and `value` as the command prints them, and may have `number` and `time`. A printable name is also in `plainName`, without quotes and escapes. Pass `next` as `page` until it is empty. The last page has `marks` if the key has marks of messages. | 200; 409 without a `DiskMachine`, for an unknown partition, or if a node runs an earlier release; 503
       GET /cluster/nodes | | Lists all [nodes](nodes.md) and the state of their replicas. | 200; 503 before the node has started
       GET /cluster/members | | Shows the Pekko cluster as this node sees it. | 200
       GET /cluster/partitions | [`key`], [`status`] | Lists the partitions with their key ranges, replicas and plans. With `key`, it lists only the partition of that key. `status=true` adds leader, size and load. | 200, with `confirmed` false if the list may be outdated
@@ -123,7 +123,7 @@ class RoutesPageTest {
       `partition`, `from` and `to` from the list. A retry after a 504 is safe.
 
       HEADER
-      GET /raft/stalled-pairs | [`audit`] | Lists the `pairs`, each with `partition`, `from`, `to`, `cause` (`refused` or `numbers-differ`), the numbers `sent`, `settled`, `received` and `next`, and the next `command`. The lists `held`, `cycling` and `late` have the same fields, with the causes `held`, `cycle` and `late`. With `audit=true`, it first compares the numbers of all pairs. | 200; 503 if a partition does not answer
+      GET /raft/stalled-pairs | [`audit`] | Lists the `pairs`, each with `partition`, `from`, `to`, `cause` (`refused`, `numbers-differ` or `too-old`), the numbers `sent`, `settled`, `received` and `next`, and the next `command`. The lists `held`, `cycling` and `late` have the same fields, with the causes `held`, `cycle` and `late`. With `audit=true`, it first compares the numbers of all pairs. | 200; 503 if a partition does not answer
       POST /raft/resume-key | `partition`, `key`, `grant-millis` | Resumes a [suspended key](state-machine.md#when-a-command-takes-too-long), and can grant its commands more time. | 200; 409 if the key is not suspended; 504
       POST /raft/hold-pair | `partition`, `from`, `to` | Holds back the messages that the pair sends from now on. | 200; 409 if the pair has never sent a message, or a node runs an earlier release; 504
       POST /raft/redeliver | `partition`, `from`, `to`, [`reused`] | Lets the pair go on with its next message. If the target has received that number before, this needs `reused=true`. | 200; 409 if the pair is not stalled, or needs `reused`; 504

@@ -3,17 +3,29 @@ package org.raftactors.actor.machine;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 
 /**
  * Limits the time for which one delivery of messages holds up a recording leader. A delivery that
  * is too slow has no effect, and its relay sends the messages again in smaller deliveries. A single
- * message always fits. Belongs to the state machine's thread; nothing is durable.
+ * message always fits. The replicas of an actor system share one instance. Thread-safe; nothing is
+ * durable.
  */
-final class DeliveryPace {
+final class DeliveryPace implements Extension {
   static final long LONGEST_NANOS = Duration.ofMillis(100).toNanos();
-  private static final int MOST_REMEMBERED = 64;
+  private static final int MOST_REMEMBERED = 4096;
+
+  static final ExtensionId<DeliveryPace> ID =
+      new ExtensionId<>() {
+        @Override
+        public DeliveryPace createExtension(ActorSystem<?> system) {
+          return new DeliveryPace();
+        }
+      };
 
   /**
    * The number of commands that have fitted, by the hash of the delivery's first letter. A relay
@@ -23,12 +35,12 @@ final class DeliveryPace {
   private final Map<Long, Integer> fitted = new LinkedHashMap<>(0);
 
   /** Returns the most commands that a delivery with this first letter may have. */
-  int limit(Packet delivery) {
+  synchronized int limit(Packet delivery) {
     return fitted.getOrDefault(hashOf(delivery), Integer.MAX_VALUE);
   }
 
   /** Notes that only some first commands of a delivery fit. */
-  void divided(Packet delivery, int fitting) {
+  synchronized void divided(Packet delivery, int fitting) {
     fitted.put(hashOf(delivery), fitting);
     if (fitted.size() > MOST_REMEMBERED) {
       fitted.remove(fitted.keySet().iterator().next());

@@ -71,6 +71,9 @@ final class Evaluation<C, R> {
   private final int quietSeconds;
   private final Set<List<String>> namedPairs = new HashSet<>();
 
+  /** A step of forgetting can change which letters fit, so it is the last entry of its round. */
+  private boolean forgets;
+
   /** The command that runs or has just failed; null if it could not be decoded. */
   private @Nullable C running;
 
@@ -126,6 +129,7 @@ final class Evaluation<C, R> {
         && bytes < Math.min(ROUND_BYTES.get(), round.mostBytes())
         && !memory.isFull()
         && aborted == null
+        && !forgets
         && clock.nanos() - began < ROUND_NANOS);
     memory.end();
     return records;
@@ -172,6 +176,7 @@ final class Evaluation<C, R> {
 
   /** The draft has no marks, so only the first packet of a round that names a pair is sure. */
   private boolean isSure(@Nullable Packet packet) {
+    forgets |= packet != null && packet.kind().forgets();
     if (packet == null
         || (packet.kind() != Packet.Kind.DELIVER && packet.kind() != Packet.Kind.RESET)) {
       return true;

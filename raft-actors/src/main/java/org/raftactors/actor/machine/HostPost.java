@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
@@ -24,9 +26,13 @@ import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
+import org.raftactors.format.Feature;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.post.Carrier;
 import org.raftactors.post.Declined;
+import org.raftactors.post.PairSweep;
 import org.raftactors.post.Post;
 import org.raftactors.post.Posts;
 import org.raftactors.post.Relay;
@@ -36,11 +42,12 @@ import org.raftactors.settings.BackgroundWork;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link Relay} while the replica leads and its state machine has letters. Without a node,
- * the partition has all keys, and this class carries the letters back to it. Belongs to the {@link
- * StateMachineHost}; nothing is durable.
+ * Runs a {@link Relay} while the replica leads and its state machine has letters, and a {@link
+ * PairSweep} while a recording leader on a node has marks. Without a node, the partition has all
+ * keys, and this class carries the letters back to it. Belongs to the {@link StateMachineHost};
+ * nothing is durable.
  */
-final class HostPost implements Relay.Host, Carrier {
+final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
 
   private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(Relay.class));
   private static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -54,9 +61,12 @@ final class HostPost implements Relay.Host, Carrier {
   private final boolean standsStill;
   private final HostTasks tasks;
   private final BooleanSupplier leads;
+  private final Optional<Duration> forgetsAfter;
   private @Nullable Carrier carrier;
   private @Nullable Relay relay;
   private Suspension.Summary suspensions = Suspension.Summary.NONE;
+  private @Nullable PairSweep sweep;
+  private @Nullable Cancellable sweepTimer;
 
   /** Null unless this replica has searched it as a leader. */
   private Post.@Nullable Schedule searched;
@@ -74,6 +84,7 @@ final class HostPost implements Relay.Host, Carrier {
     this.takesBatches = start.traits().takesBatches();
     this.tasks = tasks;
     this.standsStill = BackgroundWork.isOff(actor.getSystem().settings().config());
+    this.forgetsAfter = BackgroundWork.forgetPairsAfter(actor.getSystem().settings().config());
     this.leads = leads;
   }
 
@@ -97,11 +108,22 @@ final class HostPost implements Relay.Host, Carrier {
       carrier = Objects.requireNonNullElse(shared.carrierOf(blueprint.spec()), this);
       shell.tell(ShellMessage.UsesMessages.INSTANCE);
     }
-    if (held || standsStill || backlog.messages() == 0 || !leads()) {
+    if (held || standsStill || !leads()) {
       stop();
       return;
+    }
+    int maxEntryBytes = blueprint.settings().core().maxEntryBytes();
+    if (sweep == null
+        && forgetsAfter.isPresent()
+        && post.recorder().records()
+        && !equals(carrier)) {
+      sweep = new PairSweep(this, post, carrier, shared, forgetsAfter.get(), maxEntryBytes);
+      sweep.awaitPass();
+    }
+    if (backlog.messages() == 0) {
+      stopRelay();
+      return;
     } else if (relay == null) {
-      int maxEntryBytes = blueprint.settings().core().maxEntryBytes();
       relay = new Relay(this, post, carrier, shared, takesBatches, maxEntryBytes);
       due = due != null && due.size() == backlog.messages() ? due : null;
     }
@@ -177,8 +199,18 @@ final class HostPost implements Relay.Host, Carrier {
     }
   }
 
-  /** Ends the relay, which must not outlive the keys or the instance that it was made for. */
+  /** Ends the relay and the sweep, which must not outlive their keys or their state machine. */
   void stop() {
+    stopRelay();
+    if (sweep != null) {
+      sweep.close();
+      sweep = null;
+      Objects.requireNonNull(sweepTimer).cancel();
+      sweepTimer = null;
+    }
+  }
+
+  private void stopRelay() {
     if (relay != null) {
       relay.close();
       relay = null;
@@ -204,6 +236,26 @@ final class HostPost implements Relay.Host, Carrier {
   @Override
   public void after(Duration delay, Runnable next) {
     tasks.after(delay, () -> run(next));
+  }
+
+  @Override
+  public void resumeSweepAfter(Duration delay, Runnable next) {
+    sweepTimer = tasks.after(delay, () -> run(next));
+  }
+
+  @Override
+  public long wallClockMillis() {
+    return blueprint.environment().clock().wallClockMillis();
+  }
+
+  @Override
+  public boolean mayForget() {
+    return blueprint.environment().lookup().allows(Feature.FORGOTTEN_PAIRS);
+  }
+
+  @Override
+  public void forgot(int pairs) {
+    Monitor.get(actor.getSystem()).count(Counter.FORGOTTEN_PAIRS, pairs);
   }
 
   private void run(Runnable next) {
@@ -232,6 +284,11 @@ final class HostPost implements Relay.Host, Carrier {
                 ? "A refused message is offered again every minute, so refund it only after a"
                     + " successful drop. "
                 : "");
+  }
+
+  @Override
+  public boolean isEven() {
+    return true; // One partition has all keys.
   }
 
   @Override

@@ -54,7 +54,7 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
   final CommandCheck check;
   final ValueCheck values;
   final Codecs<C, ?, R> codecs;
-  final DeliveryPace pace = new DeliveryPace();
+  final DeliveryPace pace;
   final RandomGenerator secureRandom;
   private final ReplicaLookup lookup;
   private final ResultMemory memory;
@@ -85,6 +85,7 @@ final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     this.secureRandom = ProcessEnvironment.of(system).secureRandom();
     this.check = new CommandCheck(start.blueprint(), repeated);
     this.values = ValueCheck.of(system);
+    this.pace = DeliveryPace.ID.apply(system);
     this.codecs = start.blueprint().codecs();
     this.state = start.hosted();
     this.records = start.records();

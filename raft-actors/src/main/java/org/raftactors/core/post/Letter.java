@@ -11,10 +11,35 @@ import java.util.zip.CRC32C;
  * @param previous the hash of the message before it
  * @param hash covers this message and all before it; 0 for a message that has not been sent
  * @param body the encoded command
+ * @param stage how far a target has come in forgetting this mark. Everything else is live
+ * @param since the log time at which a stored mark has reached its stage, unless it is live
  */
 @SuppressWarnings("ArrayRecordComponent") // never changed; marks share one empty array
 public record Letter(
-    String from, String to, long number, long sentAt, long previous, long hash, byte[] body) {
+    String from,
+    String to,
+    long number,
+    long sentAt,
+    long previous,
+    long hash,
+    byte[] body,
+    Stage stage,
+    long since) {
+
+  /** The stages through which a target's mark passes. The ordinal is part of the formats. */
+  public enum Stage {
+    /** Only the next letter of the pair follows the mark. */
+    LIVE,
+    /** The sender may forget the pair, so a later first letter follows the mark, too. */
+    RETIRED,
+    /** The mark is retired, and the sender was seen to have forgotten the pair. */
+    ALONE,
+    /** No mark is stored, but one may have been deleted. Its time is the partition's floor. */
+    ABSENT
+  }
+
+  /** The floor of a partition that has never forgotten a pair. */
+  public static final long NO_FLOOR = Long.MIN_VALUE;
 
   /** The greatest weight of a letter. Replicas must decide alike, so it can never change. */
   public static final int MAX_WEIGHT = 64 << 10;
@@ -22,6 +47,12 @@ public record Letter(
   static final byte[] NO_BODY = new byte[0];
 
   private static final long NOTE = 0x44726f7070656421L;
+
+  /** Makes a letter. */
+  public Letter(
+      String from, String to, long number, long sentAt, long previous, long hash, byte[] body) {
+    this(from, to, number, sentAt, previous, hash, body, Stage.LIVE, 0);
+  }
 
   /** Makes a mark. */
   public Letter(String from, String to, long number, long sentAt, long previous, long hash) {
@@ -43,7 +74,28 @@ public record Letter(
   }
 
   public Letter mark() {
-    return new Letter(from, to, number, sentAt, previous, hash);
+    return inStage(stage, since);
+  }
+
+  /** Returns this mark in another stage. */
+  public Letter inStage(Stage next, long millis) {
+    return new Letter(from, to, number, sentAt, previous, hash, NO_BODY, next, millis);
+  }
+
+  public boolean isLive() {
+    return stage == Stage.LIVE;
+  }
+
+  /** Returns the mark of a target that stores none for this pair. */
+  public Letter absent(long floor) {
+    return floor == NO_FLOOR
+        ? none()
+        : new Letter(from, to, 0, floor, 0, 0, NO_BODY, Stage.ABSENT, 0);
+  }
+
+  /** Returns a mark that this first letter follows, and no first letter that was sent earlier. */
+  public Letter opening() {
+    return new Letter(from, to, 0, sentAt - 1, 0, 0, NO_BODY, Stage.RETIRED, 0);
   }
 
   /** Returns the letter that is sent after this letter. */
@@ -94,8 +146,41 @@ public record Letter(
     return previous != 0 && noted > 0 && noted <= number ? noted : 0;
   }
 
+  /** Tells whether a target with this mark takes this letter next. */
   public boolean follows(Letter mark) {
+    if (number == 1 && !mark.isLive()) {
+      return hash == 0 || sentAt > mark.sentAt;
+    }
     return number == mark.number + 1 && previous == mark.hash;
+  }
+
+  /** Tells whether a target with this mark could have received this letter, and forgotten that. */
+  public boolean mayBeForgottenBy(Letter mark) {
+    // A live mark with a lower number and a later time belongs to a pair that has begun again.
+    boolean isEarlier = mark.isLive() ? sentAt < mark.sentAt : sentAt <= mark.sentAt;
+    return hash != 0 && number > mark.number && isEarlier && !follows(mark);
+  }
+
+  /** Tells whether only the floor keeps this letter from following a mark. */
+  public boolean isTooOldFor(Letter mark) {
+    return number == 1 && mark.stage == Stage.ABSENT && mayBeForgottenBy(mark);
+  }
+
+  /**
+   * Returns this mark's number, or 0 if a letter shows that the pair's numbers have begun again.
+   */
+  public long numberBeside(Letter letter) {
+    boolean continues = letter.number > number + 1 || letter.previous == hash;
+    boolean isLater = letter.sentAt > sentAt || letter.follows(this);
+    return !isLive() && !continues && isLater ? 0 : number;
+  }
+
+  /** Tells whether a target's mark is still as it was read. */
+  public boolean isUnchangedFrom(Letter read) {
+    return matches(read)
+        && stage == read.stage
+        && since == read.since
+        && (isLive() || sentAt == read.sentAt);
   }
 
   /** Tells whether two letters or marks of one pair stand for the same message. */

@@ -9,8 +9,9 @@ import java.util.List;
 /**
  * A command, query or answer about letters. Its bytes are the kind (byte), the number of letters
  * (int), and for each letter both keys, four longs and the body. A key is its length (int) and its
- * UTF-16 units, and a body is its length (int) and its bytes. A query or an answer begins with
- * {@link #PREFIX}, which is neither text nor CBOR, and ends with the version 1.
+ * UTF-16 units, and a body is its length (int) and its bytes. A mark that is not live has its
+ * negated stage (int) and the time of that stage (long) instead of a body. A query or an answer
+ * begins with {@link #PREFIX}, which is neither text nor CBOR, and ends with the version 1.
  */
 public record Packet(Kind kind, List<Letter> letters) {
 
@@ -46,7 +47,7 @@ public record Packet(Kind kind, List<Letter> letters) {
      * Asks for a page of the key {@code from}, whose token is {@code to}. In each letter of the
      * answer, {@code from} is the kind of an item, {@code to} has the bytes of its name, and {@code
      * hash} and {@code previous} are the uncut sizes of name and body. The last letter has the next
-     * token.
+     * token. On the last page, its {@code from} is "marks" if the key has marks.
      */
     ROWS,
     /** Lets each key send its due scheduled commands to itself. Needs format level 6. */
@@ -56,10 +57,31 @@ public record Packet(Kind kind, List<Letter> letters) {
     /** Changes the {@code Suspension} of each key. Needs format level 7. */
     SUSPEND,
     /** Asks for the {@code Suspension} of a key. The answer has no letter if there is none. */
-    SUSPENSION;
+    SUSPENSION,
+    /** Retires each mark that its target still has unchanged. Needs format level 7. */
+    RETIRE,
+    /** Deletes each mark at its sender, unless the pair is in use. Needs format level 7. */
+    FORGET,
+    /** Makes each unchanged mark alone, or deletes it if it is alone. Needs format level 7. */
+    FADE,
+    /**
+     * Asks the sender of each pair for its mark, which has a body of one byte if the sender has
+     * rows. Needs format level 7.
+     */
+    LAST_SENT;
+
+    /** Tells whether a command is a step in forgetting pairs. */
+    public boolean forgets() {
+      return this == RETIRE || this == FORGET || this == FADE;
+    }
+
+    /** Tells whether a command goes to the targets of its letters, and not to their senders. */
+    public boolean isForTargets() {
+      return this == DELIVER || this == RESET || this == RETIRE || this == FADE;
+    }
 
     public boolean isCommand() {
-      return compareTo(RESET) <= 0 || this == HOLD || this == DUE || this == SUSPEND;
+      return compareTo(RESET) <= 0 || this == HOLD || this == DUE || this == SUSPEND || forgets();
     }
   }
 
@@ -95,7 +117,11 @@ public record Packet(Kind kind, List<Letter> letters) {
 
   /** Returns the number of bytes that {@link #writeTo} writes. */
   public int size() {
-    return 5 + letters.stream().mapToInt(letter -> (int) letter.weight() - 128 + 44).sum();
+    return 5 + letters.stream().mapToInt(Packet::sizeOf).sum();
+  }
+
+  private static int sizeOf(Letter letter) {
+    return (int) letter.weight() - 128 + 44 + (letter.isLive() ? 0 : Long.BYTES);
   }
 
   @SuppressWarnings("EnumOrdinal")
@@ -106,7 +132,11 @@ public record Packet(Kind kind, List<Letter> letters) {
       putKey(out, letter.to());
       out.putLong(letter.number()).putLong(letter.sentAt());
       out.putLong(letter.previous()).putLong(letter.hash());
-      out.putInt(letter.body().length).put(letter.body());
+      if (letter.isLive()) {
+        out.putInt(letter.body().length).put(letter.body());
+      } else {
+        out.putInt(-letter.stage().ordinal()).putLong(letter.since());
+      }
     }
     return out;
   }
@@ -122,20 +152,26 @@ public record Packet(Kind kind, List<Letter> letters) {
       Kind kind = Kind.values()[in.get()];
       List<Letter> letters = new ArrayList<>();
       for (int left = count(in); left > 0; left--) {
-        letters.add(
-            new Letter(
-                key(in),
-                key(in),
-                in.getLong(),
-                in.getLong(),
-                in.getLong(),
-                in.getLong(),
-                body(in)));
+        letters.add(letter(in));
       }
       return new Packet(kind, letters);
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
       throw new IllegalArgumentException("a packet of messages is malformed", e);
     }
+  }
+
+  @SuppressWarnings("EnumOrdinal") // part of the format
+  private static Letter letter(ByteBuffer in) {
+    String from = key(in);
+    String to = key(in);
+    long number = in.getLong();
+    long sentAt = in.getLong();
+    long previous = in.getLong();
+    long hash = in.getLong();
+    return in.getInt(in.position()) >= 0
+        ? new Letter(from, to, number, sentAt, previous, hash, body(in))
+        : new Letter(from, to, number, sentAt, previous, hash)
+            .inStage(Letter.Stage.values()[-in.getInt()], in.getLong());
   }
 
   private static String key(ByteBuffer in) {

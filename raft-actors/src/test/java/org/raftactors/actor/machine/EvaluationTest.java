@@ -246,13 +246,23 @@ class EvaluationTest {
   @Test
   void slowDelivery_leavesNothingForTheNextRequest() {
     replica.nanosOfACommand = 60_000_000;
-    Letter first = Letter.none("a", "b").followedBy(0, TEXT.encode("add"));
+    Letter first = Letter.none("a", "c").followedBy(0, TEXT.encode("add"));
     Letter second = first.followedBy(0, TEXT.encode("add"));
 
     byte[] answer = deliver(first, second, second.followedBy(0, TEXT.encode("add")));
 
     assertThat(Post.verdictOf(answer)).isEqualTo(Post.MISFIT - 2);
     assertThat(round(once(1, ADD))).containsExactly("1");
+  }
+
+  @Test
+  void round_endsWithAStepOfForgetting() {
+    List<Letter> pair = List.of(Letter.none("a", "b"));
+    for (Packet.Kind step : List.of(Packet.Kind.RETIRE, Packet.Kind.FORGET, Packet.Kind.FADE)) {
+      Payload request = Payload.of(new HostedEntry.Plain(0, Body.carrying(step, pair)).encode());
+
+      assertThat(replica.evaluate(List.of(once(1, ADD), request, once(2, ADD)))).hasSize(2);
+    }
   }
 
   private byte[] deliver(Letter... letters) {

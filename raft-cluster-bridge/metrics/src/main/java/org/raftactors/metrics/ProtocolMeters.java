@@ -69,6 +69,10 @@ final class ProtocolMeters {
     count("raft.heartbeats.sent", "Heartbeats sent, also for reads", Counter.HEARTBEATS_SENT);
     count("raft.lease.reads", "Reads served under a lease", Counter.LEASE_READS);
     count(
+        "raft.messages.forgotten.pairs",
+        "Pairs of keys whose marks were deleted, because one key had no rows",
+        Counter.FORGOTTEN_PAIRS);
+    count(
         "raft.replica.crashes",
         "Crashes after which a replica is started again",
         Counter.REPLICA_CRASHES);

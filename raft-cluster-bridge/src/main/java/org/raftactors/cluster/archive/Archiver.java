@@ -316,7 +316,8 @@ final class Archiver implements LogCopy.Sink {
           int id = process.secureRandom().nextInt();
           int previousId = previous == null ? 0 : previous.name().id();
           var name = new SegmentName(nextStamp(), instantMillis, id, previousId, isFull, isPoint);
-          return new Segment(lines.table(name, map).changesSince(previous), pages);
+          Table table = lines.table(name, map).ofEvenCluster(node.state().isEven());
+          return new Segment(table.changesSince(previous), pages);
         };
     SegmentUpload upload = new SegmentUpload(archive);
     retry(

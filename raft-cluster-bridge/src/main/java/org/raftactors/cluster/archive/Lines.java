@@ -277,6 +277,7 @@ final class Lines {
         namedBases,
         gap,
         gapMillis,
-        new TreeMap<>(lines));
+        new TreeMap<>(lines),
+        false);
   }
 }

@@ -172,7 +172,9 @@ public final class LogArchive {
     Table point = point(at);
     omissions.tellDistance(point.name(), at, uneven, progress);
     Replays replays = new Replays(listing, point, means, progress, verification);
-    return new PointBackup(listing.archive().cluster(), point, replays, uneven).write(file);
+    return new PointBackup(
+            listing.archive().cluster(), point, replays, uneven, verification.acceptsOtherWrites)
+        .write(file);
   }
 
   private Table point(Optional<Instant> at) throws IOException {

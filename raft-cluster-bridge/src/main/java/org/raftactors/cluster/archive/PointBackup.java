@@ -27,13 +27,16 @@ final class PointBackup implements BackupSelection {
   private final Table point;
   private final Replays replays;
   private final boolean uneven;
+  private final boolean mayHaveOtherWrites;
   private @Nullable Iterator<Line> left;
 
-  PointBackup(String cluster, Table point, Replays replays, boolean uneven) {
+  PointBackup(
+      String cluster, Table point, Replays replays, boolean uneven, boolean mayHaveOtherWrites) {
     this.cluster = cluster;
     this.point = point;
     this.replays = replays;
     this.uneven = uneven;
+    this.mayHaveOtherWrites = mayHaveOtherWrites;
   }
 
   /** Writes the backup, which is verified before it gets its name. */
@@ -79,6 +82,11 @@ final class PointBackup implements BackupSelection {
   @Override
   public boolean isReshaped() {
     return true;
+  }
+
+  @Override
+  public boolean isEven() {
+    return point.even() && !uneven && !mayHaveOtherWrites;
   }
 
   @Override

@@ -36,7 +36,7 @@ import org.raftactors.util.Hashes;
  * preamble  "RaftArch", version (int), length of the table (int)
  * table     name of the segment (text), format level, initial partitions (ints), last partition,
  *           number of named bases (longs), gap (text), its time (long), number of lines (int), lines,
- *           and a digest for each line
+ *           a digest for each line, and the byte 1 if the cluster is even
  * check     CRC32C of preamble and table (int), so that a table can be read alone
  * pages     their number (int); for each the partition, the index and the term before it (longs),
  *           a length (int), and the bytes of a {@link Page}
@@ -50,7 +50,8 @@ import org.raftactors.util.Hashes;
  * </pre>
  *
  * <p>Later versions keep the preamble and the check, so that they are not taken for damage. Release
- * 0.4.0 writes no digests, and ignores what follows the lines, so they need no new version.
+ * 0.4.0 writes no digests, and ignores what follows the lines, so they need no new version. Release
+ * 0.5.0 likewise ignores what follows the digests.
  */
 record Segment(Table table, List<Page> pages) {
 
@@ -107,7 +108,7 @@ record Segment(Table table, List<Page> pages) {
         writeLongs(out, start.bytes(), start.since(), start.sinceMillis());
       }
     }
-    if (table.lines().values().stream().anyMatch(line -> line.writes() != null)) {
+    if (table.even() || table.lines().values().stream().anyMatch(line -> line.writes() != null)) {
       for (Line line : table.lines().values()) {
         PointDigest writes = line.writes();
         out.writeBoolean(writes != null);
@@ -115,6 +116,9 @@ record Segment(Table table, List<Page> pages) {
           writeLongs(out, writes.origin(), writes.value());
         }
       }
+    }
+    if (table.even()) {
+      out.writeBoolean(true);
     }
   }
 
@@ -193,7 +197,8 @@ record Segment(Table table, List<Page> pages) {
             in.readLong(),
             in.readUTF(),
             in.readLong(),
-            lines);
+            lines,
+            false);
     for (int left = in.readInt(); left > 0; left--) {
       var member =
           new BackupLayout.Member(
@@ -214,7 +219,7 @@ record Segment(Table table, List<Page> pages) {
         each.setValue(each.getValue().with(new PointDigest(in.readLong(), in.readLong())));
       }
     }
-    return table;
+    return table.ofEvenCluster(in.available() > 0 && in.readBoolean());
   }
 
   private static Start readStart(DataInputStream in) throws IOException {

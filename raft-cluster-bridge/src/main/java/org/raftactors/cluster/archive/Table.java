@@ -15,6 +15,7 @@ import org.raftactors.PartitionId;
  * @param namedBases the number of bases that the lines of the chain have named so far
  * @param gap describes the last loss of entries or objects; empty if there was none
  * @param gapMillis the time of that loss
+ * @param even true if the cluster is known to be even, as {@code NodeRecord.beganEven} defines it
  */
 record Table(
     SegmentName name,
@@ -24,7 +25,8 @@ record Table(
     long namedBases,
     String gap,
     long gapMillis,
-    SortedMap<PartitionId, Line> lines) {
+    SortedMap<PartitionId, Line> lines,
+    boolean even) {
 
   /** Completes this table with the lines of its predecessor's complete table. */
   Table after(@Nullable Table predecessor) {
@@ -65,6 +67,11 @@ record Table(
 
   private Table with(SortedMap<PartitionId, Line> other) {
     return new Table(
-        name, level, initialPartitions, lastPartition, namedBases, gap, gapMillis, other);
+        name, level, initialPartitions, lastPartition, namedBases, gap, gapMillis, other, even);
+  }
+
+  Table ofEvenCluster(boolean isSo) {
+    return new Table(
+        name, level, initialPartitions, lastPartition, namedBases, gap, gapMillis, lines, isSo);
   }
 }

@@ -14,7 +14,7 @@ import org.raftactors.replay.ReplayException;
 /** Compares the writes of one restore with the digests of the replicas. For one thread. */
 public final class Verification {
 
-  private final boolean acceptsOtherWrites;
+  final boolean acceptsOtherWrites;
   private final Map<PartitionId, Long> agreesAtIndex = new TreeMap<>();
   private final Map<PartitionId, Long> differsSinceMillis = new TreeMap<>();
   private final Map<String, List<PartitionId>> notCompared = new TreeMap<>();

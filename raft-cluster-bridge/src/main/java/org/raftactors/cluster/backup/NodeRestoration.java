@@ -78,6 +78,7 @@ public final class NodeRestoration implements Restoration {
   private final Optional<BackupLabel> label;
   private final String problem;
   private final OptionalInt partitions;
+  private final boolean even;
   private final BooleanSupplier stopping;
   private volatile String waitsFor = "";
 
@@ -89,6 +90,7 @@ public final class NodeRestoration implements Restoration {
       RestoreArea area,
       Optional<BackupLabel> label,
       OptionalInt partitions,
+      boolean even,
       String problem,
       BooleanSupplier stopping) {
     this.system = system;
@@ -98,6 +100,7 @@ public final class NodeRestoration implements Restoration {
     this.area = area;
     this.label = label;
     this.partitions = partitions;
+    this.even = even;
     this.problem = problem;
     this.stopping = stopping;
   }
@@ -123,6 +126,7 @@ public final class NodeRestoration implements Restoration {
     OptionalInt partitions = OptionalInt.empty();
     Optional<BackupLabel> found = Optional.empty();
     String problem = "";
+    boolean even = false;
     try {
       area = area(directory);
       if (area.isFilled()) {
@@ -133,6 +137,7 @@ public final class NodeRestoration implements Restoration {
                 BackupSnapshots.layout(area.file())
                     .map(BackupLayout::initialPartitions)
                     .orElse(label.partitions()));
+        even = BackupSnapshots.isEven(area.file());
         found = Optional.of(requireKind(settings.clusterKind(), label, area));
       } else if (area.isUnfinished()) {
         throw new NodeStartException(
@@ -154,7 +159,16 @@ public final class NodeRestoration implements Restoration {
       }
     }
     return new NodeRestoration(
-        system, settings, partitionSettings, directory, area, found, partitions, problem, stopping);
+        system,
+        settings,
+        partitionSettings,
+        directory,
+        area,
+        found,
+        partitions,
+        even,
+        problem,
+        stopping);
   }
 
   private static BackupLabel requireKind(ClusterKind kind, BackupLabel label, RestoreArea area) {
@@ -210,6 +224,11 @@ public final class NodeRestoration implements Restoration {
         .map(ClusterKind::familyOf)
         .filter(digits -> digits.matches("[0-9a-f]{12}"))
         .orElse("");
+  }
+
+  @Override
+  public boolean isEven() {
+    return even;
   }
 
   @Override

@@ -31,6 +31,11 @@ public interface Restoration {
     return "";
   }
 
+  /** Tells whether it has all partitions of an even cluster as of one instant. */
+  default boolean isEven() {
+    return false;
+  }
+
   /** The reason why it cannot be read, and what to do; empty if it can, or if there is none. */
   String problem();
 

@@ -26,6 +26,9 @@ public record NodeRecord(
     String origin,
     @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<List<String>> recoveredFrom) {
 
+  /** The place of a UUID's version, which is 4 in the ids that are wholly random. */
+  private static final int VERSION_DIGIT = 14;
+
   /** Copies the stores, in the order of node ids. */
   public NodeRecord {
     stores = Collections.unmodifiableMap(new TreeMap<>(stores));
@@ -40,6 +43,23 @@ public record NodeRecord(
   /** Tells whether a recovery has made this cluster. */
   public boolean wasRecovered() {
     return recoveredFrom.isPresent();
+  }
+
+  /**
+   * Tells whether no partition has ever gone further back than another. That holds for a cluster
+   * that began empty, and for one that began with a restore point of such a cluster's log archive.
+   */
+  public boolean beganEven() {
+    return !wasRecovered() && (origin.isEmpty() || clusterId.startsWith("8", VERSION_DIGIT));
+  }
+
+  /**
+   * Notes in a restored cluster's random id whether it is even, so that no format needs a field.
+   */
+  public static String idOfRestored(String uuid, boolean even) {
+    return uuid.substring(0, VERSION_DIGIT)
+        + (even ? '8' : '4')
+        + uuid.substring(VERSION_DIGIT + 1);
   }
 
   /** Returns the ids of the clusters before this one and its own, the oldest first. */

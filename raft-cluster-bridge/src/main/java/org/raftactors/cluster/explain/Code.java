@@ -110,7 +110,7 @@ enum Code {
   MESSAGES_UNAUDITED,
   /**
    * A pair of keys delivers no messages, because it is held, or its target has refused a message or
-   * expects another number.
+   * expects another number, or a message is too old after a restore.
    */
   MESSAGES_STALLED,
   /**

@@ -115,8 +115,9 @@ record MessageRules(NodeId node, Findings findings) {
               LIST
                   + "If the pair is held or its target has refused a message, remove the cause and"
                   + " run `redeliver`, or run `drop-message`. If the numbers differ, correct both"
-                  + " keys from your own records first. A recording leader retries refused messages"
-                  + " every minute, so refund one only after a successful drop.");
+                  + " keys from your own records first. For the cause `too-old`, see"
+                  + " `old-messages`. A recording leader retries refused messages every minute, so"
+                  + " refund one only after a successful drop.");
     }
     if (facts.oldestMillis() >= Posts.LATE_MILLIS) {
       findings

@@ -117,7 +117,7 @@ final class Entering {
         new BootstrapProtocol(
             identity,
             presence,
-            () -> kind.endOf(randomId(context.getSystem(), setup.restoration().family())),
+            () -> kind.endOf(randomId(context.getSystem(), setup.restoration())),
             () -> objection.isDone() ? Optional.of(objection.join()) : Optional.empty());
     ActorRef<NodeCommand> self = context.getSelf();
     this.record =
@@ -132,9 +132,10 @@ final class Entering {
     context.watch(record);
   }
 
-  private static String randomId(ActorSystem<?> system, String ending) {
+  private static String randomId(ActorSystem<?> system, Restoration backup) {
     String id = ProcessEnvironment.of(system).randomUuid().toString();
-    return id.substring(0, id.length() - ending.length()) + ending;
+    id = id.substring(0, id.length() - backup.family().length()) + backup.family();
+    return backup.origin().isEmpty() ? id : NodeRecord.idOfRestored(id, backup.isEven());
   }
 
   NodeIdentity identity() {

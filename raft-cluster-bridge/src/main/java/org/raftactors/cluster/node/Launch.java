@@ -105,6 +105,9 @@ final class Launch {
     } else if (setup.state().wasCreated()) {
       setup.state().founders().beganEmpty(settings.self().value(), settings.foundingZone());
     }
+    if (cluster.beganEven()) {
+      setup.state().markEven();
+    }
     setup.state().belongsTo(cluster.clusterId());
     cluster.recoveredFrom().ifPresent(setup.state()::supersedes);
     setup.state().follow(initial);

@@ -34,6 +34,8 @@ import org.raftactors.post.Post;
  * Takes packets to the partitions of one application. Thread-safe.
  *
  * @param hasLevel takes a step towards the format level of packets, and tells whether it is reached
+ * @param clusterIsEven answers {@link #isEven} for the whole cluster
+ * @param mayForget tells whether the cluster has the format level for retired marks
  * @param named the partition that has all keys, because it was created by name; else null
  * @param outbox wraps the packets for an application with an outbox; else null
  */
@@ -42,6 +44,8 @@ record NodeCarrier(
     HostedSender sender,
     Routes routes,
     BooleanSupplier hasLevel,
+    BooleanSupplier clusterIsEven,
+    BooleanSupplier mayForget,
     @Nullable PartitionId named,
     NodePost.@Nullable Wrapping outbox)
     implements Carrier {
@@ -50,7 +54,13 @@ record NodeCarrier(
   private static final Duration LOOK = Duration.ofMillis(50);
 
   NodeCarrier with(@Nullable PartitionId only, NodePost.@Nullable Wrapping wrapping) {
-    return new NodeCarrier(engine, sender, routes, hasLevel, only, wrapping);
+    return new NodeCarrier(
+        engine, sender, routes, hasLevel, clusterIsEven, mayForget, only, wrapping);
+  }
+
+  @Override
+  public boolean isEven() {
+    return named != null || clusterIsEven.getAsBoolean();
   }
 
   private KeySpace keys() {

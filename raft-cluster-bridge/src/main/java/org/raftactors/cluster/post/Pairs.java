@@ -75,8 +75,34 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
    */
   CompletionStage<List<Letter>> misfits(List<Letter> pairs) {
     return ask(Kind.MARKS, pairs)
-        .thenCompose(marks -> keep(marks, Kind.NEXT, (mark, next) -> !next.follows(mark)))
-        .thenCompose(marks -> keep(marks, Kind.MARKS, Letter::matches));
+        .thenCompose(marks -> keep(marks, Kind.NEXT, (mark, next) -> !fits(mark, next)))
+        .thenCompose(marks -> keep(marks, Kind.MARKS, Pairs::hasStayed));
+  }
+
+  private static boolean fits(Letter mark, Letter next) {
+    return next.follows(mark) || next.isTooOldFor(mark);
+  }
+
+  /** An absent mark changes with its partition's floor, which must not hide a misfit. */
+  private static boolean hasStayed(Letter mark, Letter later) {
+    return later.matches(mark)
+        && (later.stage() == mark.stage()
+            || (mark.isLive() && later.stage() == Letter.Stage.ABSENT));
+  }
+
+  /** Returns a mark for which a sender names the letter that it has yet to send. */
+  private static Letter beyondAll(Letter pair) {
+    return new Letter(pair.from(), pair.to(), Long.MAX_VALUE - 1, Long.MAX_VALUE, 0, 0);
+  }
+
+  /** Tells whether only an operator can know if the target has had a waiting letter before. */
+  private boolean isInDoubt(Letter mark, Letter next) {
+    return mayForget(mark) && next.mayBeForgottenBy(mark) && !carrier.mayReopen(next);
+  }
+
+  /** A mark with a stage proves the format level, even if this node has yet to learn it. */
+  private boolean mayForget(Letter mark) {
+    return !mark.isLive() || (carrier.outbox() == null && carrier.mayForget().getAsBoolean());
   }
 
   private CompletionStage<List<Letter>> keep(
@@ -137,7 +163,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
 
   private CompletionStage<StalledPair> describe(
       Letter found, boolean refused, Function<byte[], String> commands) {
-    Letter last = new Letter(found.from(), found.to(), Long.MAX_VALUE - 1, Long.MAX_VALUE, 0, 0);
+    Letter last = beyondAll(found);
     Packet numbers =
         new Packet(Kind.NEXT, List.of(refused ? found.before() : found, found.none(), last));
     return ask(Kind.MARKS, List.of(found))
@@ -148,16 +174,18 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                     requireNonNull(carrier.ownerOf(found.from())).id(),
                     found.from(),
                     found.to(),
-                    refused,
+                    refused && !isInDoubt(marks.get(0), next.get(1)),
                     next.get(2).number() - 1,
                     next.get(1).number() - 1,
-                    marks.get(0).number(),
+                    marks.get(0).numberBeside(next.get(1)),
                     next.get(0).number(),
                     Optional.of(next.get(0))
                         .filter(each -> each.hash() != 0 && carrier.outbox() == null)
                         .filter(each -> !each.matches(marks.get(0)))
                         .filter(each -> !marks.get(0).matches(marks.get(0).noting(each)))
-                        .filter(each -> !refused || each.number() > marks.get(0).number())
+                        .filter(
+                            each ->
+                                !refused || each.number() > marks.get(0).numberBeside(next.get(1)))
                         .map(each -> commands.apply(each.body()))));
   }
 
@@ -173,9 +201,13 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
       return stalledAt > 0 || !next.follows(mark);
     }
 
+    long received() {
+      return mark.numberBeside(next);
+    }
+
     /** Tells whether the target is past the stall, as it is after an interrupted drop. */
     boolean hasPassedTheStall() {
-      return stalledAt > 0 && stalledAt <= mark.number() && next.follows(mark);
+      return stalledAt > 0 && stalledAt <= received() && next.follows(mark);
     }
 
     /** Tells whether the sender has yet to delete a letter whose drop the target has noted. */
@@ -185,7 +217,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
 
     /** Tells whether a waiting letter has a number that the target has received before. */
     boolean reusesNumber() {
-      return next.hash() != 0 && next.number() <= mark.number();
+      return next.hash() != 0 && next.number() <= mark.number() && !next.follows(mark);
     }
   }
 
@@ -221,8 +253,14 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                             + " retry of a lost command, which the target would apply twice. Drop"
                             + " it with drop-message, or deliver it with redeliver --reused")
                         .formatted(now.mark.number(), now.next.number()));
+              } else if (isInDoubt(now.mark, now.next) && now.next.number() > pair.sent()) {
+                throw new IllegalArgumentException(
+                    ("message %d is so old that the target may have received it before a restore or"
+                         + " a recovery, and would then apply it twice. Drop it with drop-message,"
+                         + " or deliver it with redeliver --reused")
+                        .formatted(now.next.number()));
               }
-              return move(now.mark, now.next.before(), () -> redeliver(pair));
+              return move(now.mark, now.next, () -> redeliver(pair));
             });
   }
 
@@ -248,13 +286,19 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                   || now.hasPassedTheStall()
                   || now.next.hash() == 0
                   || now.next.number() != pair.next()) {
-                boolean earlier = now.mark.isDropped() && now.mark.number() == pair.next();
+                boolean earlier =
+                    now.mark.isDropped() && now.received() == pair.next() && pair.next() > 0;
                 return now.hasPassedTheStall() && (earlier || pair.next() == now.stalledAt)
                     ? resume(now.mark).thenApply(done -> earlier)
                     : completedStage(earlier);
               }
               return (carrier.outbox() == null ? completedStage(true) : level.get())
-                  .thenCompose(canNote -> reset(now.mark, afterDrop(now, canNote)))
+                  .thenCompose(
+                      canNote ->
+                          isInDoubt(now.mark, now.next)
+                              ? afterDropInDoubt(now.next)
+                              : completedStage(afterDrop(now, canNote)))
+                  .thenCompose(wanted -> reset(now.mark, wanted))
                   .thenCompose(done -> done ? resume(now.next.dropped()) : drop(pair, level));
             });
   }
@@ -269,6 +313,20 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
               + " the drop. Upgrade that node, or send this request to it");
     }
     return now.mark.noting(now.next);
+  }
+
+  /**
+   * The later letters may have arrived, too. So they count as reused, and wait for the operator.
+   */
+  private CompletionStage<Letter> afterDropInDoubt(Letter letter) {
+    return ask(Kind.NEXT, List.of(beyondAll(letter)))
+        .thenApply(unsent -> unsent.get(0).number() - 1)
+        .thenApply(
+            sent ->
+                sent <= letter.number()
+                    ? letter.dropped()
+                    : new Letter(letter.from(), letter.to(), sent, letter.sentAt() - 1, 0, 0)
+                        .noting(letter));
   }
 
   /** The numbers of an outbox fit again after the drop of the last number that it has reused. */
@@ -301,10 +359,13 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
    * read, so a letter is either dropped or delivered.
    */
   private CompletionStage<Boolean> move(
-      Letter mark, Letter wanted, Supplier<CompletionStage<Boolean>> again) {
-    return wanted.matches(mark)
-        ? resume(wanted)
-        : reset(mark, wanted).thenCompose(done -> done ? resume(wanted) : again.get());
+      Letter mark, Letter next, Supplier<CompletionStage<Boolean>> again) {
+    // A live mark 0 would also admit a late copy of a first letter that was forgotten.
+    Letter wanted =
+        mayForget(mark) && next.number() == 1 && next.hash() != 0 ? next.opening() : next.before();
+    return next.follows(mark)
+        ? resume(next.before())
+        : reset(mark, wanted).thenCompose(done -> done ? resume(next.before()) : again.get());
   }
 
   private CompletionStage<Boolean> reset(Letter mark, Letter wanted) {

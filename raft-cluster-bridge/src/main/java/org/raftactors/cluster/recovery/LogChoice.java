@@ -121,7 +121,7 @@ final class LogChoice {
           partition == 0
               ? "p0 (the map): no survivor has it. It begins with the known nodes and partitions,"
                   + " and default settings."
-              : "p%d: ALL OF ITS DATA IS LOST, as no survivor has a log of it that can be used. It begins empty on %s."
+              : "p%d: ALL OF ITS DATA IS LOST, as no survivor has a log of it that can be used. It begins empty on %s. The audit of messages can miss the losses of keys that have ended."
                   .formatted(partition, fallback);
       return new PlannedPartition(
           partition, fallback, "", 0, 0, 0, term, Loss.TOTAL, accepted, text + change + damages());

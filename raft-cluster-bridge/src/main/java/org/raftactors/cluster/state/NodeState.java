@@ -97,6 +97,7 @@ public final class NodeState {
   private volatile String clusterId = "";
   private volatile List<String> earlierClusters = List.of();
   private volatile boolean uneven;
+  private volatile boolean even;
   private volatile boolean removed;
   private volatile boolean stopping;
   private volatile boolean created;
@@ -226,9 +227,18 @@ public final class NodeState {
     earlierClusters = clusters;
   }
 
-  /** Tells whether a restore or a recovery has begun the partitions at different moments. */
+  /** Tells whether a restore or a recovery has made the cluster, so that it needs an audit. */
   public boolean mayBeUneven() {
     return uneven;
+  }
+
+  /** Tells whether the cluster is known to be even, as {@code NodeRecord.beganEven} defines it. */
+  public boolean isEven() {
+    return even;
+  }
+
+  public void markEven() {
+    even = true;
   }
 
   public void markUneven() {

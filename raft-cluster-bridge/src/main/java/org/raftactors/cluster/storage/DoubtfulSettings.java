@@ -58,6 +58,10 @@ public final class DoubtfulSettings {
     minutes(ONCE + "session-time-to-live", 1, "a short outage loses outcomes");
     minutes("raft-actors.node.repair-after", 1, "a restarting node loses its replicas");
     minutes("raft-actors.reshaping.wait-for-readers", 1, "a merge deletes unread entries");
+    minutes(
+        BackgroundWork.PATH + ".forget-pairs-after",
+        60,
+        "the audit after a restore can miss lost messages");
     mebibytes(store + "min-free-disk", 32, "the disk can fill up completely");
     mebibytes(PARTITION + "snapshot-min-free-disk", 16, "snapshots can fill the disk");
     mebibytes(PARTITION + "log-kept-for-readers-bytes", 16, "unread entries are deleted");

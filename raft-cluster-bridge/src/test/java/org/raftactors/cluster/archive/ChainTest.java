@@ -106,7 +106,7 @@ class ChainTest {
     BaseName base = history.base(P2);
     history.stretch(2, P1);
     Table last = history.listing().newestTable().orElseThrow();
-    Table next = new Table(last.name(), 5, 2, 2, 0, "", 0, new TreeMap<>(last.lines()));
+    Table next = new Table(last.name(), 5, 2, 2, 0, "", 0, new TreeMap<>(last.lines()), false);
     next.lines().remove(P2);
     long now = last.name().millis();
     EndedLines ended = new EndedLines();

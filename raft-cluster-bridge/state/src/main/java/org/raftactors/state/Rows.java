@@ -192,9 +192,11 @@ public interface Rows {
    * StateStore#factory}, it stops the target's replicas, and plain actors need {@code
    * raft-actors.partition.hosted-entries = on}.
    *
-   * <p>Each pair of keys that has ever exchanged a message keeps a small row at both keys for good,
-   * which contains the other key. A stream of the target's partition has each delivered command
-   * once, but not its keys, so put the keys that a reader needs into the command.
+   * <p>Each pair of keys that has exchanged a message keeps a small row at both keys, which
+   * contains the other key. If either key has no rows of its own, a recording cluster deletes them
+   * as {@code raft-actors.background-work.forget-pairs-after} says. A stream of the target's
+   * partition has each delivered command once, but not its keys, so put the keys that a reader
+   * needs into the command.
    *
    * @param to the target's key, which need not have rows, and may be this key
    * @param command a command of this state machine. The application's codec for commands encodes it

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.raftactors.PartitionId;
 import org.raftactors.monitoring.LogText;
 import picocli.CommandLine.Command;
@@ -22,6 +23,8 @@ final class MessageCommands {
   private static final List<String> COLUMNS =
       List.of("partition", "from", "to", "cause", "sent", "settled", "received", "next", "command");
 
+  private static final String TOO_OLD = "too-old";
+
   private MessageCommands() {}
 
   @Command(name = "stalled-pairs")
@@ -32,11 +35,15 @@ final class MessageCommands {
   }
 
   private static List<String> table(JsonNode answer) {
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(COLUMNS.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
     List<JsonNode> pairs = new ArrayList<>();
     List.of("pairs", "held", "cycling", "late")
         .forEach(list -> answer.path(list).forEach(pairs::add));
+    return pairs.isEmpty() ? List.of("No pair is stalled.") : lines(pairs);
+  }
+
+  private static List<String> lines(Iterable<JsonNode> pairs) {
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(COLUMNS.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
     for (JsonNode pair : pairs) {
       rows.add(
           COLUMNS.stream()
@@ -47,7 +54,7 @@ final class MessageCommands {
                           : LogText.escape(pair.path(name).asText("-")))
               .toList());
     }
-    return rows.size() == 1 ? List.of("No pair is stalled.") : Columns.aligned(rows, 4, 7);
+    return Columns.aligned(rows, 4, 7);
   }
 
   @Command(name = "resume-key")
@@ -88,20 +95,70 @@ final class MessageCommands {
   @Command(name = "redeliver-refused")
   static boolean redeliverRefused(@Mixin Target.Json target) throws InterruptedException {
     Conversation cluster = new Conversation(target);
-    Conversation.Reply last = cluster.get("/raft/stalled-pairs");
-    JsonNode pairs = last.body().path("pairs");
-    int count = 0;
-    for (int i = 0; i < pairs.size() && last.isSuccess(); i++) {
-      JsonNode pair = pairs.get(i);
-      if (pair.path("cause").asText().equals("refused")) {
-        PartitionId partition = new PartitionId(pair.path("partition").asLong());
-        String query = pair(partition, pair.path("from").asText(), pair.path("to").asText());
-        last = cluster.post("/raft/redeliver" + query);
-        count++;
-      }
+    return redeliverAll(cluster, cluster.get("/raft/stalled-pairs"), "refused");
+  }
+
+  @Command(name = "old-messages")
+  static boolean oldMessages(
+      @Option(names = "--deliver", paramLabel = "CODE") Optional<String> confirmed,
+      @Mixin Target.Json target)
+      throws InterruptedException {
+    Conversation cluster = new Conversation(target);
+    Conversation.Reply list = cluster.get("/raft/stalled-pairs");
+    List<JsonNode> pairs = withCause(list, TOO_OLD);
+    if (confirmed.isEmpty() || !list.isSuccess()) {
+      return cluster.show(list, body -> tableOfOld(pairs));
+    } else if (!confirmed.get().equals(codeOf(pairs))) {
+      cluster.remark(
+          "Nothing was delivered, because the list has changed. Run old-messages again.");
+      return false;
     }
-    String done = "Pairs that go on: " + count + ".";
-    return cluster.show(last, body -> List.of(done));
+    return redeliverAll(cluster, list, TOO_OLD);
+  }
+
+  /** Pairs stall one after the other, so a confirmation covers only the list that was seen. */
+  private static String codeOf(List<JsonNode> pairs) {
+    CRC32C code = new CRC32C();
+    pairs.stream()
+        .map(MessageCommands::queryOf)
+        .sorted()
+        .forEach(pair -> code.update(pair.getBytes(UTF_8)));
+    return "%08x".formatted(code.getValue());
+  }
+
+  private static List<String> tableOfOld(List<JsonNode> pairs) {
+    if (pairs.isEmpty()) {
+      return List.of("No message is too old.");
+    }
+    List<String> lines = new ArrayList<>(lines(pairs));
+    lines.add(
+        "These messages may have arrived before a restore or a recovery. Use drop-message for"
+            + " those whose effect the target has.");
+    lines.add("To deliver all of this list, run: old-messages --deliver " + codeOf(pairs));
+    return lines;
+  }
+
+  private static List<JsonNode> withCause(Conversation.Reply list, String cause) {
+    List<JsonNode> pairs = new ArrayList<>();
+    list.body().path("pairs").forEach(pairs::add);
+    pairs.removeIf(pair -> !pair.path("cause").asText().equals(cause));
+    return pairs;
+  }
+
+  private static String queryOf(JsonNode pair) {
+    PartitionId partition = new PartitionId(pair.path("partition").asLong());
+    return pair(partition, pair.path("from").asText(), pair.path("to").asText());
+  }
+
+  private static boolean redeliverAll(Conversation cluster, Conversation.Reply list, String cause)
+      throws InterruptedException {
+    List<JsonNode> pairs = withCause(list, cause);
+    String confirmation = cause.equals(TOO_OLD) ? "&reused=true" : "";
+    Conversation.Reply last = list;
+    for (int i = 0; i < pairs.size() && last.isSuccess(); i++) {
+      last = cluster.post("/raft/redeliver" + queryOf(pairs.get(i)) + confirmation);
+    }
+    return cluster.show(last, body -> List.of("Pairs that go on: " + pairs.size() + "."));
   }
 
   @Command(name = "drop-message")

@@ -32,7 +32,8 @@ final class RowsCommand {
       if (!cluster.show(reply, any -> List.of())) {
         return false;
       } else if (page.isEmpty()) {
-        String end = body.path("items").isEmpty() ? ", and holds nothing." : ".";
+        String rest = body.has("marks") ? "only the marks of its past messages" : "nothing";
+        String end = body.path("items").isEmpty() ? ", and holds " + rest + "." : ".";
         cluster.remark(Columns.key(key) + " belongs to p" + body.path("partition") + end);
       }
       for (JsonNode item : body.path("items")) {

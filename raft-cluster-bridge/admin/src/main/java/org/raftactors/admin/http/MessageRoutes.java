@@ -77,7 +77,7 @@ record MessageRoutes(RaftCluster cluster) {
           .put("partition", each.partition().value())
           .put("from", each.from())
           .put("to", each.to())
-          .put("cause", each.refused() ? cause : "numbers-differ")
+          .put("cause", each.refused() ? cause : each.tooOld() ? "too-old" : "numbers-differ")
           .put("sent", each.sent())
           .put("settled", each.settled())
           .put("received", each.received())

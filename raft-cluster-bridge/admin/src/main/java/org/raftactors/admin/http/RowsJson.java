@@ -43,7 +43,11 @@ final class RowsJson {
           each.body().length < each.previous() ? "... (" + each.previous() + " bytes)" : "";
       item.put("value", LogText.escape(shown(each.body())) + cut);
     }
-    return json.put("next", all.get(all.size() - 1).to());
+    Letter end = all.get(all.size() - 1);
+    if (end.from().equals("marks")) {
+      json.put("marks", true);
+    }
+    return json.put("next", end.to());
   }
 
   private static String name(Letter item) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -72,10 +73,23 @@ final class DrivenReplica implements Post.Context {
   private long index;
   private long nanos;
   private boolean hasSpilled;
+  private LongSupplier millis = () -> index;
 
   DrivenReplica(RandomGenerator random) {
+    this(random, new SimulatedStore<>(new Runner(), random.nextLong()));
+  }
+
+  /**
+   * Makes a replica of {@code StateStore.recording}, whose entries get their times from a clock.
+   */
+  DrivenReplica(RandomGenerator random, LongSupplier millis) {
+    this(random, new SimulatedStore.Recording<>(new Runner()).apply(random.nextLong()));
+    this.millis = millis;
+  }
+
+  private DrivenReplica(RandomGenerator random, SimulatedStore<Request, Request, Object> store) {
     this.random = random;
-    this.store = new SimulatedStore<>(new Runner(), random.nextLong());
+    this.store = store;
     this.factory = store.start(() -> nanos);
     this.machine = factory.create(this);
   }
@@ -114,6 +128,12 @@ final class DrivenReplica implements Post.Context {
       results.add(machine.apply(new Context(results.size(), commands.size()), command));
     }
     return results;
+  }
+
+  /** Returns the context of an entry with a packet. */
+  ApplyContext nextEntry() {
+    index++;
+    return new Context(0, 1);
   }
 
   static byte[] digestOf(long index) {
@@ -230,7 +250,7 @@ final class DrivenReplica implements Post.Context {
 
     @Override
     public Instant timestamp() {
-      return Instant.ofEpochMilli(index);
+      return Instant.ofEpochMilli(millis.getAsLong());
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
+import org.raftactors.core.post.Letter;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.state.storage.Database;
 import org.raftactors.state.storage.Reader;
@@ -21,13 +22,21 @@ final class FrozenRows implements AutoCloseable {
   private final Overlay overlay;
   private final int keySpace;
   private final long clock;
+  private final long floor;
   private final Spaces spaces;
 
-  FrozenRows(Access access, @Nullable Overlay overlay, int keySpace, long clock, Spaces spaces) {
+  FrozenRows(
+      Access access,
+      @Nullable Overlay overlay,
+      int keySpace,
+      long clock,
+      long floor,
+      Spaces spaces) {
     this.access = access;
     this.overlay = overlay == null ? new Overlay() : overlay.copy();
     this.keySpace = keySpace;
     this.clock = clock;
+    this.floor = floor;
     this.spaces = spaces;
     this.view = access.get(() -> access.catalog().database().view());
   }
@@ -38,7 +47,7 @@ final class FrozenRows implements AutoCloseable {
     Reader reader = new OverlayReader(view, overlay);
     try {
       int version = lowestVersion(reader);
-      writer.header(keySpace, clock, seed, version);
+      writer.header(keySpace, clock, floor, seed, version);
       for (Extent extent :
           version > SnapshotWriter.VERSION ? Section.ofAll(spaces.extents()) : spaces.extents()) {
         byte[] from = extent.start();
@@ -53,8 +62,9 @@ final class FrozenRows implements AutoCloseable {
   }
 
   private int lowestVersion(Reader reader) {
-    if (Section.OF_IDS.stream().anyMatch(section -> section.hasRows(reader, spaces))
-        || Section.SUSPENDED.hasRows(reader, spaces)
+    if (floor != Letter.NO_FLOOR || Section.SUSPENDED.hasRows(reader, spaces)) {
+      return SnapshotWriter.WITH_FLOOR;
+    } else if (Section.OF_IDS.stream().anyMatch(section -> section.hasRows(reader, spaces))
         || Section.SCHEDULED.hasRows(reader, spaces)) {
       return SnapshotWriter.WITH_IDS;
     }

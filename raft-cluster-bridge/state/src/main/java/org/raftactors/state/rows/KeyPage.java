@@ -52,7 +52,10 @@ final class KeyPage {
         }
       }
     }
-    page.add(Letter.none("next", ""));
+    LetterRows marks = new LetterRows(call);
+    boolean hasMarks =
+        marks.hasAny(Section.SENT, query.from()) || marks.hasAny(Section.RECEIVED, query.from());
+    page.add(Letter.none(hasMarks ? "marks" : "next", ""));
     return page;
   }
 

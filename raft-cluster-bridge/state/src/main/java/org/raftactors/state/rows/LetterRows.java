@@ -16,6 +16,7 @@ import org.raftactors.state.storage.Reader;
  * <pre>
  * name:  length of the other key (4 bytes), other key, number of a waiting letter or else 0 (8)
  * value: number, time, previous hash, hash (8 bytes each), the command of a waiting letter
+ *        or the stage (1) and its time (8) of a target's mark that is not live
  * </pre>
  *
  * <p>Sending cannot wait for a format level, because it is the state machine's decision. The first
@@ -27,7 +28,7 @@ record LetterRows(Call call) {
 
   private static final int MARK_BYTES = 4 * Long.BYTES;
 
-  /** Tells whether a state has ever sent or received a letter. */
+  /** Tells whether a state has a mark of a sent or received letter. */
   static boolean hasMarks(Reader reader, Spaces spaces) {
     return Section.SENT.hasRows(reader, spaces) || Section.RECEIVED.hasRows(reader, spaces);
   }
@@ -36,7 +37,7 @@ record LetterRows(Call call) {
   @Nullable Letter get(Section section, Letter like) {
     byte[] address = address(section, like);
     byte[] value = call.access.<byte @Nullable []>get(() -> call.reader.get(address));
-    return value == null ? null : decode(like.from(), like.to(), value);
+    return value == null ? null : decode(section, like.from(), like.to(), value);
   }
 
   /** Reads the mark of a pair, which begins as {@link Letter#none}. */
@@ -46,11 +47,34 @@ record LetterRows(Call call) {
 
   void put(Section section, Letter letter) {
     byte[] body =
-        section == Section.WAITING || section == Section.SUSPENDED ? letter.body() : new byte[0];
+        section == Section.WAITING || section == Section.SUSPENDED
+            ? letter.body()
+            : stageOf(letter);
     ByteBuffer value = ByteBuffer.allocate(MARK_BYTES + body.length);
     value.putLong(letter.number()).putLong(letter.sentAt());
     value.putLong(letter.previous()).putLong(letter.hash()).put(body);
     call.writes().put(address(section, letter), value.array());
+  }
+
+  @SuppressWarnings("EnumOrdinal") // part of the format
+  private static byte[] stageOf(Letter mark) {
+    return mark.isLive()
+        ? new byte[0]
+        : ByteBuffer.allocate(1 + Long.BYTES)
+            .put((byte) mark.stage().ordinal())
+            .putLong(mark.since())
+            .array();
+  }
+
+  /** Tells whether a key has any row in a section. */
+  boolean hasAny(Section section, String key) {
+    byte[] prefix = prefix(section, key);
+    return call.access.get(
+        () -> {
+          try (Reader.Cursor rows = call.reader.cursor(prefix, Layout.afterKey(prefix), false)) {
+            return rows.next();
+          }
+        });
   }
 
   void delete(Section section, Letter letter) {
@@ -80,23 +104,34 @@ record LetterRows(Call call) {
     boolean ofTarget = section == Section.RECEIVED;
     String key = ofTarget ? letter.to() : letter.from();
     byte[] other = Text.encode(ofTarget ? letter.from() : letter.to());
-    long position = call.keySpace.position(key);
     ByteBuffer name = ByteBuffer.allocate(Integer.BYTES + other.length + Long.BYTES);
     name.putInt(other.length).put(other).putLong(section == Section.WAITING ? letter.number() : 0);
+    return Layout.join(prefix(section, key), name.array());
+  }
+
+  private byte[] prefix(Section section, String key) {
+    long position = call.keySpace.position(key);
     long space = section.of(call.spaces.spaceOf(position));
-    return Layout.join(Layout.prefix(space, position, Text.encode(key)), name.array());
+    return Layout.prefix(space, position, Text.encode(key));
   }
 
   static Letter decode(Section section, byte[] address, byte[] value) {
     String key = Layout.keyOf(address);
     int start = Layout.nameOffset(address) + Integer.BYTES;
     String other = Text.decode(address, start, address.length - Long.BYTES);
-    return section == Section.RECEIVED ? decode(other, key, value) : decode(key, other, value);
+    return section == Section.RECEIVED
+        ? decode(section, other, key, value)
+        : decode(section, key, other, value);
   }
 
-  private static Letter decode(String from, String to, byte[] value) {
+  @SuppressWarnings("EnumOrdinal") // part of the format
+  private static Letter decode(Section section, String from, String to, byte[] value) {
     ByteBuffer in = ByteBuffer.wrap(value);
     byte[] body = Arrays.copyOfRange(value, MARK_BYTES, value.length);
-    return new Letter(from, to, in.getLong(), in.getLong(), in.getLong(), in.getLong(), body);
+    Letter letter =
+        new Letter(from, to, in.getLong(), in.getLong(), in.getLong(), in.getLong(), body);
+    return section == Section.RECEIVED && in.hasRemaining()
+        ? letter.inStage(Letter.Stage.values()[in.get()], in.getLong())
+        : letter;
   }
 }

@@ -22,7 +22,10 @@ final class OpenBatch {
 
   Spaces spaces;
   long clock;
+  long floor;
   private long clockBeforeEntry;
+  private long floorBeforeEntry;
+  private long floorBeforeCommand;
   private long bytesOfEarlierBatches;
   private @Nullable SpilledEntry spilled;
 
@@ -32,6 +35,8 @@ final class OpenBatch {
     spaces = before.spaces();
     clock = before.clock();
     clockBeforeEntry = clock;
+    floor = before.floor();
+    floorBeforeEntry = floor;
   }
 
   /** Estimates the memory of this batch's own changes. */
@@ -44,14 +49,20 @@ final class OpenBatch {
     if (beginsEntry) {
       endEntry();
       clockBeforeEntry = clock;
+      floorBeforeEntry = floor;
     }
+    floorBeforeCommand = floor;
+  }
+
+  void raiseFloor(long least) {
+    floor = Math.max(floor, least);
   }
 
   /** Takes over the clock that a command has left, and gives the hash of all its changes. */
   long endCommand(long raised) {
     long hash = rows.hash() + (raised == clock ? 0 : WriteHash.ofClock(raised));
     clock = raised;
-    return hash;
+    return hash + (floor == floorBeforeCommand ? 0 : WriteHash.ofFloor(floor));
   }
 
   /** Moves all changes so far from the heap to the database. Call it between two commands. */
@@ -71,6 +82,7 @@ final class OpenBatch {
   void undoEntry(Access access) {
     rows.undoEntry();
     clock = clockBeforeEntry;
+    floor = floorBeforeEntry;
     if (spilled != null) {
       access.run(spilled::undo);
     }

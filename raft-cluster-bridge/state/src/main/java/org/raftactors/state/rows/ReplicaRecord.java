@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.post.Letter;
 
 /**
  * Tells which rows belong to a replica, and up to which entry they are applied. It is written in
@@ -17,27 +18,42 @@ import org.jspecify.annotations.Nullable;
  * number of extents (4), and for each extent its space (8) and its last position (8)
  * </pre>
  *
+ * <p>Version 2 is for a partition that has a floor (8), which follows the clock.
+ *
  * <p>A record of an unknown version is not refused but deleted with its rows, and the replica then
  * restores a snapshot. So a new version of the record needs no format level.
  *
  * @param keySpace the number of partitions of the key space that gave the rows their positions
  * @param index the last applied entry
  * @param clock the partition's clock
+ * @param floor the partition's floor, which {@link Forgetting} describes
  * @param digest what the replica handed over with the index
  * @param spaces the place of the rows
  */
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
-record ReplicaRecord(int keySpace, long index, long clock, byte[] digest, Spaces spaces) {
+record ReplicaRecord(
+    int keySpace, long index, long clock, long floor, byte[] digest, Spaces spaces) {
 
   static final byte[] NO_DIGEST = new byte[0];
 
   private static final byte VERSION = 1;
+  private static final byte WITH_FLOOR = 2;
   private static final int FIXED_BYTES = 1 + 4 + 8 + 8 + 4 + 4;
 
+  /** Makes the record of a partition that has never forgotten a pair. */
+  ReplicaRecord(int keySpace, long index, long clock, byte[] digest, Spaces spaces) {
+    this(keySpace, index, clock, Letter.NO_FLOOR, digest, spaces);
+  }
+
   byte[] encode() {
+    boolean hasFloor = floor != Letter.NO_FLOOR;
     List<Extent> extents = spaces.extents();
-    ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + digest.length + 16 * extents.size());
-    out.put(VERSION).putInt(keySpace).putLong(index).putLong(clock);
+    ByteBuffer out =
+        ByteBuffer.allocate(FIXED_BYTES + (hasFloor ? 8 : 0) + digest.length + 16 * extents.size());
+    out.put(hasFloor ? WITH_FLOOR : VERSION).putInt(keySpace).putLong(index).putLong(clock);
+    if (hasFloor) {
+      out.putLong(floor);
+    }
     out.putInt(digest.length).put(digest).putInt(extents.size());
     for (Extent extent : extents) {
       out.putLong(extent.space()).putLong(extent.last());
@@ -51,12 +67,14 @@ record ReplicaRecord(int keySpace, long index, long clock, byte[] digest, Spaces
   static @Nullable ReplicaRecord decode(byte[] bytes) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     try {
-      if (in.get() != VERSION) {
+      byte version = in.get();
+      if (version != VERSION && version != WITH_FLOOR) {
         return null;
       }
       int keySpace = in.getInt();
       long index = in.getLong();
       long clock = in.getLong();
+      long floor = version == WITH_FLOOR ? in.getLong() : Letter.NO_FLOOR;
       int digestBytes = in.getInt();
       if (digestBytes < 0 || digestBytes > in.remaining()) {
         return null;
@@ -72,7 +90,7 @@ record ReplicaRecord(int keySpace, long index, long clock, byte[] digest, Spaces
       }
       return extents.isEmpty() || first != 0 || in.hasRemaining()
           ? null
-          : new ReplicaRecord(keySpace, index, clock, digest, new Spaces(extents));
+          : new ReplicaRecord(keySpace, index, clock, floor, digest, new Spaces(extents));
     } catch (BufferUnderflowException e) {
       return null;
     }

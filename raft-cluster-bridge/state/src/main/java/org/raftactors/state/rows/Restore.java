@@ -18,9 +18,10 @@ import org.raftactors.state.storage.Fault;
  *
  * @param spaces the place of the rows
  * @param clock the partition's clock
+ * @param floor the partition's floor, which {@link Forgetting} describes
  * @param copiedBytes the size of the rows, or 0 if they were taken over from the parent of a split
  */
-record Restore(Spaces spaces, long clock, long copiedBytes) {
+record Restore(Spaces spaces, long clock, long floor, long copiedBytes) {
 
   private static final StepBound BATCH_BYTES =
       new StepBound("bytes in a batch of a restore", 1 << 20, 1);
@@ -48,7 +49,7 @@ record Restore(Spaces spaces, long clock, long copiedBytes) {
     UUID seed = header.seed();
     Spaces detached = seed != null && ordered ? catalog.takeOver(seed) : null;
     if (detached != null) {
-      return new Restore(detached, header.clock(), 0);
+      return new Restore(detached, header.clock(), header.floor(), 0);
     }
     long space = catalog.newSpace();
     OwnExtents own = OwnExtents.of(Spaces.of(space));
@@ -74,7 +75,7 @@ record Restore(Spaces spaces, long clock, long copiedBytes) {
       access.run(() -> catalog.drop(Spaces.of(space).extents()));
       throw e;
     }
-    return new Restore(Spaces.of(space), header.clock(), copied.get());
+    return new Restore(Spaces.of(space), header.clock(), header.floor(), copied.get());
   }
 
   /** Takes rows in any order, as they come from a snapshot of another key space. */

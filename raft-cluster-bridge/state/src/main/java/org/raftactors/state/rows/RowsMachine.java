@@ -68,7 +68,8 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
             replica,
             this::read,
             this::write,
-            new RowsRecorder<>(this, machine, secondKey, records));
+            new RowsRecorder<>(this, machine, secondKey, records),
+            new Forgetting(this::floor, least -> openBatch().raiseFloor(least)));
   }
 
   RowsPost post() {
@@ -170,6 +171,10 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     return batch == null ? lastEnded().clock() : batch.clock;
   }
 
+  private long floor() {
+    return batch == null ? lastEnded().floor() : batch.floor;
+  }
+
   @Override
   public void onKeyRange(KeyRange range) {
     owned = range;
@@ -186,7 +191,8 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     OpenBatch ended = openBatch();
     ended.endEntry();
     ReplicaRecord next =
-        new ReplicaRecord(keySpace.partitions(), index, ended.clock, digest, ended.spaces);
+        new ReplicaRecord(
+            keySpace.partitions(), index, ended.clock, ended.floor, digest, ended.spaces);
     access.check();
     if (mayWait(next, ended.rows)) {
       ended.rows.settle();
@@ -246,7 +252,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
 
   private FrozenRows freeze(Access user, Spaces spaces) {
     return new FrozenRows(
-        user, batch == null ? null : batch.rows, keySpace.partitions(), clock(), spaces);
+        user, batch == null ? null : batch.rows, keySpace.partitions(), clock(), floor(), spaces);
   }
 
   @Override
@@ -264,6 +270,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
               keySpace.partitions(),
               in.index(),
               rows.clock(),
+              rows.floor(),
               ReplicaRecord.NO_DIGEST,
               rows.spaces()),
           null,
@@ -326,6 +333,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     open.adopted.addAll(theirs.extents());
     open.spaces = open.spaces.with(range.first(), range.last(), theirs);
     open.clock = Math.max(open.clock, source.clock());
+    open.raiseFloor(source.floor());
     source.stored.surrender();
   }
 

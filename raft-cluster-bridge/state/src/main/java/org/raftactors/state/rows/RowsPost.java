@@ -58,6 +58,7 @@ final class RowsPost implements Post {
   private final Recorder recorder;
   private final Timetable timetable;
   final SuspendedRows suspended;
+  private final Forgetting forgetting;
 
   /** Lacks the letters of the open entry. Null until it is needed. */
   private @Nullable BacklogCount count;
@@ -72,7 +73,13 @@ final class RowsPost implements Post {
   private long dueWeight;
   private long withoutCaller;
 
-  RowsPost(ReplicaContext replica, Reads reads, Writes writes, Recorder recorder) {
+  RowsPost(
+      ReplicaContext replica,
+      Reads reads,
+      Writes writes,
+      Recorder recorder,
+      Forgetting forgetting) {
+    this.forgetting = forgetting;
     this.recorder = recorder;
     this.replica = replica;
     this.reads = reads;
@@ -203,7 +210,8 @@ final class RowsPost implements Post {
     LetterRows rows = new LetterRows(call);
     Letter none = Letter.none(from, to);
     Letter last = call.isOnDraft() && count(rows).stalledPairs == 0 ? none : rows.mark(SENT, none);
-    Letter letter = last.followedBy(context.timestamp().toEpochMilli(), body);
+    long millis = forgetting.timeAfter(last, context.timestamp().toEpochMilli());
+    Letter letter = last.followedBy(millis, body);
     BacklogCount.Item item = itemOf(rows, count(rows), letter);
     boolean heldBack = item.ofStalledPair() && isHeldBack(rows, letter);
     if (letter.weight() > Letter.MAX_WEIGHT) {
@@ -262,7 +270,9 @@ final class RowsPost implements Post {
     if (count == null) {
       Call call = rows.call();
       BacklogCount counted = new BacklogCount();
-      counted.used = call.access.get(() -> LetterRows.hasMarks(call.reader, call.spaces));
+      counted.used =
+          forgetting.hasBegun()
+              || call.access.get(() -> LetterRows.hasMarks(call.reader, call.spaces));
       if (counted.used) {
         rows.visit(STALLED, null, mark -> ++counted.stalledPairs > 0);
         rows.visit(
@@ -305,7 +315,7 @@ final class RowsPost implements Post {
   @Override
   public boolean admits(ApplyContext context, Packet command) {
     List<Letter> letters = command.letters();
-    boolean atTarget = command.kind() == Packet.Kind.DELIVER || command.kind() == Packet.Kind.RESET;
+    boolean atTarget = command.kind().isForTargets();
     if (!letters.stream().allMatch(each -> context.owns(atTarget ? each.to() : each.from()))) {
       return false;
     } else if (command.kind() == Packet.Kind.HOLD) {
@@ -313,6 +323,7 @@ final class RowsPost implements Post {
           call -> letters.stream().allMatch(each -> new LetterRows(call).get(SENT, each) != null));
     }
     return !atTarget
+        || command.kind().forgets()
         || reads.read(
             call -> {
               LetterRows rows = new LetterRows(call);
@@ -321,10 +332,10 @@ final class RowsPost implements Post {
               Predicate<Letter> isNext =
                   letter -> {
                     Letter last = marks.put(letter.pair(), letter);
-                    return letter.follows(last != null ? last : rows.mark(RECEIVED, letter));
+                    return letter.follows(last != null ? last : forgetting.received(rows, letter));
                   };
               return command.kind() == Packet.Kind.RESET
-                  ? rows.mark(RECEIVED, first).matches(first)
+                  ? forgetting.received(rows, first).isUnchangedFrom(first)
                   : letters.stream().allMatch(isNext);
             });
   }
@@ -336,9 +347,15 @@ final class RowsPost implements Post {
         call -> {
           LetterRows rows = new LetterRows(call);
           count(rows).used = true;
+          long millis = context.timestamp().toEpochMilli();
+          if (command.kind().forgets()) {
+            forgetting.apply(rows, command, millis);
+            return command;
+          }
           for (Letter letter : command.letters()) {
             switch (command.kind()) {
-              case DELIVER, RESET -> rows.put(RECEIVED, letter);
+              case DELIVER -> rows.put(RECEIVED, letter);
+              case RESET -> rows.put(RECEIVED, letter.inStage(letter.stage(), millis));
               case STALL -> stall(rows, letter);
               case DUE -> sendDue(call, context, letter.from(), command.letters().size());
               case HOLD -> hold(rows, letter);
@@ -405,11 +422,15 @@ final class RowsPost implements Post {
             case LIST_STALLED -> list(rows, STALLED, after);
             case MARKS ->
                 asked.stream()
-                    .map(each -> rows.mark(RECEIVED, owned(call, each.to(), each)))
+                    .map(each -> forgetting.received(rows, owned(call, each.to(), each)))
                     .toList();
             case STALLS ->
                 asked.stream()
                     .map(each -> rows.mark(STALLED, owned(call, each.from(), each)))
+                    .toList();
+            case LAST_SENT ->
+                asked.stream()
+                    .map(each -> Forgetting.lastSent(rows, owned(call, each.from(), each)))
                     .toList();
             case NEXT -> nextOfEach(rows, asked);
             case ROW_PAGE ->
@@ -425,6 +446,11 @@ final class RowsPost implements Post {
             default -> throw new IllegalArgumentException(query.kind() + " is no query");
           };
         });
+  }
+
+  @Override
+  public boolean hasRows(String key) {
+    return reads.read(call -> new LetterRows(call).hasAny(Section.ROWS, key));
   }
 
   private static Letter owned(Call call, String key, Letter letter) {

@@ -11,6 +11,7 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
+import org.raftactors.core.post.Letter;
 import org.raftactors.state.Rows;
 
 /** Reads and checks what a {@link SnapshotWriter} has written. */
@@ -21,9 +22,10 @@ final class SnapshotParser {
    *
    * @param keySpace the number of partitions of the key space by which the rows are ordered
    * @param clock the partition's clock
+   * @param floor the partition's floor, which {@link Forgetting} describes
    * @param seed names the detached rows that the snapshot was written from, if there were any
    */
-  record Header(int keySpace, long clock, @Nullable UUID seed) {}
+  record Header(int keySpace, long clock, long floor, @Nullable UUID seed) {}
 
   private final CRC32C checksum = new CRC32C();
   private final DataInputStream in;
@@ -38,16 +40,17 @@ final class SnapshotParser {
     }
     try {
       int version = in.readUnsignedByte();
-      if (version < SnapshotWriter.VERSION || version > SnapshotWriter.WITH_IDS) {
+      if (version < SnapshotWriter.VERSION || version > SnapshotWriter.WITH_FLOOR) {
         throw new IOException(
             "the snapshot's rows have format version %d, but this release reads only up to version %d"
-                .formatted(version, SnapshotWriter.WITH_IDS));
+                .formatted(version, SnapshotWriter.WITH_FLOOR));
       }
       int keySpace = in.readInt();
       long clock = in.readLong();
+      long floor = version >= SnapshotWriter.WITH_FLOOR ? in.readLong() : Letter.NO_FLOOR;
       UUID seed = in.readBoolean() ? new UUID(in.readLong(), in.readLong()) : null;
       checkSum();
-      return new Header(keySpace, clock, seed);
+      return new Header(keySpace, clock, floor, seed);
     } catch (EOFException e) {
       throw cutShort(e);
     }

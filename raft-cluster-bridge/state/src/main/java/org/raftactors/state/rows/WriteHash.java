@@ -31,6 +31,10 @@ final class WriteHash {
     return mix(mix(4, clock), 0);
   }
 
+  static long ofFloor(long floor) {
+    return mix(mix(6, floor), 0);
+  }
+
   static long ofSection(Section dropped) {
     return mix(mix(5, Section.numberOf(dropped.of(0))), 0);
   }

@@ -149,10 +149,10 @@ class FormatsTest {
   @Test
   void restore_namesSnapshotsOfOtherStateMachinesAndLaterReleases() {
     byte[] later = example().snapshot();
-    later[8] = 4;
+    later[8] = 5;
     TestReplica replica = node.start(2);
 
-    assertThatThrownBy(() -> replica.restore(1, later)).hasMessageContaining("format version 4");
+    assertThatThrownBy(() -> replica.restore(1, later)).hasMessageContaining("format version 5");
     for (byte[] other : List.of(new byte[0], new byte[] {1, 0, 0, 0, 0}, new byte[100])) {
       assertThatThrownBy(() -> replica.restore(1, other))
           .hasMessageContaining("another kind of state machine");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.PlainCodecs.TEXT;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -128,6 +129,69 @@ class RowsPostTest {
     assertThat(sender.backlog()).isEqualTo(Post.Backlog.NONE);
     assertThat(node.rows()).isOne();
     assertThat(sender.replica.content()).isEmpty();
+  }
+
+  private Letter advance(Kind step, Letter pair) {
+    target.take(step, target.ask(Kind.MARKS, pair));
+    return target.ask(Kind.MARKS, pair);
+  }
+
+  @Test
+  void forgottenPair_leavesOnlyTheFloor() throws IOException {
+    sender.replica.millis = 0x1234;
+    sender.send("a", "b", "1");
+    Letter letter = sender.waiting().get(0);
+    target.take(Kind.DELIVER, letter);
+    sender.take(Kind.SETTLE, letter);
+
+    sender.take(Kind.FORGET, advance(Kind.RETIRE, letter));
+    advance(Kind.FADE, letter);
+    advance(Kind.FADE, letter);
+
+    byte[] snapshot = target.replica.end().snapshot();
+    assertThat(sender.replica.end().snapshot()).isEqualTo(snapshot).hasSize(39);
+    assertThat(HexFormat.of().formatHex(snapshot, 8, 29))
+        .isEqualTo("04" + "00000001" + "0000000000000000" + "0000000000001234");
+    assertThat(node.rows()).isZero();
+    Partition restored = new Partition(3);
+    restored.replica.restore(1, snapshot);
+    assertThat(restored.take(Kind.DELIVER, letter)).isEqualTo(Post.MISFIT);
+  }
+
+  @Test
+  void floor_isCoveredByTheDigestAndTakenOverByTheChildOfASplit() throws IOException {
+    Letter pair = Letter.none("a", "b");
+    List<Long> hashes = new ArrayList<>();
+    for (long millis : List.of(10L, 20L)) {
+      target.take(Kind.DELIVER, pair.followedBy(millis, new byte[1]));
+      List.of(Kind.RETIRE, Kind.FADE, Kind.FADE).forEach(step -> advance(step, pair));
+      hashes.add(target.replica.hashes.get(target.replica.hashes.size() - 1));
+    }
+    TestReplica part = new TestReplica(target.replica.machine.split(UPPER));
+    target.replica.end();
+    Partition child = new Partition(3);
+    child.replica.restore(1, part.snapshot());
+
+    assertThat(hashes).doesNotHaveDuplicates();
+    assertThat(child.ask(Kind.MARKS, pair).sentAt()).isEqualTo(20);
+  }
+
+  @Test
+  void letter_mayBeForgotten_whenItsPairHasBegunAgainAtTheTarget() {
+    Letter first = Letter.none("a", "b").followedBy(10, new byte[1]);
+    Letter third = first.followedBy(10, new byte[1]).followedBy(10, new byte[1]);
+
+    assertThat(third.mayBeForgottenBy(first.none().followedBy(11, new byte[1]))).isTrue();
+    assertThat(third.mayBeForgottenBy(first)).isFalse();
+  }
+
+  @Test
+  void reset_fails_whenTheMarkWasRetiredAfterItWasRead() {
+    Letter letter = Letter.none("a", "b").followedBy(0, new byte[1]);
+    target.take(Kind.DELIVER, letter);
+    advance(Kind.RETIRE, letter);
+
+    assertThat(target.take(Kind.RESET, letter.mark(), letter.none())).isEqualTo(Post.MISFIT);
   }
 
   @Test

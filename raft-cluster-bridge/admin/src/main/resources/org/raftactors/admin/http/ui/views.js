@@ -194,7 +194,8 @@ export function rows(status, page, turn) {
   if (!page?.items) {
     return [element('p', {role: 'alert'}, `The key cannot be shown: ${page?.message ?? `status ${status ?? 'unknown'}`}`)];
   }
-  const owner = element('p', {}, 'This key belongs to ', link(page.partition), page.items.length ? '.' : ', and holds nothing.');
+  const rest = page.marks ? 'only the marks of its past messages' : 'nothing';
+  const owner = element('p', {}, 'This key belongs to ', link(page.partition), page.items.length ? '.' : `, and holds ${rest}.`);
   return page.items.length === 0 ? [owner] : [owner, table([
     ['Kind', item => [item.kind, item.number && ` ${item.number}`, element('div', {class: 'muted'}, item.time)]],
     ['Name or target', item => element('code', {}, item.name)],

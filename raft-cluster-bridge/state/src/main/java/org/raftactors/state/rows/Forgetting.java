@@ -1,0 +1,82 @@
+package org.raftactors.state.rows;
+
+import static org.raftactors.state.rows.Section.RECEIVED;
+import static org.raftactors.state.rows.Section.SENT;
+import static org.raftactors.state.rows.Section.STALLED;
+import static org.raftactors.state.rows.Section.WAITING;
+
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.raftactors.core.post.Letter;
+import org.raftactors.core.post.Letter.Stage;
+import org.raftactors.core.post.Packet;
+
+/**
+ * The rules by which a partition applies the steps of a {@link org.raftactors.post.PairSweep}. A
+ * step may arrive late or twice, so it does nothing unless its mark is as the sweep has seen it.
+ * Replicas must decide alike, so these rules can never change.
+ *
+ * @param floor gives the partition's floor, which is at least the time of every deleted mark
+ * @param raiseFloor raises the floor in the open batch, which stores it together with the rows
+ */
+record Forgetting(LongSupplier floor, LongConsumer raiseFloor) {
+
+  boolean hasBegun() {
+    return floor.getAsLong() != Letter.NO_FLOOR;
+  }
+
+  /** Reads a target's mark, for which the floor stands in if there is none. */
+  Letter received(LetterRows rows, Letter pair) {
+    Letter mark = rows.get(RECEIVED, pair);
+    return mark != null ? mark : pair.absent(floor.getAsLong());
+  }
+
+  /** A first letter is later than all forgotten letters, even if the clock has gone back. */
+  long timeAfter(Letter last, long millis) {
+    return last.number() == 0 ? Math.max(millis, floor.getAsLong() + 1) : millis;
+  }
+
+  /** Answers {@link Packet.Kind#LAST_SENT} for one pair. */
+  static Letter lastSent(LetterRows rows, Letter pair) {
+    Letter last = rows.mark(SENT, pair);
+    byte[] flag = new byte[rows.hasAny(Section.ROWS, pair.from()) ? 1 : 0];
+    return new Letter(
+        last.from(), last.to(), last.number(), last.sentAt(), last.previous(), last.hash(), flag);
+  }
+
+  void apply(LetterRows rows, Packet step, long millis) {
+    // A deletion always changes the floor, so that a late reset cannot take the absent mark for the
+    // one that it has read. One millisecond for each mark could outrun the clock.
+    long higherFloor = floor.getAsLong() + 1;
+    for (Letter expected : step.letters()) {
+      if (step.kind() == Packet.Kind.FORGET) {
+        forget(rows, expected);
+        continue;
+      }
+      Letter mark = rows.get(RECEIVED, expected);
+      if (mark == null || !mark.isUnchangedFrom(expected)) {
+        continue;
+      }
+      if (step.kind() == Packet.Kind.RETIRE) {
+        rows.put(RECEIVED, mark.inStage(Stage.RETIRED, millis));
+      } else if (mark.stage() == Stage.RETIRED) {
+        rows.put(RECEIVED, mark.inStage(Stage.ALONE, millis));
+      } else if (mark.stage() == Stage.ALONE) {
+        rows.delete(RECEIVED, mark);
+        raiseFloor.accept(Math.max(higherFloor, mark.sentAt()));
+      }
+    }
+  }
+
+  /** Letters are settled in their order, so none waits if the last letter does not. */
+  private void forget(LetterRows rows, Letter retired) {
+    Letter last = rows.get(SENT, retired);
+    if (last != null
+        && last.matches(retired)
+        && rows.get(WAITING, last) == null
+        && rows.get(STALLED, last) == null) {
+      rows.delete(SENT, last);
+      raiseFloor.accept(Math.max(last.sentAt(), retired.sentAt()));
+    }
+  }
+}
