@@ -4,7 +4,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.PartitionStatus;
 import org.raftactors.cluster.hosting.HandOver;
+import org.raftactors.cluster.state.Connections;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
@@ -40,9 +42,20 @@ final class NetworkUpkeep {
     this.state = state;
   }
 
+  private boolean hasCaughtUp() {
+    return state.started().isDone()
+        && Monitor.get(system).active().stream()
+            .allMatch(
+                status -> status.caughtUp() || status.state() == PartitionStatus.State.FAILED);
+  }
+
   /** Ends a hello interval. */
   void tick() {
-    List<String> missed = state.presence().connections().lastingTroubles();
+    Connections connections = state.presence().connections();
+    if (connections.isCold() && hasCaughtUp()) {
+      connections.warmedUp();
+    }
+    List<String> missed = connections.lastingTroubles();
     if (missed.isEmpty()) {
       attempts = 0;
       pause = SHORTEST_PAUSE;

@@ -28,6 +28,9 @@ import org.raftactors.cluster.NodeId;
  * <b>relay</b>, which is a node with good connections to both ends. A stopping node would lose the
  * requests that it carries when it ends, so it is a relay only if there is no other way.
  *
+ * <p>A node is <b>cold</b> from its start until its replicas have caught up, but for at most 120
+ * hello intervals. It is slow for reasons of its own then, so late hellos count at neither end.
+ *
  * <p>This is advice for routing and placement, and decides about no quorum. Nothing is durable. The
  * node's actor writes, and any thread may ask the questions, whose answers change with each tick.
  */
@@ -43,6 +46,7 @@ public final class Connections {
    * @param hearsWell true if the receiver's hellos arrive, and few of them are late or lost
    * @param connected the nodes to which the sender has a good connection
    * @param link empty if the sender takes no links for clients
+   * @param cold true if the sender is cold. Releases up to 0.5.0 never say so
    */
   public record Signal(
       long count,
@@ -50,7 +54,8 @@ public final class Connections {
       Optional<Long> echo,
       boolean hearsWell,
       List<String> connected,
-      Optional<ClientLinks.Offer> link) {}
+      Optional<ClientLinks.Offer> link,
+      boolean cold) {}
 
   /** A hello is late if its round trip takes longer. A write needs two such round trips. */
   private static final long LATE_MILLIS = Duration.ofMillis(500).toMillis();
@@ -66,6 +71,11 @@ public final class Connections {
 
   /** Hello intervals after which a trouble is lasting. Remoting may need 6 s to connect again. */
   private static final int LASTING = 14;
+
+  /**
+   * The most hello intervals for which a node is cold. A bad network may keep it from catching up.
+   */
+  private static final int COLD_FOR = 120;
 
   private static final class Peer {
     long sent;
@@ -103,6 +113,7 @@ public final class Connections {
   private volatile View view = new View(Map.of(), List.of(), List.of(), Map.of());
   private volatile int troubledFor;
   private volatile int outdoneFor;
+  private int coldIntervalsLeft = COLD_FOR;
 
   Connections(
       NodeId self, Predicate<NodeId> isPresent, Predicate<NodeId> isStopping, LongSupplier nanos) {
@@ -124,7 +135,18 @@ public final class Connections {
         last == null ? Optional.empty() : Optional.of(last.sentAt() + (now - peer.heardAt)),
         hears && !peer.isPoor,
         own(),
-        hears ? link : Optional.empty());
+        hears ? link : Optional.empty(),
+        isCold());
+  }
+
+  /** Tells whether this node is cold. Only the node's actor may ask. */
+  public boolean isCold() {
+    return coldIntervalsLeft > 0;
+  }
+
+  /** The replicas of this node have caught up. */
+  public void warmedUp() {
+    coldIntervalsLeft = 0;
   }
 
   /** Takes in a hello, which has no signal if it comes from an earlier release. */
@@ -142,7 +164,8 @@ public final class Connections {
     }
     peer.hasGap |= before != null && latest.count() > before.count() + 1;
     if (before == null || now - peer.sampledAt >= SAMPLE_MILLIS) {
-      boolean isBad = peer.hasGap || now - latest.echo().orElse(now) > LATE_MILLIS;
+      boolean isLate = now - latest.echo().orElse(now) > LATE_MILLIS;
+      boolean isBad = peer.hasGap || (isLate && !isCold() && !latest.cold());
       peer.hasGap = false;
       peer.sampledAt = now;
       peer.samples = (peer.samples << 1 | (isBad ? 1 : 0)) & LAST_16;
@@ -161,6 +184,7 @@ public final class Connections {
    * @return true if the good connections of this node have changed
    */
   public boolean tick(Collection<NodeId> others) {
+    coldIntervalsLeft = Math.max(0, coldIntervalsLeft - 1);
     Map<String, List<String>> lists = new TreeMap<>();
     List<String> good = new ArrayList<>();
     List<String> missed = new ArrayList<>();

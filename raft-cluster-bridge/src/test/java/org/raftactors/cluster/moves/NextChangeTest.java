@@ -65,7 +65,8 @@ class NextChangeTest {
 
   private void hear(NodeId node, List<String> connected) {
     presence.heard(node, List.of());
-    var signal = new Connections.Signal(1, 0, Optional.empty(), true, connected, Optional.empty());
+    var signal =
+        new Connections.Signal(1, 0, Optional.empty(), true, connected, Optional.empty(), false);
     presence.connections().heard(node, Optional.of(signal));
   }
 }

@@ -21,6 +21,7 @@ class ConnectionsTest {
   private final Set<NodeId> stopping = new HashSet<>();
   private long millis;
   private long count;
+  private boolean isPeerCold;
   private final Connections connections =
       new Connections(
           N1, node -> !silent.contains(node), stopping::contains, () -> millis * 1_000_000);
@@ -28,7 +29,9 @@ class ConnectionsTest {
   private void hello(NodeId from, long roundTrip, String... connected) {
     Optional<Long> echo = Optional.of(millis - roundTrip);
     connections.heard(
-        from, Optional.of(new Signal(count, 0, echo, true, List.of(connected), Optional.empty())));
+        from,
+        Optional.of(
+            new Signal(count, 0, echo, true, List.of(connected), Optional.empty(), isPeerCold)));
   }
 
   private void hellosOfN2(int hellos, long roundTrip, long apart) {
@@ -42,6 +45,7 @@ class ConnectionsTest {
 
   @Test
   void connection_isPoorFromFourLateSamplesUntilSixAreGood() {
+    connections.warmedUp();
     hellosOfN2(3, 600, 1_500);
     assertThat(connections.own()).containsExactly("n2");
     hellosOfN2(1, 600, 1_500);
@@ -55,9 +59,33 @@ class ConnectionsTest {
 
   @Test
   void lateHellos_countOnce_whenTheyHaveWaitedForOnePause() {
+    connections.warmedUp();
     hellosOfN2(10, 5_000, 1);
 
     assertThat(connections.own()).containsExactly("n2");
+  }
+
+  @Test
+  void lateHellos_doNotCount_whileTheirSenderIsCold() {
+    connections.warmedUp();
+    isPeerCold = true;
+    hellosOfN2(30, 600, 1_500);
+    assertThat(connections.lastingTroubles()).isEmpty();
+
+    isPeerCold = false;
+    hellosOfN2(30, 600, 1_500);
+    assertThat(connections.lastingTroubles()).containsExactly("n2");
+  }
+
+  @Test
+  void coldNode_blamesTheNetwork_whenItNeverCatchesUp() {
+    hellosOfN2(100, 600, 500);
+    assertThat(connections.own()).containsExactly("n2");
+    assertThat(connections.signalFor(N2, Optional.empty()).cold()).isTrue();
+
+    hellosOfN2(30, 600, 500);
+    assertThat(connections.own()).isEmpty();
+    assertThat(connections.signalFor(N2, Optional.empty()).cold()).isFalse();
   }
 
   @Test
@@ -81,6 +109,7 @@ class ConnectionsTest {
 
   @Test
   void stoppingNode_isARelayOnlyAroundACut() {
+    connections.warmedUp();
     hello(N3, 1, "n1", "n2");
     hellosOfN2(4, 600, 1_500);
     assertThat(connections.relays()).isEqualTo(Map.of("n2", "n3"));

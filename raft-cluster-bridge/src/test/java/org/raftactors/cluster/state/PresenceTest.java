@@ -52,7 +52,8 @@ class PresenceTest {
       presence.tick();
       presence.heard(SELF, List.of());
       presence.heard(NEW, List.of());
-      var signal = new Connections.Signal(0, 0, Optional.of(0L), true, connected, Optional.empty());
+      var signal =
+          new Connections.Signal(0, 0, Optional.of(0L), true, connected, Optional.empty(), false);
       presence.connections().heard(NEW, Optional.of(signal));
       presence.connections().tick(List.of(NEW));
       presence.suspect(Set.of(NEW));
