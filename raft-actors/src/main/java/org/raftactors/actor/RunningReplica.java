@@ -2,6 +2,7 @@ package org.raftactors.actor;
 
 import java.time.Duration;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ChangeMembers;
@@ -92,6 +93,7 @@ final class RunningReplica<C, Q, R> {
   private final ReplicaWatch watch;
   private final Effects effects;
   private final SleepReports sleep;
+  private final LeaderLink leaderLink;
   private final SnapshotCoordinator snapshots;
   private final Digests digests;
   private final WriteChecks writeChecks;
@@ -141,6 +143,10 @@ final class RunningReplica<C, Q, R> {
     this.firstElection = new FirstElection(incarnation, core);
     this.memory = new LogMemory(context.getSystem(), blueprint.settings().core());
     this.sleep = new SleepReports(core, blueprint.environment().lookup(), tails);
+    ActorRef<RaftPartition.Command> self = context.getSelf();
+    this.leaderLink =
+        new LeaderLink(
+            blueprint.spec().partition(), core, peers, () -> self.tell(ShellMessage.Tick.INSTANCE));
     this.awaitsDiscard = RecoveredStateMachine.discards(blueprint, recovered.durable());
     this.peerMessageGate = new PeerMessageGate(context.getSystem(), blueprint.logStore());
     this.proposalIntake =
@@ -305,7 +311,11 @@ final class RunningReplica<C, Q, R> {
     } else if (message instanceof PatientTransfer patient) {
       TransferLeadership transfer = patient.request();
       core.transferLeadership(
-          transfer, transfer.target().orElse(null), patient.patience().toNanos(), now);
+          transfer,
+          transfer.target().orElse(null),
+          patient.insists(),
+          patient.patience().toNanos(),
+          now);
     } else if (message instanceof ChangeMembers change) {
       memberChanges.change(core, change, now);
     } else if (message instanceof Reshape reshape) {
@@ -461,6 +471,7 @@ final class RunningReplica<C, Q, R> {
   private void endStep(long now) {
     boolean serviceIsNews = writeChecks.guardStart(now);
     firstElection.stepEnded(now);
+    leaderLink.stepEnded(now);
     proposalIntake.stepEnded(core, now);
     hosted.stepEnded(writeChecks.holdsWrites(), now);
     effects.execute(now);
@@ -497,6 +508,7 @@ final class RunningReplica<C, Q, R> {
     effects.end();
     Leaderships.get(context.getSystem()).ended(incarnation);
     sleep.stop();
+    leaderLink.stop();
     memory.stop();
     logReaders.stop();
     hosted.stop();

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -65,6 +66,7 @@ public final class ClientLinks implements Extension {
   private final RaftSerializer serializer;
   private final Map<Address, ClientLink> byAddress = new ConcurrentHashMap<>();
   private final LongAdder received = new LongAdder();
+  private final LeaderNews leaderNews = new LeaderNews();
   private final Map<ActorRef<?>, Consumer<Object>> shortcuts = new ConcurrentHashMap<>();
 
   /** Null until this node has heard another node. Only the node's actor uses it. */
@@ -79,6 +81,11 @@ public final class ClientLinks implements Extension {
   /** Returns the links of an actor system. */
   public static ClientLinks get(ActorSystem<?> system) {
     return ID.apply(system);
+  }
+
+  /** Returns the way by which the replicas of this system tell its clients of new leaders. */
+  public LeaderNews leaderNews() {
+    return leaderNews;
   }
 
   /** Takes in the accepted hello of another node, which runs at an address of remoting. */
@@ -108,6 +115,12 @@ public final class ClientLinks implements Extension {
       byAddress.put(at, link);
     }
     link.heard(usable);
+  }
+
+  /** Returns a test of whether the replication link to the maker of an offer is lost. */
+  public BooleanSupplier lossOfLink(Optional<Offer> offer) {
+    ReplicaLinks own = links;
+    return own == null || offer.isEmpty() ? () -> false : own.to(offer.get().address())::isLost;
   }
 
   /** Returns the offer for the next hello to a node of this cluster, if this node takes links. */

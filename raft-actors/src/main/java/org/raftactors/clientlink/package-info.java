@@ -1,4 +1,7 @@
-/** Carries the small requests of a node's clients, and their answers, over links. */
+/**
+ * Carries the small requests of a node's clients, and their answers, over links, and tells the
+ * clients of new leaders.
+ */
 @InternalApi
 @NullMarked
 package org.raftactors.clientlink;

@@ -68,6 +68,11 @@ final class Elections {
     if (state.yieldsTimeout()) {
       return;
     }
+    preCampaign();
+  }
+
+  /** Asks for pre-votes, and leaves the election timeout as it is. */
+  void preCampaign() {
     leaveDoubtfulTermFor(state.self, state.log.last());
     tally.reset();
     tally.grant(state.self); // promises nothing, so there is nothing to make durable
@@ -168,7 +173,8 @@ final class Elections {
     }
   }
 
-  void onPreVoteRequest(ReplicaId from, PreVoteRequest request) {
+  /** Returns true if the pre-vote is granted. */
+  boolean onPreVoteRequest(ReplicaId from, PreVoteRequest request) {
     state.caution.shows(from, request);
     state.candidateShows(request.last());
     leaveDoubtfulTermFor(from, request.last());
@@ -186,6 +192,7 @@ final class Elections {
             && request.last().isAtLeastAsUpToDateAs(state.log.last());
     long term = granted ? request.term() : state.term();
     state.outbox.send(from, new PreVoteResponse(term, granted));
+    return granted;
   }
 
   /**

@@ -20,6 +20,9 @@ final class LeadershipTransfer {
   /** Until this time, the current transfer gets a further election timeout instead of failing. */
   private long patientUntil;
 
+  /** Until this time, the transfer waits for a favorite: a target that was only preferred. */
+  private long favoriteUntil = ReplicaState.NEVER;
+
   /** Voters that did not take over lately: others are asked before them. */
   private final Set<ReplicaId> unwilling = new HashSet<>();
 
@@ -32,13 +35,14 @@ final class LeadershipTransfer {
   }
 
   long nextDeadline() {
-    return current == null ? ReplicaState.NEVER : current.deadline();
+    return current == null ? ReplicaState.NEVER : Math.min(current.deadline(), favoriteUntil);
   }
 
   /** Starts a hand-over, or answers at once why there will be none. */
   void start(
       @Nullable Object waiter,
       @Nullable ReplicaId wanted,
+      boolean insists,
       long patienceNanos,
       @Nullable Replication replication) {
     if (replication == null) {
@@ -53,15 +57,42 @@ final class LeadershipTransfer {
       end(waiter, TransferOutcome.IN_PROGRESS);
       return;
     }
-    ReplicaId target = wanted == null ? successor(replication) : wanted;
+    boolean named = wanted != null && insists;
+    boolean isFavorite = wanted != null && !insists && mayTakeOver(wanted, replication);
+    ReplicaId target = named || isFavorite ? wanted : successor(replication);
     if (target == null || !state.configuration().isVoter(target)) {
       end(waiter, TransferOutcome.NO_SUCH_VOTER);
       return;
     }
     long deadline = state.now() + state.settings.electionTimeoutMin();
-    current = new TransferState(target, wanted != null, waiter, deadline);
+    current = new TransferState(target, named, waiter, deadline);
+    favoriteUntil =
+        isFavorite ? state.now() + state.settings.heartbeatInterval() / 4 : ReplicaState.NEVER;
     patientUntil = state.now() + patienceNanos;
     reason = waiter == null ? ownReason() : CoreObserver.Resignation.REQUESTED;
+  }
+
+  private boolean mayTakeOver(ReplicaId voter, Replication replication) {
+    Progress progress = replication.follower(voter);
+    return progress != null
+        && replication.isInContact(progress)
+        && state.configuration().isVoter(voter)
+        && !unwilling.contains(voter);
+  }
+
+  /** Writes wait during a transfer, so a favorite that lags gives way to the furthest voter. */
+  void passOverLateFavorite(Replication replication, boolean intakeDrained) {
+    if (current == null || state.now() < favoriteUntil) {
+      return;
+    }
+    favoriteUntil = ReplicaState.NEVER;
+    Progress favorite = replication.follower(current.target());
+    if (favorite == null || favorite.matchIndex() < state.commitIndex()) {
+      replaceTarget(current, replication);
+      progress(replication, intakeDrained);
+    } else if (favorite.matchIndex() < state.log.lastIndex()) {
+      favoriteUntil = state.now() + state.settings.heartbeatInterval() / 4;
+    }
   }
 
   private CoreObserver.Resignation ownReason() {
@@ -119,7 +150,7 @@ final class LeadershipTransfer {
     }
   }
 
-  /** A change of members that was under way has ended the vote of the target. */
+  /** The target lags, or a change of members that was under way has ended its vote. */
   private void replaceTarget(TransferState transfer, Replication replication) {
     ReplicaId next = transfer.named() ? null : successor(replication);
     if (next == null) {

@@ -1,5 +1,6 @@
 package org.raftactors.core;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -236,17 +237,20 @@ public final class RaftCore {
    * @param now monotonic nanoseconds
    */
   public void transferLeadership(Object waiter, @Nullable ReplicaId target, long now) {
-    transferLeadership(waiter, target, 0, now);
+    transferLeadership(waiter, target, true, 0, now);
   }
 
-  /** Starts a transfer that gets further election timeouts until the patience has run out. */
+  /**
+   * Starts a transfer that gets further election timeouts until the patience has run out. Unless it
+   * insists on its target, another voter takes over if the target lags or declines.
+   */
   public void transferLeadership(
-      Object waiter, @Nullable ReplicaId target, long patienceNanos, long now) {
+      Object waiter, @Nullable ReplicaId target, boolean insists, long patienceNanos, long now) {
     if (stopped) {
       state.effect(new Effect.TransferEnded(waiter, TransferOutcome.NOT_LEADER));
       return;
     }
-    step(now, () -> replica.startTransfer(waiter, target, patienceNanos));
+    step(now, () -> replica.startTransfer(waiter, target, insists, patienceNanos));
   }
 
   /**
@@ -505,6 +509,16 @@ public final class RaftCore {
    */
   public void wake(WakeCause cause, long now) {
     step(now, () -> replica.sleep.wake(cause));
+  }
+
+  /**
+   * Makes a follower that is awake probe its leader, and campaign early if the leader stays silent.
+   *
+   * @param succession the order in which the voters campaign, which is the same at all of them
+   * @param now monotonic nanoseconds
+   */
+  public void suspectLeader(Comparator<ReplicaId> succession, long now) {
+    step(now, () -> replica.probe.begin(succession));
   }
 
   /**
@@ -895,6 +909,7 @@ public final class RaftCore {
     deadline = Math.min(deadline, replica.transfers.nextDeadline());
     deadline = Math.min(deadline, replica.reads.nextDeadline());
     deadline = Math.min(deadline, replica.applying.nextDeadline());
+    deadline = Math.min(deadline, replica.probe.nextDeadline());
     if (state.pipeline.isWriting()) {
       long started = state.pipeline.writeStartedAt();
       deadline = Math.min(deadline, started + state.settings.writeStallTimeout());

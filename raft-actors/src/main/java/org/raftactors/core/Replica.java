@@ -43,6 +43,7 @@ final class Replica {
   final Elections elections;
   final HeartbeatTimer heartbeats;
   final Sleep sleep;
+  final LeaderProbe probe;
 
   private final Followership followership;
 
@@ -68,6 +69,7 @@ final class Replica {
     this.elections = new Elections(state, this::becomeLeader);
     this.heartbeats = new HeartbeatTimer(state);
     this.sleep = new Sleep(this, state);
+    this.probe = new LeaderProbe(this, state);
   }
 
   @Nullable Replication replication() {
@@ -79,7 +81,9 @@ final class Replica {
       return;
     }
     if (message instanceof PreVoteRequest request) {
-      elections.onPreVoteRequest(from, request);
+      if (elections.onPreVoteRequest(from, request)) {
+        probe.grantedPreVote(from);
+      }
       return;
     }
     if (message instanceof PreVoteResponse response && response.granted()) {
@@ -125,6 +129,7 @@ final class Replica {
     } else if (message instanceof ReadIndexRequest request) {
       reads.onRequest(from, request);
     } else if (message instanceof ReadIndexResponse response) {
+      probe.onResponse(response);
       reads.onResponse(response);
     } else if (isForLeader(message)) {
       if (replication != null) {
@@ -334,11 +339,12 @@ final class Replica {
     return replication != null && state.commitIndex() >= noOpIndex;
   }
 
-  void startTransfer(@Nullable Object waiter, @Nullable ReplicaId target, long patienceNanos) {
+  void startTransfer(
+      @Nullable Object waiter, @Nullable ReplicaId target, boolean insists, long patienceNanos) {
     if (replication != null) {
       sleep.wake(WakeCause.CHECK);
     }
-    transfers.start(waiter, target, patienceNanos, replication);
+    transfers.start(waiter, target, insists, patienceNanos, replication);
     if (proposals.evaluates() && transfers.isActive()) {
       // The hand-over would wait for one commit for each round, or for a command that hangs.
       proposals.refuseGathered(Refusal.TRANSFERRING);
@@ -349,6 +355,7 @@ final class Replica {
   }
 
   void onTick() {
+    probe.onTick();
     reads.onTick();
     applying.retry();
     if (replication != null) {
@@ -451,6 +458,7 @@ final class Replica {
       stepDown(CoreObserver.Resignation.NO_PROGRESS);
       return;
     }
+    transfers.passOverLateFavorite(leading, !proposals.hasGathered());
     boolean leaving = reconfiguration.isLeaving(isOwnTermCommitted());
     boolean handingOver = transfers.isActive();
     transfers.onTick();
@@ -459,7 +467,7 @@ final class Replica {
       return;
     }
     if ((leaving || state.isStorageSlow() || !state.canServe()) && !transfers.isActive()) {
-      startTransfer(null, null, 0);
+      startTransfer(null, null, false, 0);
     }
     evict();
     if (state.now() >= heartbeats.dueAt()) {

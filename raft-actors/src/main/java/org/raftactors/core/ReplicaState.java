@@ -92,6 +92,9 @@ final class ReplicaState {
   private long electionDeadline;
   private long lastLeaderContact = Long.MIN_VALUE;
 
+  /** True from a missed {@link LeaderProbe} until a leader is heard. */
+  private boolean leaderMissedProbes;
+
   /** True from a refused vote until a leader is heard. */
   private boolean refusedShorterLog;
 
@@ -275,6 +278,12 @@ final class ReplicaState {
    * Not for ever: perhaps this log is the only one that may win.
    */
   boolean yieldsTimeout() {
+    int yielded = timeoutsToYield();
+    return yielded > 0 && ++yieldedTimeouts <= yielded;
+  }
+
+  /** Returns 0 if this replica would be as good a leader as any other. */
+  int timeoutsToYield() {
     int yielded = isReadyToLead() ? 0 : YIELDED_TIMEOUTS;
     if (avoidsLeading && !isOnlyVoter()) {
       yielded += YIELDED_TIMEOUTS;
@@ -285,7 +294,7 @@ final class ReplicaState {
     if (timeLost) {
       yielded = YIELDED_WITHOUT_TIME;
     }
-    return yielded > 0 && ++yieldedTimeouts <= yielded;
+    return yielded;
   }
 
   void avoidLeading(boolean avoid) {
@@ -406,16 +415,22 @@ final class ReplicaState {
 
   /** A leader of this term was heard. */
   void leaderContact() {
+    leaderMissedProbes = false;
     lastLeaderContact = now;
     refusedShorterLog = false;
     yieldedTimeouts = 0;
     electionDeadline = now + electionTimeout;
   }
 
+  void leaderMissedProbes() {
+    leaderMissedProbes = true;
+  }
+
   /** Leader stickiness (thesis 4.2.3): a replica that has a leader helps nobody to depose it. */
   boolean hasFreshLeader() {
     return isLeader()
         || (lastLeaderContact != Long.MIN_VALUE
+            && !leaderMissedProbes
             && now - lastLeaderContact < settings.electionTimeoutMin());
   }
 

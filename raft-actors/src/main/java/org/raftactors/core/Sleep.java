@@ -75,6 +75,10 @@ final class Sleep {
     return asleep;
   }
 
+  boolean isCrowded() {
+    return watch != null && watch.isCrowded();
+  }
+
   /** Check-quorum counts from here at the earliest. */
   long wokeAt() {
     return wokeAt;
@@ -278,6 +282,7 @@ final class Sleep {
   }
 
   private void fallAsleep(Asleep conditions) {
+    replica.probe.end();
     asleep = conditions;
     state.log.dropTail(replica.applying.appliedIndex());
   }

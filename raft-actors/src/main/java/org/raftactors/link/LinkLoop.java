@@ -154,7 +154,7 @@ final class LinkLoop implements Runnable {
 
   /** A socket failed. Called by anybody. */
   void close(OutboundLink link, Connection connection, Throwable cause) {
-    submit(() -> end(link, connection, cause));
+    submit(() -> broke(link, connection, cause));
   }
 
   /** Tells whether the loop has stopped watching, opening and resuming. Called by anybody. */
@@ -235,7 +235,7 @@ final class LinkLoop implements Runnable {
         }
       }
     } catch (IOException e) {
-      end(link, connection, e);
+      broke(link, connection, e);
     }
   }
 
@@ -336,6 +336,15 @@ final class LinkLoop implements Runnable {
       }
     } catch (IOException | RuntimeException e) {
       end(link, connection, e);
+    }
+  }
+
+  /** Ends a connection whose socket has failed, as opposed to one that this side gives up. */
+  private void broke(OutboundLink link, Connection connection, Throwable cause) {
+    boolean wasOpen = link.isOpen() && link.current() == connection;
+    end(link, connection, cause);
+    if (wasOpen) {
+      link.lost(connection, System.nanoTime());
     }
   }
 

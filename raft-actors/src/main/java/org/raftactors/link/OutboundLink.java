@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -43,6 +45,7 @@ final class OutboundLink implements ReplicaLinks.Link {
     private @Nullable ByteBuffer rest;
 
     private @Nullable SelectionKey key;
+    private long openedAt;
     private volatile long pingedAt;
     private volatile boolean awaitsPong;
 
@@ -96,6 +99,8 @@ final class OutboundLink implements ReplicaLinks.Link {
   private final AtomicLong remotingAskedAt = new AtomicLong(ReplicaLinks.NEVER);
   private volatile long remotingHeardAt = ReplicaLinks.NEVER;
   private volatile @Nullable Connection open;
+  private volatile long lostUntil = System.nanoTime();
+  private final Set<Runnable> lossListeners = ConcurrentHashMap.newKeySet();
   private final Runnable writeIfOpen = this::writeIfOpen;
 
   // Of the loop.
@@ -131,6 +136,17 @@ final class OutboundLink implements ReplicaLinks.Link {
 
   boolean isOpen() {
     return open != null;
+  }
+
+  @Override
+  public boolean isLost() {
+    return open == null && System.nanoTime() - lostUntil < 0;
+  }
+
+  @Override
+  public Runnable onLoss(Runnable listener) {
+    lossListeners.add(listener);
+    return () -> lossListeners.remove(listener);
   }
 
   /** Bytes that wait to be written. */
@@ -416,6 +432,8 @@ final class OutboundLink implements ReplicaLinks.Link {
     if (open == null && connection == current) {
       backOff = backOff.reset();
       mentioned = false;
+      connection.openedAt = System.nanoTime();
+      lostUntil = connection.openedAt;
       open = connection;
       logger.info("{} link to {} opened", kind(), address);
     }
@@ -444,6 +462,23 @@ final class OutboundLink implements ReplicaLinks.Link {
           address,
           wasOpen ? "closed" : "cannot be opened",
           cause.toString());
+    }
+  }
+
+  /**
+   * The other side has ended an open connection, which is {@link #closed} by now. Unless that
+   * happens all the time, the link opens again at once, so that a living process is soon cleared.
+   */
+  void lost(Connection connection, long now) {
+    if (forClients) {
+      return;
+    }
+    lostUntil = now + ReplicaLinks.LOST_FOR;
+    lossListeners.forEach(Runnable::run);
+    if (now - connection.openedAt > backOff.first()) {
+      backOff = backOff.reset();
+      notBefore = now;
+      loop.open(this);
     }
   }
 

@@ -50,6 +50,20 @@ public interface ReplicaLinks {
      * @return true for one caller in each interval
      */
     boolean mayAskRemoting(long now, long interval);
+
+    /**
+     * Tells whether the link is lost: the other side has closed it within the last {@link
+     * #LOST_FOR} nanoseconds, and it has not opened again. That happens when a process ends. A link
+     * that is only silent or slow is never lost.
+     */
+    default boolean isLost() {
+      return false;
+    }
+
+    /** Runs a listener, which must not block, whenever the link gets lost. Returns its removal. */
+    default Runnable onLoss(Runnable listener) {
+      return () -> {};
+    }
   }
 
   /**
@@ -79,6 +93,9 @@ public interface ReplicaLinks {
     /** Returns the bytes that wait for the socket. */
     long pendingBytes();
   }
+
+  /** Nanoseconds for which a link counts as lost. By then, timeouts have shown a dead process. */
+  long LOST_FOR = 5_000_000_000L;
 
   /** A time so long ago that a difference to it does not overflow. */
   long NEVER = Long.MIN_VALUE / 2;

@@ -131,6 +131,34 @@ class TcpLinksTest {
   }
 
   @Test
+  void link_isLost_whenTheOtherSideEnds() throws IOException {
+    TcpLinks to = links();
+    ReplicaLinks.Link link = links().to(to.address());
+    assertThat(link.isLost()).isFalse();
+    CompletableFuture<Boolean> lost = new CompletableFuture<>();
+    var unused = link.onLoss(() -> lost.complete(link.isLost()));
+    awaitOpen(() -> link.send(small(0)));
+
+    to.close();
+
+    assertThat(lost).succeedsWithin(CEILING).isEqualTo(true);
+  }
+
+  @Test
+  void resetLink_isLostOnlyUntilItOpensAgain() throws IOException {
+    TcpLinks to = links();
+    ReplicaLinks.Link link = links().to(to.address());
+    CompletableFuture<Boolean> lost = new CompletableFuture<>();
+    var unused = link.onLoss(() -> lost.complete(link.isLost()));
+    awaitOpen(() -> link.send(small(0)));
+
+    to.closeInbound();
+
+    await().atMost(CEILING).until(() -> link.send(small(1)) && lost.isDone() && !link.isLost());
+    assertThat(lost).isCompletedWithValue(true);
+  }
+
+  @Test
   void messagesFromALoop_arrive_whenTheirSenderHangs() throws Exception {
     TcpLinks to = links(Duration.ofHours(1));
     to.attach(GROUP, TWO, inbox.getRef());

@@ -484,6 +484,8 @@ final class NodeLifecycle {
   }
 
   private void registerShutdown() {
+    var unused =
+        state.leaving().thenRunAsync(this::handOverWhileLeaving, system.executionContext());
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(), "raft-hand-over", this::handOver);
@@ -574,20 +576,29 @@ final class NodeLifecycle {
 
   private synchronized CompletionStage<Done> handOver() {
     if (handOver == null) {
-      state.markStopping();
-      if (actor != null && !state.stopped().isDone()) {
-        actor.tell(new NodeCommand.StopBegun());
-      }
-      // The archiver stays for the last point, because a successor must first read the store.
-      handOver =
-          balancing
-              .stop()
-              .thenCompose(
-                  arrived ->
-                      HandOver.beforeStop(
-                          system, state, settings.handOverTimeout(), archive.isOn()));
+      handOver = beginHandOver();
     }
     return handOver;
+  }
+
+  /** Pekko may need long to let a leaving member exit, and begins its shutdown only then. */
+  private synchronized void handOverWhileLeaving() {
+    if (handOver == null) {
+      var unused = beginHandOver();
+    }
+  }
+
+  private synchronized CompletionStage<Done> beginHandOver() {
+    state.markStopping();
+    if (actor != null && !state.stopped().isDone()) {
+      actor.tell(new NodeCommand.StopBegun());
+    }
+    // The archiver stays for the last point, because a successor must first read the store.
+    return balancing
+        .stop()
+        .thenCompose(
+            arrived ->
+                HandOver.beforeStop(system, state, settings.handOverTimeout(), archive.isOn()));
   }
 
   /**

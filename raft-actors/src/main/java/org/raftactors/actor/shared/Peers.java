@@ -174,6 +174,12 @@ public final class Peers {
     return peer != null && peer.level == 0;
   }
 
+  /** Returns the link to the process from which a replica was last heard. */
+  public ReplicaLinks.Link linkTo(@Nullable ReplicaId replica) {
+    Peer peer = peers.get(replica);
+    return peer == null || peer.link == null ? ReplicaLinks.NO_LINK : peer.link;
+  }
+
   public boolean hasToldLevel(ReplicaId replica) {
     return peer(replica).level != UNKNOWN;
   }

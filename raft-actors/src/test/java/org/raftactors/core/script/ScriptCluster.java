@@ -357,7 +357,7 @@ final class ScriptCluster {
 
   void transfer(ScriptReplica replica, @Nullable ReplicaId target, long patience, String name) {
     Waiter waiter = waiter(name, Waiter.Kind.TRANSFER, replica);
-    replica.step(core -> core.transferLeadership(waiter, target, patience, now));
+    replica.step(core -> core.transferLeadership(waiter, target, true, patience, now));
   }
 
   private Waiter waiter(String name, Waiter.Kind kind, ScriptReplica replica) {

@@ -69,6 +69,13 @@ public final class Incarnations {
     quarantines.values().removeIf(each -> all.stream().anyMatch(each::isSucceededBy));
   }
 
+  /**
+   * Returns the node whose latest process is a member. It is empty for clients and past processes.
+   */
+  public Optional<NodeId> nodeOf(String member) {
+    return latest.keySet().stream().filter(node -> member.equals(latest.get(node))).findFirst();
+  }
+
   /** Nodes whose process was a reachable member, and is none now. */
   public Set<NodeId> suspected() {
     Set<NodeId> suspected = new HashSet<>(wereReachable);

@@ -4,6 +4,8 @@ import java.util.Collection;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
+import org.apache.pekko.cluster.ClusterEvent.MemberEvent;
 import org.apache.pekko.cluster.ClusterEvent.ReachabilityEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -32,8 +34,8 @@ public interface Membership {
   /** Removes the first member at an address for good. */
   void down(Address address);
 
-  /** Tells an actor whenever a member becomes unreachable or reachable. */
-  void subscribe(ActorRef<ReachabilityEvent> subscriber);
+  /** Tells an actor whenever a member changes its status, or becomes unreachable or reachable. */
+  void subscribe(ActorRef<ClusterDomainEvent> subscriber);
 
   /**
    * Returns the real membership of an actor system.
@@ -74,8 +76,11 @@ public interface Membership {
       }
 
       @Override
-      public void subscribe(ActorRef<ReachabilityEvent> subscriber) {
-        cluster.subscriptions().tell(Subscribe.create(subscriber, ReachabilityEvent.class));
+      public void subscribe(ActorRef<ClusterDomainEvent> subscriber) {
+        cluster
+            .subscriptions()
+            .tell(Subscribe.create(subscriber.narrow(), ReachabilityEvent.class));
+        cluster.subscriptions().tell(Subscribe.create(subscriber.narrow(), MemberEvent.class));
       }
     };
   }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,18 +85,20 @@ public final class HandOver {
    * A replica to ask.
    *
    * @param successor empty for the voter that is furthest
+   * @param insists false if another voter may take over in place of the successor
    * @param isPatient true if the transfer may last longer than an election timeout
    */
   private record Task(
       PartitionId id,
       ActorRef<RaftPartition.Command> replica,
       Optional<ReplicaId> successor,
+      boolean insists,
       boolean isPatient) {
 
     RaftPartition.Command request(long nanosLeft, ActorRef<TransferOutcome> replyTo) {
       TransferLeadership plain = new TransferLeadership(successor, replyTo);
       long patience = Math.min(nanosLeft, PATIENCE_ON_A_SLOW_NETWORK.toNanos());
-      return isPatient ? new PatientTransfer(plain, Duration.ofNanos(patience)) : plain;
+      return new PatientTransfer(plain, insists, Duration.ofNanos(isPatient ? patience : 0));
     }
   }
 
@@ -115,8 +118,8 @@ public final class HandOver {
   }
 
   /**
-   * Starts it for a node that stops. The voters of a sleeping partition are equally far, so they
-   * take turns as successors.
+   * Starts it for a node that stops. The other nodes get equal shares of its leaderships, unless
+   * their replicas lag.
    *
    * @param keepsSystem true to go on leading the system partition
    * @return completes when it is done, or the time is over; never fails
@@ -124,6 +127,7 @@ public final class HandOver {
   public static CompletionStage<Done> beforeStop(
       ActorSystem<?> system, NodeState state, Duration within, boolean keepsSystem) {
     HandOver handOver = new HandOver(system, within, true);
+    Map<NodeId, Integer> shares = new HashMap<>();
     for (PartitionStatus leader : leaders(system, state)) {
       PartitionId id = leader.partition();
       if (keepsSystem && id.equals(ClusterMap.SYSTEM)) {
@@ -141,7 +145,8 @@ public final class HandOver {
                       state, id, 0, node -> node.mayLead() && isPrompt(state, leader, node.id()))
                   .or(() -> successor(state, id, 0, MappedNode::mayLead))
                   .or(() -> successor(state, id, 0, any -> !leader.asleep()))
-              : Optional.empty());
+              : favorite(state, id, shares),
+          chooses);
     }
     return handOver.run().whenComplete((done, never) -> handOver.logRest());
   }
@@ -159,7 +164,7 @@ public final class HandOver {
     for (PartitionStatus leader : leaders(system, state)) {
       Optional<ReplicaId> successor = better(state, leader, turn);
       if (successor.isPresent()) {
-        handOver.add(state, leader.partition(), successor);
+        handOver.add(state, leader.partition(), successor, true);
       }
     }
     return handOver.run();
@@ -194,7 +199,7 @@ public final class HandOver {
         state
             .replica(id)
             .ifPresent(
-                replica -> handOver.waiting.add(new Task(id, replica, successor, !isServed)));
+                replica -> handOver.waiting.add(new Task(id, replica, successor, true, !isServed)));
       }
     }
     return handOver.run().thenApply(done -> !handOver.hasTimedOut);
@@ -253,8 +258,27 @@ public final class HandOver {
    */
   private static Optional<ReplicaId> successor(
       NodeState state, PartitionId id, long turn, Predicate<MappedNode> wanted) {
+    List<MappedReplica> best = bestVoters(state, id, turn, wanted);
+    return best.isEmpty()
+        ? Optional.empty()
+        : Optional.of(best.get(Math.floorMod(turn + id.value(), best.size())).id());
+  }
+
+  /** Chooses the voter whose node has the smallest share so far, and adds to that share. */
+  private static Optional<ReplicaId> favorite(
+      NodeState state, PartitionId id, Map<NodeId, Integer> shares) {
+    Optional<MappedReplica> chosen =
+        bestVoters(state, id, 0, node -> node.mayLead() && !state.presence().hasLostLink(node.id()))
+            .stream()
+            .min(Comparator.comparing(voter -> shares.getOrDefault(voter.node(), 0)));
+    chosen.ifPresent(voter -> shares.merge(voter.node(), 1, Integer::sum));
+    return chosen.map(MappedReplica::id);
+  }
+
+  private static List<MappedReplica> bestVoters(
+      NodeState state, PartitionId id, long turn, Predicate<MappedNode> wanted) {
     Conditions conditions = state.presence().conditions();
-    Map<Rank, List<ReplicaId>> fit = new EnumMap<>(Rank.class);
+    Map<Rank, List<MappedReplica>> fit = new EnumMap<>(Rank.class);
     for (MappedReplica replica : otherVoters(state, id)) {
       MappedNode node = state.routingMap().node(replica.node());
       if (node != null
@@ -268,12 +292,10 @@ public final class HandOver {
                 ? Rank.SLOW
                 : state.steering().preference().rank(node);
         fit.computeIfAbsent(turn == 0 ? rank : Rank.PREFERRED, any -> new ArrayList<>())
-            .add(replica.id());
+            .add(replica);
       }
     }
-    return fit.values().stream()
-        .findFirst()
-        .map(best -> best.get(Math.floorMod(turn + id.value(), best.size())));
+    return fit.values().stream().findFirst().orElse(List.of());
   }
 
   private static List<MappedReplica> otherVoters(NodeState state, PartitionId id) {
@@ -310,8 +332,11 @@ public final class HandOver {
     return id.equals(ClusterMap.SYSTEM) ? disk.stores() : disk.takesWrites();
   }
 
-  private void add(NodeState state, PartitionId id, Optional<ReplicaId> successor) {
-    state.replica(id).ifPresent(replica -> waiting.add(new Task(id, replica, successor, false)));
+  private void add(
+      NodeState state, PartitionId id, Optional<ReplicaId> successor, boolean insists) {
+    state
+        .replica(id)
+        .ifPresent(replica -> waiting.add(new Task(id, replica, successor, insists, false)));
   }
 
   private CompletionStage<Done> run() {
@@ -367,7 +392,7 @@ public final class HandOver {
     if (retries && mayWorkLater) {
       Runnable again =
           () -> {
-            waiting.add(new Task(task.id(), task.replica(), Optional.empty(), false));
+            waiting.add(new Task(task.id(), task.replica(), Optional.empty(), false, false));
             next(lane);
           };
       var unused = system.scheduler().scheduleOnce(PAUSE, again, system.executionContext());

@@ -2,12 +2,12 @@ package org.raftactors.cluster.hosting;
 
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -25,7 +25,7 @@ import org.raftactors.core.sleep.Asleep;
 import org.raftactors.core.sleep.SleepWatch;
 import org.raftactors.core.sleep.WakeCause;
 import org.raftactors.core.sleep.WakeRules;
-import org.raftactors.util.Hashes;
+import org.raftactors.util.Succession;
 
 /**
  * The replicas that sleep on this node, and those of them that have to be woken. Replicas report
@@ -140,6 +140,20 @@ public final class Sleepers {
     }
   }
 
+  /** Queues the followers of some nodes that may be gone, although their hellos are not overdue. */
+  synchronized void checkLeadersOn(Set<NodeId> nodes) {
+    sleepers.forEach(
+        (partition, sleeper) -> {
+          NodeId leader =
+              sleeper.asleep().follows()
+                  ? sleeper.watch().nodeOf(sleeper.asleep().partners().get(0))
+                  : null;
+          if (leader != null && nodes.contains(leader) && hasMajority(sleeper)) {
+            queue.add(partition, turnToCampaign(sleeper));
+          }
+        });
+  }
+
   void countAwake(int replicas) {
     crowded = replicas > CROWD;
   }
@@ -233,11 +247,11 @@ public final class Sleepers {
   /** All survivors choose the same one, and each is chosen for its share of the partitions. */
   private Turn turnToCampaign(Sleeper sleeper) {
     Watch watch = sleeper.watch();
-    long seed = Hashes.splitMix(watch.partition.value());
+
     Optional<NodeId> first =
         sleeper.asleep().members().voters().stream()
             .filter(voter -> !voter.equals(sleeper.asleep().leader()) && watch.mayLead(voter))
-            .max(Comparator.comparingLong(voter -> Hashes.splitMix(seed + voter.value())))
+            .min(Succession.of(watch.partition.value()))
             .map(watch::nodeOf);
     return first.equals(Optional.of(self)) ? Turn.FIRST : Turn.NEXT;
   }

@@ -2,10 +2,12 @@ package org.raftactors.cluster.hosting;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.raftactors.PartitionStatus;
 import org.raftactors.WakeUp;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeState;
@@ -89,6 +91,15 @@ public final class Waker {
       sleepers.retryElections();
     }
     sleepers.followDisk(store.pressure() == StorePressure.NONE);
+    followAlarms();
+  }
+
+  /** Wakes the followers of the nodes that have just come under suspicion. */
+  public void followAlarms() {
+    Set<NodeId> alarms = state.presence().takeAlarms();
+    if (!alarms.isEmpty() && !state.isStopping()) {
+      sleepers.checkLeadersOn(alarms);
+    }
     wakeSome();
   }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
@@ -76,7 +77,7 @@ final class ClusterJoiner {
             settings.splitGrace().toNanos());
     membership.subscribe(
         context.messageAdapter(
-            ClusterEvent.ReachabilityEvent.class, NodeCommand.Reachability::new));
+            ClusterEvent.ClusterDomainEvent.class, NodeCommand.MemberChanged::new));
     subscribe(ThisActorSystemQuarantinedEvent.class, NodeCommand.Quarantined::new);
     subscribe(QuarantinedEvent.class, NodeCommand.OtherQuarantined::new);
   }
@@ -269,11 +270,32 @@ final class ClusterJoiner {
             .anyMatch(node -> addresses.of(addresses.locate(node)).equals(address));
   }
 
-  /**
-   * Advice, for the log: elections go by the partitions' own heartbeats. Other members are left to
-   * Pekko.
-   */
-  void reachability(ClusterEvent.ReachabilityEvent event) {
+  /** Passes an event of Pekko on at once, since the next hello interval may be far away. */
+  void memberChanged(ClusterEvent.ClusterDomainEvent event) {
+    if (event instanceof ClusterEvent.ReachabilityEvent change) {
+      log(change);
+    }
+    if (event instanceof ClusterEvent.UnreachableMember unreachable) {
+      reportGone(unreachable.member());
+    } else if (event instanceof ClusterEvent.MemberDowned
+        || event instanceof ClusterEvent.MemberRemoved) {
+      reportGone(((ClusterEvent.MemberEvent) event).member());
+    } else if (event instanceof ClusterEvent.MemberLeft left
+        && left.member().uniqueAddress().longUid() == cluster.uid()) {
+      state.leaving().complete(Done.getInstance());
+    }
+  }
+
+  private void reportGone(Member member) {
+    NodeId node = incarnations.nodeOf(PekkoCluster.text(member.uniqueAddress())).orElse(null);
+    // A process that leaves the cluster sees all members as removed.
+    if (node != null && cluster.isActive()) {
+      state.presence().reportedGone(node);
+    }
+  }
+
+  /** Members that are no nodes are left to Pekko's own log. */
+  private void log(ClusterEvent.ReachabilityEvent event) {
     Member member = event.member();
     NodeId node = nodeAt(member.address()).orElse(null);
     if (node == null) {

@@ -373,11 +373,9 @@ final class Hellos {
         presence.connections().heard(new NodeId(from), hello.signal());
         Other other = others().get(from);
         if (other != null && !isElsewhere(hello)) {
-          links.heard(
-              self,
-              from,
-              addresses.of(other.node()),
-              hello.signal().flatMap(Connections.Signal::link));
+          Optional<ClientLinks.Offer> offer = hello.signal().flatMap(Connections.Signal::link);
+          links.heard(self, from, addresses.of(other.node()), offer);
+          presence.linked(new NodeId(from), links.lossOfLink(offer));
         }
         presence.ignored().accepted(from, hostAndPort(hello));
       }

@@ -159,8 +159,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
         .onMessage(
             NodeCommand.FirstPartitionSilent.class,
             step(message -> joiner.firstPartitionIsSilent(message.failure())))
-        .onMessage(
-            NodeCommand.Reachability.class, step(message -> joiner.reachability(message.event())))
+        .onMessage(NodeCommand.MemberChanged.class, step(this::memberChanged))
         .onMessage(NodeCommand.Quarantined.class, step(message -> joiner.quarantined(message)))
         .onMessage(
             NodeCommand.OtherQuarantined.class,
@@ -241,6 +240,11 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
       launch.lookAgain();
     }
     return this;
+  }
+
+  private void memberChanged(NodeCommand.MemberChanged message) {
+    joiner.memberChanged(message.event());
+    upkeep.waker().followAlarms();
   }
 
   /** A stop can end before the next hello or probe, and a write to a stopped node is in doubt. */

@@ -343,8 +343,8 @@ public sealed interface NodeCommand {
   /** Time for hellos. */
   record Tick() implements NodeCommand {}
 
-  /** Somebody became reachable or unreachable. */
-  record Reachability(ClusterEvent.ReachabilityEvent event) implements NodeCommand {}
+  /** A member of the Pekko cluster has changed its status or its reachability. */
+  record MemberChanged(ClusterEvent.ClusterDomainEvent event) implements NodeCommand {}
 
   /** Somebody takes nothing more from this process. */
   record Quarantined(ThisActorSystemQuarantinedEvent event) implements NodeCommand {}

@@ -82,6 +82,7 @@ public final class NodeState {
   private final CompletableFuture<String> started = new CompletableFuture<>();
   private final CompletableFuture<Done> stopped = new CompletableFuture<>();
   private final CompletableFuture<NodeRefusal> refused = new CompletableFuture<>();
+  private final CompletableFuture<Done> leaving = new CompletableFuture<>();
   private final Presence presence;
   private final Releases releases;
   private final Founders founders = new Founders();
@@ -338,6 +339,11 @@ public final class NodeState {
   /** The cluster id, once the partitions run; fails with the reason if they never will. */
   public CompletableFuture<String> started() {
     return started;
+  }
+
+  /** Completes when this process begins to leave its Pekko cluster, which will end it. */
+  public CompletableFuture<Done> leaving() {
+    return leaving;
   }
 
   /** Completes when partitions and actor have stopped. */

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.raftactors.PartitionId;
@@ -27,11 +28,15 @@ import org.raftactors.core.membership.ReplicaId;
  * is counted by this node's own intervals, so a process that stood still does not take the others
  * for silent. Nothing of it is durable: after a start, all count as just heard. For any thread.
  *
- * <p>The membership of the Pekko cluster is only advice, too. If Pekko finds a node unreachable or
- * leaving, that node counts as silent after four hello intervals instead of six. It also becomes
- * the last choice for new replicas, and for clients that look for a leader. That verdict lapses if
- * the hellos contradict it for long, because Pekko keeps the last verdicts of a dead member until
- * somebody downs that member.
+ * <p>This class decides about the liveness of nodes, from their hellos, their links and Pekko's
+ * membership. Hellos suffice alone. A new verdict of Pekko, or a lost link, raises an <b>alarm</b>
+ * without a wait for missed hellos: the sleeping followers of that node wake up and check their
+ * leaders. A leader that answers stays in office.
+ *
+ * <p>While Pekko finds a node unreachable, down or leaving, that node counts as silent after four
+ * hello intervals instead of six. It also becomes the last choice for new replicas, and for clients
+ * that look for a leader. That verdict lapses if the hellos contradict it for long, because Pekko
+ * keeps the last verdicts of a dead member until somebody downs that member.
  */
 public final class Presence {
 
@@ -82,6 +87,12 @@ public final class Presence {
   /** For each node that Pekko suspects, the last interval in which that verdict may have held. */
   private final Map<NodeId, Long> plausibleAt = new ConcurrentHashMap<>();
 
+  private final Map<NodeId, BooleanSupplier> linkIsLost = new ConcurrentHashMap<>();
+
+  // Only the node's actor uses these two sets.
+  private final Set<NodeId> withLostLinks = new HashSet<>();
+  private final Set<NodeId> alarms = new HashSet<>();
+
   private volatile Set<NodeId> suspected = Set.of();
   private volatile Optional<ClusterMap> followed = Optional.empty();
 
@@ -119,6 +130,11 @@ public final class Presence {
   public void tick() {
     long now = intervals.incrementAndGet();
     for (NodeId node : heard.keySet()) {
+      if (!hasLostLink(node)) {
+        withLostLinks.remove(node);
+      } else if (withLostLinks.add(node)) {
+        alarms.add(node);
+      }
       Duration length = absence(node);
       if (!length.isZero()) {
         absences.put(node, new Absence(now, length));
@@ -193,6 +209,30 @@ public final class Presence {
       }
     }
     suspected = Set.copyOf(plausible);
+  }
+
+  /** Pekko has just reported the present process of a node as unreachable, down or removed. */
+  public void reportedGone(NodeId node) {
+    plausibleAt.put(node, intervals.get()); // Hellos have overruled only the earlier verdicts.
+    suspected = Set.copyOf(Stream.concat(suspected.stream(), Stream.of(node)).toList());
+    alarms.add(node);
+  }
+
+  /** Notes the replication link to the process of a node that has just said hello. */
+  public void linked(NodeId node, BooleanSupplier isLost) {
+    linkIsLost.put(node, isLost);
+  }
+
+  /** Tells whether the process of a node has just closed its link, and so has probably ended. */
+  public boolean hasLostLink(NodeId node) {
+    return linkIsLost.getOrDefault(node, () -> false).getAsBoolean();
+  }
+
+  /** Returns the nodes with a new alarm. */
+  public Set<NodeId> takeAlarms() {
+    Set<NodeId> taken = Set.copyOf(alarms);
+    alarms.clear();
+    return taken;
   }
 
   private boolean isHeardByAll(NodeId node) {

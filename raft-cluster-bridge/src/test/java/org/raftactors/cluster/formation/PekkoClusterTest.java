@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.cluster.ClusterEvent.ReachabilityEvent;
+import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
@@ -90,7 +90,7 @@ class PekkoClusterTest {
           }
 
           @Override
-          public void subscribe(ActorRef<ReachabilityEvent> subscriber) {}
+          public void subscribe(ActorRef<ClusterDomainEvent> subscriber) {}
         });
   }
 }

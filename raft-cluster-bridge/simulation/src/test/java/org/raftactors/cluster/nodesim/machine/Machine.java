@@ -252,6 +252,9 @@ public final class Machine {
    * @return the batches of the store that had been durable, and are unreadable now
    */
   public List<Batch> cutPower(LastBatch lastBatch) {
+    if (process != null) {
+      process.endpoint().links().vanish();
+    }
     List<Batch> lost = device.powerCut(lastBatch);
     kill();
     disk.powerCut(random);

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.Address;
@@ -15,7 +16,8 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.ClusterEvent.ReachabilityEvent;
+import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
+import org.apache.pekko.cluster.ClusterEvent.MemberRemoved;
 import org.apache.pekko.cluster.ClusterEvent.UnreachableMember;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
@@ -147,13 +149,13 @@ abstract class MembershipContract {
     Peer leader = all.get(0);
     Peer b = all.get(1);
     Peer c = all.get(2);
-    List<UniqueAddress> told = unreachableEvents(b);
+    List<UniqueAddress> told = events(b, UnreachableMember.class, UnreachableMember::member);
 
     kill(leader, b, c);
 
     await("the subscriber is told", () -> told.contains(leader.id));
     assertThat(b.sees(leader, MemberStatus.up())).isTrue();
-    List<UniqueAddress> toldLater = unreachableEvents(c);
+    List<UniqueAddress> toldLater = events(c, UnreachableMember.class, UnreachableMember::member);
     await("a later subscriber is told", () -> toldLater.contains(leader.id));
 
     c.membership.down(leader.address());
@@ -211,7 +213,8 @@ abstract class MembershipContract {
     List<Peer> all = form(PATIENT, 2);
     Peer a = all.get(0);
     Peer b = all.get(1);
-    List<UniqueAddress> told = unreachableEvents(a);
+    List<UniqueAddress> told = events(a, UnreachableMember.class, UnreachableMember::member);
+    List<UniqueAddress> removed = events(a, MemberRemoved.class, MemberRemoved::member);
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(b.system);
 
     a.membership.down(b.address());
@@ -222,6 +225,7 @@ abstract class MembershipContract {
     assertThat(b.membership.isTerminated()).isTrue();
     awaitCluster(a);
     await("it was unreachable before its removal", () -> told.contains(b.id));
+    await("its removal is reported", () -> removed.contains(b.id));
   }
 
   @Test
@@ -325,19 +329,20 @@ abstract class MembershipContract {
     assertThat(peer.membership.isTerminated()).isTrue();
   }
 
-  /** Subscribes, and returns the growing list of the members that were reported as unreachable. */
-  private static List<UniqueAddress> unreachableEvents(Peer at) {
+  /** Subscribes, and returns the growing list of the members that were named by a kind of event. */
+  private static <E> List<UniqueAddress> events(
+      Peer at, Class<E> kind, Function<E, Member> member) {
     List<UniqueAddress> told = new CopyOnWriteArrayList<>();
     at.membership.subscribe(
         at.system.systemActorOf(
-            Behaviors.<ReachabilityEvent>receiveMessage(
+            Behaviors.<ClusterDomainEvent>receiveMessage(
                 event -> {
-                  if (event instanceof UnreachableMember) {
-                    told.add(event.member().uniqueAddress());
+                  if (kind.isInstance(event)) {
+                    told.add(member.apply(kind.cast(event)).uniqueAddress());
                   }
                   return Behaviors.same();
                 }),
-            "subscriber",
+            "subscriber-" + kind.getSimpleName(),
             Props.empty()));
     return told;
   }

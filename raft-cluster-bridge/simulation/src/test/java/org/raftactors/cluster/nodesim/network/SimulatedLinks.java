@@ -3,7 +3,10 @@ package org.raftactors.cluster.nodesim.network;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -23,7 +26,8 @@ import org.raftactors.link.ReplicaLinks;
  * closes when its peer has ended or has not answered for the time-out of the real links. Their
  * pings wait in the same queue as the messages, so a long backlog counts as silence. A connection
  * for clients also closes when the network has dropped one of its frames, since TCP loses nothing
- * otherwise.
+ * otherwise. The end of a process makes the links to it lost at once, unless its machine has lost
+ * power or is cut off.
  */
 public final class SimulatedLinks implements ReplicaLinks {
 
@@ -31,6 +35,8 @@ public final class SimulatedLinks implements ReplicaLinks {
   private static final long DOUBTFUL_AFTER = TIMEOUT / 4;
   private static final long RECONNECT_PAUSE = 1_000_000_000L;
 
+  private static final long CLOSE_ARRIVES_AFTER = 200_000;
+  private static final long REOPENS_AFTER = 5_000_000;
   private static final long PROMPT_BYTES = 256 << 10;
 
   /** Begins the names of the counters of client links. */
@@ -49,6 +55,8 @@ public final class SimulatedLinks implements ReplicaLinks {
     private final Address remotingAddress;
     private @Nullable Connection open;
     private long notBefore;
+    private long lostUntil;
+    private final Set<Runnable> lossListeners = new LinkedHashSet<>();
     private long silentSince = -1;
     private long remotingHeardAt = NEVER;
     private long remotingAskedAt = NEVER;
@@ -78,10 +86,44 @@ public final class SimulatedLinks implements ReplicaLinks {
         notBefore = world.now() + RECONNECT_PAUSE;
         if (silentSince < 0) {
           open = new Connection(endpoint, Port.LINKS, TIMEOUT, this::peer);
+          lostUntil = 0;
           return false;
         }
       }
       return open != null;
+    }
+
+    /** Takes in that the other side has closed the socket. */
+    private void lose() {
+      if (open == null) {
+        return;
+      }
+      open.close();
+      open = null;
+      notBefore = world.now() + REOPENS_AFTER;
+      endpoint
+          .process()
+          .after(
+              CLOSE_ARRIVES_AFTER,
+              () -> {
+                if (open == null) {
+                  world.count("link lost");
+                  lostUntil = world.now() + LOST_FOR;
+                  List.copyOf(lossListeners).forEach(Runnable::run);
+                  endpoint.process().after(REOPENS_AFTER, this::isOpen);
+                }
+              });
+    }
+
+    @Override
+    public boolean isLost() {
+      return world.now() < lostUntil;
+    }
+
+    @Override
+    public Runnable onLoss(Runnable listener) {
+      lossListeners.add(listener);
+      return () -> lossListeners.remove(listener);
     }
 
     private boolean silentFor(long nanos) {
@@ -204,6 +246,7 @@ public final class SimulatedLinks implements ReplicaLinks {
 
   private Consumer<ClientFrame> clients = frame -> {};
   private long maxPendingBytes;
+  private boolean vanishes;
 
   SimulatedLinks(Endpoint endpoint) {
     this.endpoint = endpoint;
@@ -212,6 +255,35 @@ public final class SimulatedLinks implements ReplicaLinks {
     this.address =
         new LinkAddress(
             own.getHost().orElseThrow(), own.getPort().orElseThrow(), endpoint.uid(), 0);
+    endpoint.process().onEnd(this::closeIncoming);
+  }
+
+  /** Lets this process end without closing its sockets, as it does in a power cut. */
+  public void vanish() {
+    vanishes = true;
+  }
+
+  /** Resets the replication links from and to this process, as a firewall may do. */
+  public void reset() {
+    closeIncoming();
+    for (Endpoint other : endpoint.network().endpoints()) {
+      lose(other.links().address);
+    }
+  }
+
+  private void closeIncoming() {
+    for (Endpoint other : endpoint.network().endpoints()) {
+      if (!vanishes && !endpoint.network().isCut(endpoint.machine(), other.machine(), Port.LINKS)) {
+        other.links().lose(address);
+      }
+    }
+  }
+
+  private void lose(LinkAddress to) {
+    SimulatedLink link = links.get(to);
+    if (link != null) {
+      link.lose();
+    }
   }
 
   @Override

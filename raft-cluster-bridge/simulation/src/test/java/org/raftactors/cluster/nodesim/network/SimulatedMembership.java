@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,9 +63,11 @@ public final class SimulatedMembership implements Membership {
   private final Map<UniqueAddress, State> states = new TreeMap<>();
   private final Map<UniqueAddress, Observation> observations = new TreeMap<>();
   private final Map<UniqueAddress, Long> heardAt = new HashMap<>();
-  private final List<ActorRef<ClusterEvent.ReachabilityEvent>> subscribers = new ArrayList<>();
+  private final List<ActorRef<ClusterEvent.ClusterDomainEvent>> subscribers = new ArrayList<>();
   private final CompletableFuture<Done> exiting = new CompletableFuture<>();
   private Set<UniqueAddress> unreachable = new TreeSet<>();
+  private final Map<UniqueAddress, State> published = new HashMap<>();
+  private final Set<Address> misjudged = new HashSet<>();
   private @Nullable Address joining;
   private long joinAt;
   private boolean terminated;
@@ -95,6 +98,15 @@ public final class SimulatedMembership implements Membership {
   public void follow(Config config) {
     SeedNodes.start(this, process, config);
     SimulatedResolver.start(this, process, config);
+  }
+
+  /** Makes the failure detector of this process miss a member that is well, or ends that. */
+  public void misjudge(Address member, boolean misses) {
+    if (misses) {
+      misjudged.add(member);
+    } else {
+      misjudged.remove(member);
+    }
   }
 
   /** From now on, the run fails if the node joins a cluster or downs a member by itself. */
@@ -130,9 +142,10 @@ public final class SimulatedMembership implements Membership {
   }
 
   /** Waits until the leader lets this member exit. The time-out of the phase limits the wait. */
-  private CompletionStage<Done> leave() {
+  public CompletionStage<Done> leave() {
     if (states.get(self) == State.UP) {
       states.put(self, State.LEAVING);
+      publishStatus(self, State.LEAVING);
       gossipWithAll();
     } else {
       exiting.complete(Done.getInstance());
@@ -239,7 +252,7 @@ public final class SimulatedMembership implements Membership {
   }
 
   @Override
-  public void subscribe(ActorRef<ClusterEvent.ReachabilityEvent> subscriber) {
+  public void subscribe(ActorRef<ClusterEvent.ClusterDomainEvent> subscriber) {
     subscribers.add(subscriber);
     unreachable().forEach(member -> subscriber.tell(new ClusterEvent.UnreachableMember(member)));
   }
@@ -305,7 +318,8 @@ public final class SimulatedMembership implements Membership {
     long now = process.nanoTime();
     for (UniqueAddress member : states.keySet()) {
       if (isMember(member) && !member.equals(self)) {
-        if (!heardAt.containsKey(member) || answers(member)) {
+        if (!heardAt.containsKey(member)
+            || (answers(member) && !misjudged.contains(member.address()))) {
           heardAt.put(member, now);
         } else if (now - heardAt.get(member) > UNREACHABLE_AFTER) {
           silent.add(member);
@@ -389,6 +403,7 @@ public final class SimulatedMembership implements Membership {
   private void publish() {
     Set<UniqueAddress> before = unreachable;
     unreachable = observed();
+    states.forEach(this::publishStatus);
     for (UniqueAddress each : states.keySet()) {
       if (isMember(each) && before.contains(each) != unreachable.contains(each)) {
         ClusterEvent.ReachabilityEvent event =
@@ -397,6 +412,25 @@ public final class SimulatedMembership implements Membership {
                 : new ClusterEvent.ReachableMember(member(each));
         subscribers.forEach(subscriber -> subscriber.tell(event));
       }
+    }
+  }
+
+  /** Publishes only the changes of status to which the product reacts. */
+  private void publishStatus(UniqueAddress address, State state) {
+    State before = published.put(address, state);
+    if (before == null || before == state) {
+      return;
+    }
+    ClusterEvent.MemberEvent event =
+        switch (state) {
+          case LEAVING -> new ClusterEvent.MemberLeft(member(address));
+          case DOWN -> new ClusterEvent.MemberDowned(member(address));
+          case EXITED -> new ClusterEvent.MemberRemoved(member(address), MemberStatus.exiting());
+          case REMOVED -> new ClusterEvent.MemberRemoved(member(address), MemberStatus.down());
+          case UP, EXITING -> null;
+        };
+    if (event != null) {
+      subscribers.forEach(subscriber -> subscriber.tell(event));
     }
   }
 
