@@ -22,6 +22,8 @@ import org.raftactors.actor.machine.UnansweredRequests;
 import org.raftactors.actor.shared.Peers;
 import org.raftactors.actor.shared.RestartPolicy;
 import org.raftactors.archive.WriteGate;
+import org.raftactors.clientlink.ClientLinks;
+import org.raftactors.clientlink.LeaderNews;
 import org.raftactors.core.Effect;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
@@ -170,6 +172,7 @@ final class Effects {
       snapshots.leads(change.role() == Role.LEADER);
       watch.leadershipChanged(change, now);
       Leaderships.get(context.getSystem()).changed(incarnation, change);
+      tellClients(change);
     } else if (effect instanceof Effect.FailStop stop) {
       failStop = stop.reason();
     } else if (effect instanceof Effect.SendSnapshot snapshot) {
@@ -181,6 +184,16 @@ final class Effects {
       blueprint.logStore().caughtUp(context.getSystem(), blueprint.spec().persistenceId());
     } else {
       answer(effect);
+    }
+  }
+
+  private void tellClients(Effect.LeadershipChanged change) {
+    ReplicaId leader = change.leader();
+    if (leader != null && change.published()) {
+      var news =
+          new LeaderNews.Elected(
+              leader, change.term(), blueprint.spec().self(), incarnation.parent());
+      ClientLinks.get(context.getSystem()).leaderNews().publish(blueprint.spec().partition(), news);
     }
   }
 

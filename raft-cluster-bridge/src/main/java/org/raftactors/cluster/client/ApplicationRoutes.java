@@ -172,6 +172,11 @@ public final class ApplicationRoutes implements Routes, ClientHost {
   }
 
   @Override
+  public boolean hasLostLink(PartitionId partition, ReplicaId replica) {
+    return cluster.hasLostLink(partition, replica);
+  }
+
+  @Override
   public boolean isHere(MappedPartition partition) {
     return cluster.isHere(partition);
   }

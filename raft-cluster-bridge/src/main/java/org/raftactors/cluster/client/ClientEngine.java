@@ -104,6 +104,7 @@ public final class ClientEngine {
             LargeMessages.get(system),
             new WriteLinks(system, settings.suspectAfter()),
             ClientLinks.get(system),
+            ClientLinks.get(system).leaderNews(),
             new Inbox(system.executionContext()),
             system.scheduler(),
             system.executionContext(),

@@ -104,10 +104,18 @@ public final class NodeRoutes implements Routes {
     return showsNoTrouble(node) && (node.equals(self) || !state.presence().isSuspected(node));
   }
 
+  @Override
+  public boolean hasLostLink(PartitionId partition, ReplicaId replica) {
+    MappedPartition mapped = map().partition(partition);
+    MappedReplica found = mapped == null ? null : mapped.replica(replica);
+    return found != null && state.presence().hasLostLink(found.node());
+  }
+
   /** Leaves Pekko's suspicion out, which the gossip of one deaf node casts on all nodes. */
   private boolean showsNoTrouble(NodeId node) {
     Presence presence = state.presence();
     return presence.isPresent(node)
+        && !presence.hasLostLink(node)
         && !presence.connections().isMissed(node)
         && keepsUp(presence.conditions().disk(node))
         && (node.equals(self) || !presence.conditions().isStopping(node));

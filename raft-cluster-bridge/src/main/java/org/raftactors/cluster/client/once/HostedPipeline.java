@@ -235,6 +235,16 @@ final class HostedPipeline {
     advance(now);
   }
 
+  /** The replica on this node has just learned of a leader, which ends any wait for another one. */
+  void elected(ReplicaId named, long term, long now) {
+    if (term >= leader.term() && (inFlight.isEmpty() || !leader.isTarget(named))) {
+      load.restart(now);
+      leader.sawTerm(term);
+      startOver(named);
+      advance(now);
+    }
+  }
+
   /** Does all that is due. Called after {@link #add}, and when {@link #nextDeadline} has come. */
   void advance(long now) {
     calls.expire(now);

@@ -12,8 +12,10 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeHosted;
 import org.raftactors.RaftPartition;
+import org.raftactors.clientlink.LeaderNews.Elected;
 import org.raftactors.cluster.client.routing.BatchReplies;
 import org.raftactors.cluster.client.routing.ClientEnvironment;
+import org.raftactors.cluster.client.routing.LeaderListener;
 import org.raftactors.cluster.client.routing.LeaderSearch;
 import org.raftactors.cluster.client.routing.Owner;
 import org.raftactors.cluster.client.routing.PipelineTimer;
@@ -41,6 +43,7 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
   private final HostedPipeline pipeline;
   private final PipelineTimer timer;
   private final LeaderSearch search;
+  private final LeaderListener listener;
   private final WriteWay transport;
   private MappedPartition partition;
   private @Nullable Address way;
@@ -65,6 +68,9 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
     this.step = step;
     this.timer = new PipelineTimer(environment, () -> step.apply(this, this::ring));
     this.search = new LeaderSearch(environment, partition.id(), this::sawLeader);
+    this.listener =
+        new LeaderListener(
+            environment, partition.id(), news -> step.apply(this, () -> elected(news)));
     this.transport = new WriteWay(environment, partition.id());
     this.pipeline =
         new HostedPipeline(
@@ -131,6 +137,7 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
   }
 
   private void armTimer() {
+    listener.listen(!calls.isEmpty());
     timer.arm(pipeline.nextDeadline());
   }
 
@@ -208,11 +215,18 @@ final class HostedRoute implements HostedEffects, WriteLink.Waiter {
 
   @Override
   public void look(boolean everywhere) {
-    if (everywhere) {
+    // The nearest replica on another node may be the silent leader itself.
+    if (everywhere
+        || (pipeline.target().equals(nearest()) && !environment.routes().isHere(partition))) {
       search.askAll();
     } else {
       search.ask(nearest());
     }
+  }
+
+  private void elected(Elected news) {
+    pipeline.elected(news.leader(), news.term(), environment.now());
+    armTimer();
   }
 
   private void sawLeader(ReplicaId leader, PartitionStatus status) {

@@ -12,8 +12,10 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeBatch;
 import org.raftactors.RaftPartition;
+import org.raftactors.clientlink.LeaderNews.Elected;
 import org.raftactors.cluster.client.routing.BatchReplies;
 import org.raftactors.cluster.client.routing.ClientEnvironment;
+import org.raftactors.cluster.client.routing.LeaderListener;
 import org.raftactors.cluster.client.routing.LeaderSearch;
 import org.raftactors.cluster.client.routing.Owner;
 import org.raftactors.cluster.client.routing.PipelineTimer;
@@ -46,6 +48,7 @@ final class PartitionClient {
   private final ProposalPipeline pipeline;
   private final PipelineTimer timer;
   private final LeaderSearch search;
+  private final LeaderListener listener;
   private final GivenUpBatches givenUp;
   private long mapVersion;
   private ReplicaId nearest;
@@ -60,6 +63,9 @@ final class PartitionClient {
   private long holdUntil = NEVER;
 
   private boolean released;
+
+  /** True if the messages in flight went to a process that has lost its link and its leadership. */
+  private boolean isTargetGone;
 
   /**
    * Makes one that has sent nothing.
@@ -82,6 +88,8 @@ final class PartitionClient {
     this.givenUp = new GivenUpBatches(environment.replies());
     this.timer = new PipelineTimer(environment, this::ring);
     this.search = new LeaderSearch(environment, partition.id(), this::sawLeader);
+    this.listener =
+        new LeaderListener(environment, partition.id(), news -> step(() -> elected(news)));
     this.pipeline =
         new ProposalPipeline(
             environment.settings(),
@@ -136,6 +144,7 @@ final class PartitionClient {
   synchronized boolean release(List<PendingProposal> waiting) {
     released = true;
     waiting.addAll(pipeline.takeWaiting());
+    listener.listen(!pipeline.isIdle());
     return !pipeline.awaitsAnswers();
   }
 
@@ -179,6 +188,7 @@ final class PartitionClient {
     if (over) {
       completions.add(0, releasable);
     }
+    listener.listen(!pipeline.isIdle());
     timer.arm(closed ? NEVER : Math.min(over ? NEVER : holdUntil, pipeline.nextDeadline()));
     if (completions.isEmpty()) {
       return () -> {};
@@ -255,7 +265,7 @@ final class PartitionClient {
 
     @Override
     public boolean isWayBroken() {
-      return transport.isBroken();
+      return isTargetGone || transport.isBroken();
     }
 
     @Override
@@ -303,6 +313,7 @@ final class PartitionClient {
     @Override
     public void settled(ProposalBatch batch) {
       unsettled--;
+      isTargetGone &= unsettled > 0;
       batch.sent.settled().run();
       if (batch.id != 0) {
         environment.replies().forget(batch.id);
@@ -344,6 +355,15 @@ final class PartitionClient {
           };
       environment.inbox().put(() -> step(input));
     }
+  }
+
+  private void elected(Elected news) {
+    ReplicaId target = pipeline.target();
+    isTargetGone =
+        pipeline.awaitsAnswers()
+            && !target.equals(news.leader())
+            && environment.routes().hasLostLink(partition, target);
+    pipeline.elected(news.leader(), news.term(), environment.now());
   }
 
   private void sawLeader(ReplicaId leader, PartitionStatus status) {

@@ -229,6 +229,25 @@ final class ProposalPipeline {
     }
   }
 
+  /** The replica on this node has just learned of a leader, which ends any pause. */
+  void elected(ReplicaId named, long term, long now) {
+    if (term >= leader.term() && stopped && inFlight.isEmpty()) {
+      leader.sawTerm(term);
+      leader.hint(named);
+      resume(now);
+    } else {
+      sawLeader(named, term, false, now);
+    }
+  }
+
+  boolean isIdle() {
+    return inFlight.isEmpty() && waiting.isEmpty();
+  }
+
+  ReplicaId target() {
+    return leader.target();
+  }
+
   /** A read was not served by this replica: it may not lead any more. */
   void doubt(ReplicaId replica) {
     if (leader.isSure() && leader.isTarget(replica)) {

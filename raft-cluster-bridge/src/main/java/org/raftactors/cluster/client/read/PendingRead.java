@@ -20,10 +20,12 @@ import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.WrongGeneration;
 import org.raftactors.clientlink.ClientLink;
+import org.raftactors.clientlink.LeaderNews.Elected;
 import org.raftactors.cluster.client.plain.Routing;
 import org.raftactors.cluster.client.routing.Addressed;
 import org.raftactors.cluster.client.routing.ClientEnvironment;
 import org.raftactors.cluster.client.routing.Inbox;
+import org.raftactors.cluster.client.routing.LeaderListener;
 import org.raftactors.cluster.client.routing.Owner;
 import org.raftactors.cluster.client.routing.Rejections;
 import org.raftactors.cluster.client.routing.Retries;
@@ -63,6 +65,8 @@ public final class PendingRead extends Addressed {
   private final @Nullable MappedPartition listed;
 
   private @Nullable Course course;
+  private @Nullable LeaderListener listener;
+  private boolean isPaused;
 
   /** The end of the latest pause, or of the wait for late answers. */
   private @Nullable Cancellable timer;
@@ -115,6 +119,7 @@ public final class PendingRead extends Addressed {
             replica -> environment.standIns().rank(to.id(), replica),
             pauses,
             deadline);
+    stopListening();
     course = new Course(Owner.of(to, map), to.replicas(), plan);
     return perform(course, plan.proceed(environment.now()));
   }
@@ -137,8 +142,42 @@ public final class PendingRead extends Addressed {
    * on the heap.
    */
   public synchronized void ended() {
+    stopListening();
     attempts.forEach(ReadAttempt::abandon);
     cancelTimer();
+  }
+
+  /** A read at the replica on this node needs no news, since that replica rejects it in time. */
+  private void listen(Course on) {
+    if (listener == null) {
+      listener =
+          new LeaderListener(environment, on.owner().id(), news -> elected(on.owner(), news));
+      listener.listen(true);
+    }
+  }
+
+  private void stopListening() {
+    if (listener != null) {
+      listener.listen(false);
+      listener = null;
+    }
+  }
+
+  /** Ends a pause, or the wait for a former leader. Earlier attempts may still succeed. */
+  private synchronized Runnable elected(Owner of, Elected news) {
+    Course old = course;
+    if (old == null
+        || !old.owner().equals(of)
+        || !(isPaused || mayBeGone(old.plan().target(), news))) {
+      return PendingRead::nothing;
+    }
+    cancelTimer();
+    course = new Course(of, old.replicas(), old.plan());
+    return proceed(course, now -> old.plan().elected(news.leader(), now));
+  }
+
+  private static boolean mayBeGone(ReplicaId asked, Elected news) {
+    return !asked.equals(news.leader()) && !asked.equals(news.witness());
   }
 
   private void after(long nanos, Inbox.Task task) {
@@ -170,11 +209,13 @@ public final class PendingRead extends Addressed {
     if (answer.isDone()) {
       return PendingRead::nothing;
     }
+    isPaused = step instanceof ReadPlan.Step.Pause;
     if (step instanceof ReadPlan.Step.Ask ask) {
       ask(on, ask.replica(), ask.timeout());
       return PendingRead::nothing;
     }
     if (step instanceof ReadPlan.Step.Pause pause) {
+      listen(on);
       after(pause.nanos(), () -> proceed(on, on.plan()::proceed));
       return PendingRead::nothing;
     }
@@ -197,6 +238,9 @@ public final class PendingRead extends Addressed {
       Rejection none = Rejections.withoutRoute(owner, environment.routes());
       environment.inbox().put(() -> rejected(on, none.asReadResult()));
       return;
+    }
+    if (replica.path().address().hasGlobalScope()) {
+      listen(on);
     }
     ReadAttempt attempt = new ReadAttempt(client, replica, query.length(), patience, deadline);
     for (Iterator<ReadAttempt> all = attempts.iterator(); all.hasNext(); ) {

@@ -110,6 +110,16 @@ final class ReadPlan {
         : new Step.Ask(target, Math.min(timeout, deadline - now));
   }
 
+  ReplicaId target() {
+    return target;
+  }
+
+  /** A new leader serves, and is asked at once. */
+  Step elected(ReplicaId leader, long now) {
+    target = leader;
+    return proceed(now);
+  }
+
   /** The replica would not serve it. */
   Step rejected(Rejected<byte[]> rejection, long now) {
     last = Retries.toReport(last, rejection);

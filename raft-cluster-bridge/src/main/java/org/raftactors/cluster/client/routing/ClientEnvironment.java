@@ -10,6 +10,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.clientlink.ClientLink;
 import org.raftactors.clientlink.ClientLinks;
+import org.raftactors.clientlink.LeaderNews;
 import org.raftactors.cluster.settings.ClientSettings;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.membership.ReplicaId;
@@ -28,6 +29,7 @@ import scala.concurrent.ExecutionContextExecutor;
  * @param large sends requests that exceed a frame of remoting
  * @param links bounds the commands on the way to each node
  * @param clientLinks carry light traffic to other nodes instead of remoting
+ * @param leaderNews tells waiting requests of new leaders
  * @param inbox queue of the answers to be handled
  * @param scheduler for timers
  * @param executor for what timers do
@@ -43,6 +45,7 @@ public record ClientEnvironment(
     LargeMessages large,
     WriteLinks links,
     ClientLinks clientLinks,
+    LeaderNews leaderNews,
     Inbox inbox,
     Scheduler scheduler,
     ExecutionContextExecutor executor,

@@ -3,6 +3,7 @@ package org.raftactors.cluster.client.routing;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
+import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.settings.ClientSettings;
@@ -59,11 +60,14 @@ public final class RetryPauses {
 
   /**
    * The wait that a rejection needs. A replica that starts names the time of an election. A broken
-   * replica names the time until its restart, but another replica may serve long before.
+   * replica names the time until its restart, but another replica may serve long before. A change
+   * of leaders may end at any moment, so only the back-off applies to it.
    */
   public Duration after(Rejection rejection) {
     RejectReason reason = rejection.reason();
-    if ((reason == RejectReason.RESTORING || reason == RejectReason.NOT_LEADER) && isBrisk()) {
+    if (reason == RejectReason.NOT_LEADER
+        || rejection.cause().equals(RejectCause.LEADER_TRANSFER)
+        || (reason == RejectReason.RESTORING && isBrisk())) {
       return Duration.ZERO;
     }
     Duration longest = Duration.ofNanos(max);

@@ -31,6 +31,11 @@ public interface Routes {
     return true;
   }
 
+  /** Tells whether the process of a replica has just closed its link, and so has probably ended. */
+  default boolean hasLostLink(PartitionId partition, ReplicaId replica) {
+    return false;
+  }
+
   /** Tells whether the node has started, and knows its cluster. Until then it has no routes. */
   default boolean isStarted() {
     return true;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.RaftPartition;
+import org.raftactors.clientlink.LeaderNews;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.client.routing.ClientEnvironment;
 import org.raftactors.cluster.client.routing.Inbox;
@@ -102,6 +103,7 @@ class RoundSenderTest {
         null,
         new WriteLinks(null, LONG),
         null,
+        new LeaderNews(),
         new Inbox(task -> {}),
         (Scheduler) scheduler,
         null,
