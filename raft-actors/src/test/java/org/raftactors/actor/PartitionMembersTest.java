@@ -2,7 +2,9 @@ package org.raftactors.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.MembersResult;
 import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
+import org.raftactors.ReadLevel;
+import org.raftactors.Rejection;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
@@ -124,6 +128,40 @@ class PartitionMembersTest {
     partition.commit("last");
     assertThat(partition.awaitConverged()).contains("c0", "c" + (count - 1), "last");
     partition.stopAll();
+  }
+
+  @Test
+  void learner_servesLinearizableReads_withAllEarlierWrites() {
+    TestPartition partition = TestPartition.started(kit, 3);
+    ReplicaId learner = new ReplicaId(4);
+    partition.startJoining(learner);
+    partition.changeMembers(ids(1, 2, 3), ids(4));
+    partition.commit("first");
+    assertThat(readAt(partition, learner)).contains("first");
+
+    partition.store(learner).hold();
+    partition.commit("second"); // The write does not wait for the learner.
+    var read = CompletableFuture.supplyAsync(() -> readAt(partition, learner));
+    partition.commit("third");
+    assertThat(read).isNotDone();
+    partition.store(learner).release();
+
+    assertThat(TestPartition.join(read)).contains("second");
+    assertThat(partition.describe(learner).learners()).containsExactly(learner);
+    ids(1, 2, 3).forEach(partition::stop);
+    assertThat(partition.read(learner, ReadLevel.LINEARIZABLE)).isInstanceOf(Rejection.class);
+    partition.stop(learner);
+  }
+
+  /** Retries, because an election rejects reads. */
+  private static String readAt(TestPartition partition, ReplicaId replica) {
+    return await()
+        .atMost(TestPartition.CEILING)
+        .pollDelay(Duration.ZERO)
+        .until(
+            () -> partition.read(replica, ReadLevel.LINEARIZABLE),
+            read -> !(read instanceof Rejection))
+        .resultOrThrow();
   }
 
   @Test

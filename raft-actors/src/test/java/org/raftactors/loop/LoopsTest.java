@@ -11,12 +11,15 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -269,6 +272,31 @@ class LoopsTest {
     assertThat(written).succeedsWithin(CEILING);
     assertThat(run(loops, 0)).succeedsWithin(CEILING);
     until(() -> quiet.bytes.get() == 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void quietMailbox_waitsForOneTurnOfEachBusyMailbox(boolean ofApplication) throws IOException {
+    Loops loops = start(1);
+    Executor queue = task -> Objects.requireNonNull(Loop.current()).offer(task, ofApplication);
+    AtomicInteger turns = new AtomicInteger();
+    CompletableFuture<Integer> turnsBeforeQuiet = new CompletableFuture<>();
+    Runnable busy =
+        new Runnable() {
+          @Override
+          public void run() {
+            if (turns.incrementAndGet() < 10_000) {
+              queue.execute(this);
+            }
+            if (turns.get() == 1_000) {
+              queue.execute(() -> turnsBeforeQuiet.complete(turns.get() - 1_000));
+            }
+          }
+        };
+
+    loops.execute(0, () -> Collections.nCopies(50, busy).forEach(queue::execute));
+
+    assertThat(turnsBeforeQuiet).succeedsWithin(CEILING).isEqualTo(50);
   }
 
   @Test
