@@ -13,11 +13,13 @@ import org.raftactors.actor.machine.StartLimiter;
  * @param done number of replicas that serve, or have ended
  * @param all number of replicas
  * @param underWay number of replicas that are starting now
- * @param readEntries entries read from the journal
+ * @param readEntries entries read from the journal to recover the logs, and to bring the sessions,
+ *     request ids, tickets and timers up to a state on disk. An entry that both steps read counts
+ *     twice
  * @param readBytes the same in bytes
  * @param appliedEntries entries given to state machines
  * @param appliedBytes the same in bytes
- * @param restoredBytes bytes read from snapshots
+ * @param restoredBytes bytes of the snapshots from which state machines were restored
  * @param took time from the first start until now, or until the last one ended
  * @param left estimate of the remaining time, from the progress so far; empty before there is any
  */

@@ -84,6 +84,14 @@ final class DurableLog {
   private static final scala.collection.immutable.Set<String> NO_TAGS =
       scala.collection.immutable.Set$.MODULE$.empty();
 
+  /** The next write waits for a saved state, so an early save must follow this many events. */
+  private static final int EVENTS_BEFORE_EARLY_SAVE = 128;
+
+  /**
+   * The most early saves in one interval, and the least ratio of the entries to the saved bytes.
+   */
+  private static final int EARLY_SAVES = 16;
+
   private final LogStore logStore;
   private final PartitionSettings settings;
   private final org.apache.pekko.actor.typed.scaladsl.ActorContext<?> context;
@@ -100,6 +108,10 @@ final class DurableLog {
   private boolean ended;
 
   private @Nullable DurableState before;
+
+  // What a start would read after the last saved state.
+  private long unsavedEvents;
+  private long unsavedBytes;
 
   private DurableLog(
       ActorContext<RaftPartition.Command> context,
@@ -144,7 +156,7 @@ final class DurableLog {
             .withEventPublishing(false)
             .withJournalPluginId(settings.journalPluginId())
             .withSnapshotPluginId(settings.snapshotPluginId())
-            .snapshotWhen((state, event, sequenceNumber) -> log.isSnapshotDue(state))
+            .snapshotWhen((state, event, sequenceNumber) -> log.beginsSave(state))
             .receiveSignal(log.signalHandler());
     return (Behavior<Persist>) behavior;
   }
@@ -215,6 +227,8 @@ final class DurableLog {
     }
     before = state;
     DurableState next = state.after(event, EventSourcedBehavior.lastSequenceNumber(context));
+    unsavedEvents++;
+    unsavedBytes += next.writtenBytes() - state.writtenBytes();
     if (recovering) {
       start.read(event.entries().size(), next.writtenBytes() - state.writtenBytes());
     }
@@ -232,6 +246,22 @@ final class DurableLog {
       replayed = log;
     }
     return log;
+  }
+
+  private boolean beginsSave(DurableState state) {
+    boolean due = isSnapshotDue(state) || isEarlySaveCheap(state);
+    if (due) {
+      unsavedEvents = 0;
+      unsavedBytes = 0;
+    }
+    return due;
+  }
+
+  /** Many small events make a start slow, and among them one more write hardly counts. */
+  private boolean isEarlySaveCheap(DurableState state) {
+    return unsavedEvents >= EVENTS_BEFORE_EARLY_SAVE
+        && unsavedBytes >= settings.snapshotEveryBytes() / EARLY_SAVES
+        && unsavedBytes >= EARLY_SAVES * state.sequence().sizeBytes();
   }
 
   /**

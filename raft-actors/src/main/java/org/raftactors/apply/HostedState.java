@@ -26,6 +26,7 @@ import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.hosted.Verdict;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.Span;
@@ -34,8 +35,9 @@ import org.raftactors.post.Declined;
 /**
  * A replica's table of sessions, request ids, tickets and timers, its key range, and the part of
  * the log for which it knows the entries without effect. Belongs to the thread that applies.
- * Durable in snapshots only: after a crash it is made again from one, and from the entries after
- * it. The results of these entries may come from a {@link org.raftactors.ResultStore}.
+ * Durable in snapshots and checkpoints: after a crash it is made again from one, and from the
+ * entries after it. The results of these entries may come from a {@link
+ * org.raftactors.ResultStore}.
  *
  * <p>It also holds the {@link WriteDigest}, which takes the same ways through snapshots, splits and
  * merges.
@@ -356,6 +358,22 @@ public final class HostedState {
     } catch (Declined expected) {
       // The table has stopped at the same point as when the entry was applied.
     }
+  }
+
+  /** Returns a checkpoint that shares the table, so it must be encoded before the next entry. */
+  public HostedCheckpoint checkpoint(LogPosition position) {
+    return new HostedCheckpoint(position, table, knownAfter, lastIndex);
+  }
+
+  /** Returns the state at a later checkpoint with the same fence. It has no digest yet. */
+  public HostedState with(HostedCheckpoint later) {
+    return new HostedState(partition, later.table(), later.knownAfter(), later.lastIndex())
+        .shaped(fence, range);
+  }
+
+  /** Estimates the memory of the table, with its results. */
+  public long estimatedBytes() {
+    return table.estimatedBytes();
   }
 
   /** {@return the changes of the kept results since the previous call} */

@@ -45,6 +45,22 @@ class RestoringTest {
   @RegisterExtension static final TestSystem kit = new TestSystem();
 
   @Test
+  void oldStatesOfTheLog_areDeleted_whileAllEventsStay() {
+    TestPartition partition = TestPartition.started(kit, 1, SMALL);
+    for (int i = 0; i < 160; i++) {
+      partition.commit(i + "x".repeat(900));
+    }
+
+    TestPartition.await(() -> partition.statesDeletedTo.getOrDefault(ONE, 0L) > 0);
+
+    partition.stop(ONE);
+    partition.start(ONE);
+    partition.commit("last");
+    assertThat(partition.ledger(ONE).applied()).hasSize(161);
+    partition.stopAll();
+  }
+
+  @Test
   void clients_areToldRestoring_untilRecoveryEnds() {
     TestPartition partition = TestPartition.started(kit, 1);
     partition.awaitLeader();

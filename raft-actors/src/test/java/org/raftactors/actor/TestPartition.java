@@ -25,6 +25,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -138,6 +139,7 @@ public final class TestPartition {
   private final Map<ReplicaId, String> damages = new ConcurrentHashMap<>();
   private final Map<ReplicaId, Consumer<String>> damageWatches = new ConcurrentHashMap<>();
   private final Queue<Throwable> crashes = new ConcurrentLinkedQueue<>();
+  final Map<ReplicaId, Long> statesDeletedTo = new ConcurrentHashMap<>();
   private final AtomicBoolean began = new AtomicBoolean();
 
   /** Replica that committed the last command: most often, it leads still. */
@@ -331,6 +333,19 @@ public final class TestPartition {
 
   private LogStore logStore(ReplicaId id) {
     return new LogStore() {
+      @Override
+      public CompletionStage<Done> delete(
+          ActorSystem<?> system,
+          PartitionSettings settings,
+          String persistenceId,
+          long eventsTo,
+          long snapshotsTo) {
+        return LogStore.super
+            .delete(system, settings, persistenceId, eventsTo, snapshotsTo)
+            .whenComplete(
+                (done, failure) -> statesDeletedTo.put(id, failure == null ? snapshotsTo : 0));
+      }
+
       @Override
       public boolean isDamage(Throwable failure) {
         return failure instanceof TestStore.BadRecord;

@@ -24,6 +24,9 @@ public final class LogDeletion {
   /** An event, and the last index of the log after it. */
   private record End(long sequenceNumber, long index) {}
 
+  /** So many saved states are worth a deletion, even if no event can go. */
+  private static final int MOST_OLD_STATES = 16;
+
   private final ReplicaMonitor monitor;
   private final ActorContext<RaftPartition.Command> context;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
@@ -31,6 +34,7 @@ public final class LogDeletion {
   private boolean deleting;
   private long dueTo;
   private long dueStatesTo;
+  private int oldStates;
   private End end = new End(0, 0);
   private End mark = end;
   private boolean wantsSavedState;
@@ -89,15 +93,17 @@ public final class LogDeletion {
     }
     dueTo = Math.min(firstNeeded, savedAt) - 1;
     dueStatesTo = savedAt - 1;
+    oldStates++;
     deleteWhatIsDue();
   }
 
   private void deleteWhatIsDue() {
-    long to = dueTo;
-    if (deleting || to <= deletedTo) {
+    long to = Math.max(dueTo, deletedTo);
+    if (deleting || (to == deletedTo && oldStates < MOST_OLD_STATES)) {
       return;
     }
     deleting = true;
+    oldStates = 0;
     context.pipeToSelf(
         delete(to, dueStatesTo), (done, failure) -> new ShellMessage.Deleted(to, failure));
   }
@@ -122,8 +128,10 @@ public final class LogDeletion {
     deleting = false;
     Throwable failure = deleted.failure();
     if (failure == null) {
+      if (deleted.to() > deletedTo) {
+        monitor.node().count(Counter.COMPACTIONS);
+      }
       deletedTo = deleted.to();
-      monitor.node().count(Counter.COMPACTIONS);
       deleteWhatIsDue(); // On a full disk, no later state may be saved.
     } else {
       monitor.node().count(Counter.COMPACTIONS_FAILED);

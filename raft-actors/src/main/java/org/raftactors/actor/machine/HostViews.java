@@ -51,6 +51,7 @@ final class HostViews {
     }
     progress.otherCall(true);
     try {
+      Checkpoints.renew(tenancy, hosted, position);
       OfferedView view = new OfferedView(hosted.addTo(tenancy.view(machine)));
       offered = view;
       return new SnapshotTaker.Taken(source.label(position), view);

@@ -31,7 +31,8 @@ import org.raftactors.snapshot.UnusableSnapshotException;
 /**
  * Brings the {@link HostedState} to the index of a state machine with storage of its own, which is
  * ahead of its snapshots: the table goes over the entries in between once more, without the state
- * machine. Part of a start; holds one page of entries, on one thread at a time.
+ * machine. {@link Checkpoints} keep that distance short. Part of a start; holds one page of
+ * entries, on one thread at a time.
  */
 final class HostedReplay<C, Q, R> {
   private static final StepBound PAGE_BYTES =
@@ -42,7 +43,7 @@ final class HostedReplay<C, Q, R> {
    *
    * @param state the state
    * @param index of the last entry that it includes
-   * @param snapshot that it was read from, null if it is empty
+   * @param snapshot that the state or its key range was read from, or null
    */
   record Origin(HostedState state, long index, @Nullable SnapshotInfo snapshot) {}
 
@@ -56,13 +57,15 @@ final class HostedReplay<C, Q, R> {
    * @param unsaved what a rebuildable state has applied after its newest snapshot; else null
    * @param unsavedSinceMillis the time of the newest snapshot's last entry, or 0 without a
    *     snapshot. It is empty if that snapshot includes the whole state
+   * @param replayedBytes the size of the entries that the replay has read
    */
   record Ahead(
       long savedGeneration,
       List<SnapshotHeader> seeds,
       ShellMessage.@Nullable SourceMissing missing,
       SnapshotSource.@Nullable Unsaved unsaved,
-      OptionalLong unsavedSinceMillis) {}
+      OptionalLong unsavedSinceMillis,
+      long replayedBytes) {}
 
   private final Incarnation<C, Q, R> incarnation;
   private final DurableState durable;
@@ -73,6 +76,7 @@ final class HostedReplay<C, Q, R> {
   private final List<SnapshotHeader> seeds = new ArrayList<>();
   private final CompletableFuture<RecoveredStateMachine.Outcome<C, Q, R>> done =
       new CompletableFuture<>();
+  private long replayedBytes;
 
   private HostedReplay(
       Incarnation<C, Q, R> incarnation,
@@ -200,7 +204,8 @@ final class HostedReplay<C, Q, R> {
       }
       bytes += entry.sizeBytes();
     }
-    incarnation.start().restored(bytes);
+    replayedBytes += bytes;
+    incarnation.start().read(entries.size(), bytes);
     readFrom(from + entries.size());
   }
 
@@ -245,7 +250,9 @@ final class HostedReplay<C, Q, R> {
     done.complete(
         isOwnState
             ? outcome.ahead(
-                position, new Ahead(savedGeneration, List.copyOf(seeds), missing, unsaved, since))
+                position,
+                new Ahead(
+                    savedGeneration, List.copyOf(seeds), missing, unsaved, since, replayedBytes))
             : outcome);
   }
 

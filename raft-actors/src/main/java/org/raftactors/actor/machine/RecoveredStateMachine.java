@@ -338,10 +338,11 @@ public record RecoveredStateMachine<C, Q, R>(
               .toList();
       List<UnusableSnapshotException> damaged = new ArrayList<>();
       SnapshotSource.Origin digested = KeptDigest.orFromSnapshot(this, snapshots, within);
-      HostedReplay.Origin from = HostedReplay.origin(this, durable, snapshots, within, damaged);
-      if (from == null || within.stream().anyMatch(info -> isReshapedAhead(info, from))) {
+      HostedReplay.Origin saved = HostedReplay.origin(this, durable, snapshots, within, damaged);
+      if (saved == null || within.stream().anyMatch(info -> isReshapedAhead(info, saved))) {
         return null;
       }
+      HostedReplay.Origin from = Checkpoints.shorten(saved, this, durable);
       from.state().adopt(hosted);
       long timestamp =
           within.stream().mapToLong(info -> info.header().timestampMillis()).max().orElse(0);

@@ -103,6 +103,7 @@ public final class StateMachineHost<C, Q, R> {
   private final CommandCalls<C, R> calls;
   private final HostedApplier<C, R> hosted;
   private final DigestReports digests;
+  private final Checkpoints checkpoints;
   private final HostViews views;
   private final HostTasks tasks;
   private final Reshaper<C, Q, R> reshaper;
@@ -155,6 +156,7 @@ public final class StateMachineHost<C, Q, R> {
     this.calls = new CommandCalls<>(blueprint, progress, keys, actor.getSystem());
     this.hosted = new HostedApplier<>(start, calls, answers, progress, actor.getSystem());
     this.digests = new DigestReports(start, shell);
+    this.checkpoints = new Checkpoints(start);
     this.views = new HostViews(tenancy, source, progress);
     this.tasks = new HostTasks(actor, label, this::handle);
     this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
@@ -321,6 +323,7 @@ public final class StateMachineHost<C, Q, R> {
         }
         count++;
         applied(entry);
+        checkpoints.applied(entry, hosted.state(), count == entries.size());
       }
       endBatch(machine, batch, count);
       source.took(clock.nanos() - appliedAt);

@@ -308,6 +308,12 @@ public final class HostedTable {
     return state == null ? TableUsage.NONE : state.usage();
   }
 
+  /** {@return an estimate of the table's memory, with its results and its skipped entries} */
+  public long estimatedBytes() {
+    long results = state == null ? 0 : state.results.encodedBytes();
+    return usage().bytes() + results + 2L * Long.BYTES * skipped.indexes().count();
+  }
+
   /** {@return the time until something expires} */
   public Expiry expiry() {
     return state == null ? Expiry.NONE : state.expiry();

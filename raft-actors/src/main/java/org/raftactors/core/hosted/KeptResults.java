@@ -77,6 +77,10 @@ final class KeptResults {
     return recordBytes;
   }
 
+  long encodedBytes() {
+    return encodedBytes;
+  }
+
   /** Notes all later changes there, or nowhere. */
   void noteIn(@Nullable ResultChanges next) {
     changes = next;

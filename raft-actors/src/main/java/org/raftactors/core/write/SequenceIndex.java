@@ -17,6 +17,12 @@ public final class SequenceIndex {
   static final StepBound STRIDE_BYTES =
       new StepBound("bytes in a stride of the log", 1 << 20, 1024);
 
+  /**
+   * Only so many of the newest pairs obey {@link #STRIDE}. Older pairs are thinned out to {@link
+   * #STRIDE_BYTES}, because each saved state of the log holds all pairs.
+   */
+  static final int DENSE_PAIRS = 512;
+
   private static final SequenceIndex EMPTY =
       new SequenceIndex(new long[0], new long[0], new long[0]);
 
@@ -81,7 +87,25 @@ public final class SequenceIndex {
     longer.indexes[keep] = previousIndex + 1;
     longer.sequenceNumbers[keep] = sequenceNumber;
     longer.bytesBefore[keep] = writtenBytes;
-    return longer;
+    return longer.thinnedAt(keep - DENSE_PAIRS);
+  }
+
+  /** Drops a pair if its neighbours are close enough to each other. */
+  private SequenceIndex thinnedAt(int at) {
+    if (at < 1 || bytesBefore[at + 1] - bytesBefore[at - 1] > STRIDE_BYTES.get()) {
+      return this;
+    }
+    SequenceIndex shorter = slice(0, at, indexes.length - 1);
+    int later = indexes.length - 1 - at;
+    System.arraycopy(indexes, at + 1, shorter.indexes, at, later);
+    System.arraycopy(sequenceNumbers, at + 1, shorter.sequenceNumbers, at, later);
+    System.arraycopy(bytesBefore, at + 1, shorter.bytesBefore, at, later);
+    return shorter;
+  }
+
+  /** Returns the size of all pairs. */
+  public long sizeBytes() {
+    return 3L * Long.BYTES * indexes.length;
   }
 
   /**

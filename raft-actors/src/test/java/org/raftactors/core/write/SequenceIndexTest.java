@@ -50,6 +50,21 @@ class SequenceIndexTest {
   }
 
   @Test
+  void oldPairs_areThinnedOut_whenTheLogIsLong() {
+    SequenceIndex index = SequenceIndex.empty();
+    for (long event = 1; event <= 1_000_000; event++) {
+      index = index.after(event - 1, true, event, 200 * event);
+    }
+
+    assertThat(index.indexes()).hasSizeLessThan(SequenceIndex.DENSE_PAIRS + 200);
+    for (long entry = 1; entry <= 1_000_000; entry += 97) {
+      long mostInVain = entry > 970_000 ? 63 : (1 << 20) / 200;
+      assertThat(entry - index.startFor(entry)).isBetween(0L, mostInVain);
+      assertThat(index.bytesBefore(entry)).isEqualTo(200 * index.startFor(entry));
+    }
+  }
+
+  @Test
   void unequalParts_areRefused() {
     assertThatThrownBy(() -> SequenceIndex.of(new long[] {1, 2}, new long[] {1}, new long[2]))
         .isInstanceOf(IllegalArgumentException.class)

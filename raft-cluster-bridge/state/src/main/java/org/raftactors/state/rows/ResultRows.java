@@ -6,14 +6,23 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.ResultStore;
+import org.raftactors.post.CheckpointStore;
 import org.raftactors.state.storage.Reader;
 
-/** The results that one replica keeps for retries. Their changes are written with its record. */
-final class ResultRows implements ResultStore {
+/**
+ * The results that one replica keeps for retries, and its checkpoint. Their changes are written
+ * with its record.
+ */
+final class ResultRows implements CheckpointStore {
 
   /** What a change takes on the heap in addition to its result. */
   private static final int OVERHEAD = 80;
+
+  /**
+   * The checkpoint is stored as the result of this index, which no entry has. Releases 0.4.0 and
+   * 0.5.0 take it for an expired result, and delete it with their first batch.
+   */
+  private static final long CHECKPOINT = 0;
 
   private final Access access;
   private final byte[] prefix;
@@ -27,6 +36,9 @@ final class ResultRows implements ResultStore {
 
   /** The memory of the changes since the last write. */
   private long bytes;
+
+  private boolean checkpointChanged;
+  private byte @Nullable [] nextCheckpoint;
 
   ResultRows(Access access, String replica) {
     this.access = access;
@@ -47,6 +59,7 @@ final class ResultRows implements ResultStore {
           return LongStream.concat(
                   found
                       .build()
+                      .filter(index -> index != CHECKPOINT)
                       .filter(index -> !deleted.contains(index) && !added.containsKey(index)),
                   added.keySet().stream().mapToLong(Long::longValue))
               .toArray();
@@ -76,12 +89,38 @@ final class ResultRows implements ResultStore {
     bytes += OVERHEAD;
   }
 
+  @Override
+  public byte @Nullable [] checkpoint() {
+    return checkpointChanged ? nextCheckpoint : get(CHECKPOINT);
+  }
+
+  @Override
+  public void replaceCheckpoint(byte @Nullable [] checkpoint) {
+    checkpointChanged = true;
+    nextCheckpoint = checkpoint;
+  }
+
+  boolean checkpointChanged() {
+    return checkpointChanged;
+  }
+
+  void moveCheckpointTo(Write write) {
+    if (nextCheckpoint != null
+        && access.catalog().database().hasRoomForOptional(1, nextCheckpoint.length)) {
+      write.put(Layout.result(prefix, CHECKPOINT), nextCheckpoint);
+    } else if (checkpointChanged) {
+      write.delete(Layout.result(prefix, CHECKPOINT));
+    }
+    checkpointChanged = false;
+    nextCheckpoint = null;
+  }
+
   long bytes() {
-    return bytes;
+    return bytes + (nextCheckpoint == null ? 0 : nextCheckpoint.length);
   }
 
   boolean hasChanges() {
-    return !added.isEmpty() || mayDelete();
+    return checkpointChanged || !added.isEmpty() || mayDelete();
   }
 
   void moveChangesTo(Write write) {
@@ -96,6 +135,9 @@ final class ResultRows implements ResultStore {
 
   private boolean mayDelete() {
     return !deleted.isEmpty()
-        && access.catalog().database().hasRoomToDelete(deleted.size(), prefix.length + Long.BYTES);
+        && access
+            .catalog()
+            .database()
+            .hasRoomForOptional(deleted.size(), prefix.length + Long.BYTES);
   }
 }

@@ -264,6 +264,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     writeWaiting();
     post.rowsReplaced();
     Restore rows = Restore.read(access, keySpace, in.state());
+    stored.dropCheckpoint();
     try {
       stored.advance(
           new ReplicaRecord(

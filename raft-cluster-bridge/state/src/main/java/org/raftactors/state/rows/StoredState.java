@@ -56,6 +56,16 @@ final class StoredState {
     this.own = OwnExtents.of(record.spaces());
     this.writtenIndex = found != null ? found.index() : NO_RECORD;
     this.lastWrite = found != null ? catalog.lastWrite() : 0;
+    if (found == null) {
+      dropCheckpoint(); // A spilled batch that never ended has left it without its record.
+    }
+  }
+
+  /** Has the next record written without the checkpoint, which belongs to other rows. */
+  void dropCheckpoint() {
+    if (results != null) {
+      results.replaceCheckpoint(null);
+    }
   }
 
   ReplicaRecord record() {
@@ -125,9 +135,13 @@ final class StoredState {
     rows.clear();
   }
 
-  /** Writes the index of batches that changed nothing, before the log loses their entries. */
+  /**
+   * Writes the index of batches that changed nothing, before the log loses their entries. Also
+   * writes a checkpoint that was renewed between two batches.
+   */
   void catchUp() {
-    if (writtenIndex != NO_RECORD && writtenIndex != record.index()) {
+    boolean renewed = results != null && results.checkpointChanged();
+    if (writtenIndex != NO_RECORD && (writtenIndex != record.index() || renewed)) {
       write(record, null, List.of());
     }
   }
@@ -170,6 +184,9 @@ final class StoredState {
               }
               if (rows != null && results != null) { // only at the end of a batch
                 results.moveChangesTo(write);
+              }
+              if (results != null) {
+                results.moveCheckpointTo(write);
               }
               dropped.forEach(own::checkExtent);
               write.drop(dropped);

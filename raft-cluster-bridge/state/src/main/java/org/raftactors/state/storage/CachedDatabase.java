@@ -85,8 +85,8 @@ public final class CachedDatabase implements Database {
   }
 
   @Override
-  public boolean hasRoomToDelete(int keys, int keyLength) {
-    return database.hasRoomToDelete(keys, keyLength);
+  public boolean hasRoomForOptional(int changes, int bytesOfEach) {
+    return database.hasRoomForOptional(changes, bytesOfEach);
   }
 
   @Override

@@ -21,10 +21,10 @@ public interface Database extends Reader, AutoCloseable {
   Batch batch();
 
   /**
-   * Tells whether the disk has room for deletions that could also wait. A deletion takes room until
-   * it is compacted.
+   * Tells whether the disk has room for changes that could also wait. Even a deletion takes room
+   * until it is compacted.
    */
-  boolean hasRoomToDelete(int keys, int keyLength);
+  boolean hasRoomForOptional(int changes, int bytesOfEach);
 
   /** Freezes the entries as they are now, for reading on another thread. */
   View view();

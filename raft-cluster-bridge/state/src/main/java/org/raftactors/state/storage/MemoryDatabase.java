@@ -73,7 +73,7 @@ public final class MemoryDatabase implements Database {
   }
 
   @Override
-  public boolean hasRoomToDelete(int keys, int keyLength) {
+  public boolean hasRoomForOptional(int changes, int bytesOfEach) {
     return !disk.lacksRoom();
   }
 

@@ -122,8 +122,8 @@ final class RocksDatabase implements Database {
   }
 
   @Override
-  public boolean hasRoomToDelete(int keys, int keyLength) {
-    return room.allowsOptional(keys * ((long) keyLength + OVERHEAD));
+  public boolean hasRoomForOptional(int changes, int bytesOfEach) {
+    return room.allowsOptional(changes * ((long) bytesOfEach + OVERHEAD));
   }
 
   @Override

@@ -104,8 +104,8 @@ final class CountedDatabase implements Database {
   }
 
   @Override
-  public boolean hasRoomToDelete(int keys, int keyLength) {
-    return database.hasRoomToDelete(keys, keyLength);
+  public boolean hasRoomForOptional(int changes, int bytesOfEach) {
+    return database.hasRoomForOptional(changes, bytesOfEach);
   }
 
   @Override

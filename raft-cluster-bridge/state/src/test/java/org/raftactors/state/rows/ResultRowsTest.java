@@ -18,7 +18,9 @@ import org.raftactors.KeySpace;
 import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.ResultStore;
+import org.raftactors.post.CheckpointStore;
 import org.raftactors.state.storage.Database;
+import org.raftactors.state.storage.MemoryDisk;
 import org.raftactors.state.storage.RocksSettings;
 import org.raftactors.state.storage.RocksStorage;
 import org.raftactors.state.storage.SimulatedRoom;
@@ -133,6 +135,61 @@ class ResultRowsTest {
       assertThat(stores.get(0).indexes()).containsExactly(20_000, 30_001);
       assertThat(stores.get(0).get(20_000)).containsExactly(2);
     }
+  }
+
+  private CheckpointStore checkpoints() {
+    return (CheckpointStore) stores.get(0);
+  }
+
+  private TestReplica checkpoint(TestReplica replica) {
+    replica.apply(state -> {});
+    checkpoints().replaceCheckpoint(new byte[] {(byte) replica.index});
+    return replica.end();
+  }
+
+  @Test
+  void checkpoint_isAsFarAsTheIndex_afterACrash() {
+    TestReplica replica = checkpoint(start(1));
+    node.catalog.flush();
+    checkpoint(checkpoint(replica));
+
+    node.crash(1);
+
+    assertThat(start(1).index).isEqualTo(2);
+    assertThat(checkpoints().checkpoint()).containsExactly(2);
+    assertThat(checkpoints().indexes()).isEmpty();
+    assertThat(addresses())
+        .as("a result, which release 0.5.0 deletes")
+        .containsExactly("00" + "637c317c31" + "ff" + "0000000000000000");
+  }
+
+  @Test
+  void checkpoint_isDeleted_byARestore() throws IOException {
+    TestReplica replica = checkpoint(start(1));
+
+    replica.restore(9, replica.snapshot());
+
+    assertThat(addresses()).isEmpty();
+  }
+
+  @Test
+  void checkpoint_isDeleted_whenTheRowsBeginAnew() {
+    checkpoint(start(1)).close();
+    node.catalog.write(write -> write.delete(Layout.record("c|1|1"))); // as a spilled batch does
+
+    start(1).apply(state -> {}).end();
+
+    assertThat(addresses()).isEmpty();
+  }
+
+  @Test
+  void checkpoint_isOnlyDeleted_whileRoomIsShort() {
+    TestReplica replica = checkpoint(start(1));
+    node.disk.follow(() -> MemoryDisk.Space.SHORT);
+
+    checkpoint(replica);
+
+    assertThat(addresses()).isEmpty();
   }
 
   private List<String> addresses() {

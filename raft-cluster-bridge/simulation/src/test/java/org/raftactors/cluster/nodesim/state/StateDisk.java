@@ -110,7 +110,7 @@ public final class StateDisk {
     return world;
   }
 
-  MemoryDisk disk() {
+  public MemoryDisk disk() {
     return disk;
   }
 
