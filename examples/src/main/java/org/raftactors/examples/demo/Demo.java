@@ -1,43 +1,50 @@
 package org.raftactors.examples.demo;
 
-import static org.raftactors.PlainCodecs.TEXT;
+import static java.util.stream.Collectors.joining;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Properties;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
 import org.raftactors.ProposalResult;
-import org.raftactors.SnapshotReader;
-import org.raftactors.SnapshotView;
-import org.raftactors.StateMachine;
+import org.raftactors.ReadLevel;
+import org.raftactors.Token;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.NodeConfig;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.RowRange;
+import org.raftactors.state.Rows;
+import org.raftactors.state.StateStore;
 
 /** One of three nodes in this process, each with a log of its own; the leader stops and returns. */
-record Demo(ActorSystem<Void> system, RaftNode node, RaftClient<String, String, String> client) {
+record Demo(ActorSystem<Void> system, RaftNode node, RaftClient<Edit, String, String> client) {
+
+  /** The name of the dictionary, which is the key of all requests. */
+  private static final String FRUIT = "fruit";
 
   /** Takes the directory of the logs, and the three nodes as {@code n1@127.0.0.1:PORT}. */
   public static void main(String... arguments) {
     Demo[] nodes = {start(1, arguments), start(2, arguments), start(3, arguments)};
-    nodes[0].propose("SET apples 3");
-    nodes[0].propose("SET pears 5");
+    show(nodes[0].set("apples", 3), nodes);
+    show(nodes[0].set("pears", 5), nodes);
     int leader = nodes[0].leader();
     System.out.printf("--- n%d, the leader, stops%n", leader);
     nodes[leader - 1].stop();
-    nodes[leader % 3].propose("SET apples 4");
-    nodes[leader % 3].propose("DEL pears");
-    System.out.printf("--- n%d starts again, from its log%n", leader);
+    Demo[] others = {nodes[leader % 3], nodes[(leader + 1) % 3]};
+    show(others[0].set("apples", 4), others);
+    Token last = others[0].delete("pears");
+    show(last, others);
+    System.out.printf("--- n%d starts again, from its disk%n", leader);
     nodes[leader - 1] = start(leader, arguments);
-    while (!nodes[leader - 1].node.ready().toCompletableFuture().join()) {
-      Thread.onSpinWait();
-    }
+    show(last, nodes[leader - 1]);
     List.of(nodes).forEach(Demo::stop);
   }
 
@@ -48,19 +55,50 @@ record Demo(ActorSystem<Void> system, RaftNode node, RaftClient<String, String, 
     Path data = Path.of(arguments[0], "n" + id);
     var config = new NodeConfig("n" + id, host, port, host, all, data, 1).load();
     var system = ActorSystem.<Void>create(Behaviors.empty(), "demo", config);
-    var codecs = new Codecs<>(TEXT, TEXT, TEXT);
-    var application = RaftApplication.of(codecs, partition -> new Dictionary(id, new Properties()));
+    var codecs =
+        Codecs.of(Edit.class, String.class, String.class).withKeys(Edit::dictionary, name -> name);
+    var application =
+        RaftApplication.of(codecs, StateStore.get(system).recording(new Dictionary()));
     RaftNode node = RaftNode.get(system);
     var unused = node.start(application);
     return new Demo(system, node, node.client(application));
   }
 
-  private void propose(String command) {
-    var outcome = client.propose("any key", command).toCompletableFuture().join();
-    System.out.println(command + ": " + outcome.getClass().getSimpleName());
-    if (!(outcome instanceof ProposalResult.Committed)) {
-      propose(command); // applied twice, it changes nothing more
+  private Token set(String word, int number) {
+    return write("SET " + word + " " + number, new Edit(FRUIT, word, Optional.of(number)));
+  }
+
+  private Token delete(String word) {
+    return write("DEL " + word, new Edit(FRUIT, word, Optional.empty()));
+  }
+
+  /** Retries with the same id until the edit is committed, and returns its place in the log. */
+  private Token write(String request, Edit edit) {
+    RequestId id = RequestId.of(UUID.randomUUID().toString(), request);
+    while (true) {
+      var outcome = client.proposeOnce(edit, id).toCompletableFuture().join();
+      System.out.println(request + ": " + outcome.getClass().getSimpleName());
+      if (outcome instanceof ProposalResult.Committed<String> committed) {
+        return committed.token();
+      }
     }
+  }
+
+  /** Prints each node's own copy. A node that still lacks the write would ask another node. */
+  private static void show(Token write, Demo... nodes) {
+    for (Demo each : nodes) {
+      while (!each.hasApplied(write)) {
+        Thread.onSpinWait();
+      }
+      var read = each.client.read(FRUIT, ReadLevel.atLeast(write)).toCompletableFuture().join();
+      System.out.printf("  %s has %s%n", each.node.id(), read.resultOrThrow());
+    }
+  }
+
+  private boolean hasApplied(Token write) {
+    return node.ready().toCompletableFuture().join()
+        && node.partitions().toCompletableFuture().join().stream()
+            .anyMatch(replica -> replica.appliedIndex() >= write.index());
   }
 
   private int leader() {
@@ -73,36 +111,28 @@ record Demo(ActorSystem<Void> system, RaftNode node, RaftClient<String, String, 
     system.getWhenTerminated().toCompletableFuture().join();
   }
 
-  /** Obeys {@code SET key value} and {@code DEL key}. Any other command changes nothing. */
-  private record Dictionary(int node, Properties entries)
-      implements StateMachine<String, String, String> {
+  /** Sets the number of a word, or deletes the word if the number is empty. */
+  record Edit(String dictionary, String word, Optional<Integer> number) {}
+
+  /** Keeps one row for each word. A query names a dictionary, and gets its first hundred words. */
+  private static final class Dictionary implements DiskMachine<Edit, String, String> {
 
     @Override
-    public String apply(ApplyContext context, String command) {
-      String[] words = command.split(" ", -1);
-      if (command.matches("SET \\S+ \\S+")) {
-        entries.setProperty(words[1], words[2]);
-      } else if (command.matches("DEL \\S+")) {
-        entries.remove(words[1]);
+    public String apply(ApplyContext context, Edit edit, DiskState state) {
+      Rows rows = state.of(edit.dictionary());
+      if (edit.number().isPresent()) {
+        rows.put(edit.word(), Integer.class, edit.number().get());
+      } else {
+        rows.delete(edit.word());
       }
-      System.out.printf("n%d applies %-13s -> %s%n", node, command, query(""));
-      return "";
+      return "done";
     }
 
     @Override
-    public String query(String all) {
-      return new TreeMap<>(entries).toString();
-    }
-
-    @Override
-    public SnapshotView snapshot() {
-      Properties copy = (Properties) entries.clone();
-      return out -> copy.store(out, null);
-    }
-
-    @Override
-    public void restore(SnapshotReader in) throws IOException {
-      entries.load(in.state());
+    public String query(String dictionary, DiskState state) {
+      return state.of(dictionary).scan(RowRange.all(), 100).stream()
+          .map(row -> row.name() + "=" + row.value(Integer.class))
+          .collect(joining(", ", "{", "}"));
     }
   }
 }

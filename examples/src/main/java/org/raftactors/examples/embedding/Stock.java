@@ -4,16 +4,17 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
 import org.raftactors.KeyRange;
-import org.raftactors.PlainCodecs;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 
-/** Number of pieces in stock, by article. The article is the key of each request. */
+/**
+ * The example for state on the heap: the number of pieces in stock, by article. The article is the
+ * key of each request.
+ */
 public final class Stock implements StateMachine<Stock.Add, String, Long> {
 
   /**
@@ -26,11 +27,11 @@ public final class Stock implements StateMachine<Stock.Add, String, Long> {
 
   /** Codecs of commands, queries and results. */
   public static final Codecs<Add, String, Long> CODECS =
-      new Codecs<>(CborCodec.of(Add.class), PlainCodecs.TEXT, CborCodec.of(Long.class));
+      Codecs.of(Add.class, String.class, Long.class).withKeys(Add::article, article -> article);
 
   private record State(Map<String, Long> pieces) {}
 
-  private static final Codec<State> STATE = CborCodec.of(State.class);
+  private static final Codec<State> STATE = Codec.of(State.class);
 
   // #divisible
   private final Map<String, Long> pieces = new TreeMap<>();

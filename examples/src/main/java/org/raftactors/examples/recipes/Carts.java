@@ -2,16 +2,12 @@ package org.raftactors.examples.recipes;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
-import org.raftactors.Codec;
 import org.raftactors.Codecs;
-import org.raftactors.PlainCodecs;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
@@ -27,17 +23,13 @@ import org.raftactors.state.StateStore;
 public final class Carts implements DiskMachine<Carts.Command, String, Carts.Result> {
 
   /** A command for one cart. */
-  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-  @JsonSubTypes({
-    @JsonSubTypes.Type(value = Change.class, name = "change"),
-    @JsonSubTypes.Type(value = CheckOut.class, name = "check-out")
-  })
   public sealed interface Command {
     /** Returns the id of the cart, which is its key. */
     String cart();
   }
 
   /** Adds pieces of an article, or removes them if the number is negative. */
+  @JsonTypeName("change")
   public record Change(String cart, String article, int pieces) implements Command {
     public Change {
       requireNonNull(cart);
@@ -46,6 +38,7 @@ public final class Carts implements DiskMachine<Carts.Command, String, Carts.Res
   }
 
   /** Closes a cart that is not empty, so that it never changes again. */
+  @JsonTypeName("check-out")
   public record CheckOut(String cart) implements Command {
     public CheckOut {
       requireNonNull(cart);
@@ -72,13 +65,8 @@ public final class Carts implements DiskMachine<Carts.Command, String, Carts.Res
   static final int MAX_ARTICLES = 100;
 
   private static final Codecs<Command, String, Result> CODECS =
-      new Codecs<>(
-              CborCodec.evolving(Command.class).strict(),
-              PlainCodecs.TEXT,
-              CborCodec.evolving(Result.class))
-          .withKeys(Command::cart, cart -> cart);
+      Codecs.of(Command.class, String.class, Result.class).withKeys(Command::cart, cart -> cart);
 
-  private static final Codec<Long> NUMBER = CborCodec.evolving(Long.class);
   private static final String CHECKED_OUT = "checked-out";
   private static final String ARTICLE = "article/";
   private static final RowRange ARTICLES = RowRange.withPrefix(ARTICLE);
@@ -92,14 +80,14 @@ public final class Carts implements DiskMachine<Carts.Command, String, Carts.Res
   @Override
   public Result apply(ApplyContext context, Command command, DiskState state) {
     Rows cart = state.of(command.cart());
-    if (cart.get(CHECKED_OUT, NUMBER).isPresent()) {
+    if (cart.get(CHECKED_OUT, Long.class).isPresent()) {
       return Result.of(Status.CHECKED_OUT);
     } else if (command instanceof Change change) {
       return Result.of(change(cart, change));
     } else if (cart.scan(ARTICLES, 1).isEmpty()) {
       return Result.of(Status.REFUSED);
     }
-    cart.put(CHECKED_OUT, NUMBER, context.timestamp().toEpochMilli());
+    cart.put(CHECKED_OUT, Long.class, context.timestamp().toEpochMilli());
     return new Result(Status.DONE, articlesOf(cart));
   }
 
@@ -107,14 +95,14 @@ public final class Carts implements DiskMachine<Carts.Command, String, Carts.Res
 
   private static Status change(Rows cart, Change change) {
     String row = ARTICLE + change.article();
-    long before = cart.get(row, NUMBER).orElse(0L);
+    long before = cart.get(row, Long.class).orElse(0L);
     long after = before + change.pieces();
     if (after < 0 || (before == 0 && cart.scan(ARTICLES, MAX_ARTICLES).size() == MAX_ARTICLES)) {
       return Status.REFUSED;
     } else if (after == 0) {
       cart.delete(row);
     } else {
-      cart.put(row, NUMBER, after);
+      cart.put(row, Long.class, after);
     }
     return Status.DONE;
   }
@@ -122,14 +110,14 @@ public final class Carts implements DiskMachine<Carts.Command, String, Carts.Res
   @Override
   public Result query(String id, DiskState state) {
     Rows cart = state.of(id);
-    boolean isClosed = cart.get(CHECKED_OUT, NUMBER).isPresent();
+    boolean isClosed = cart.get(CHECKED_OUT, Long.class).isPresent();
     return new Result(isClosed ? Status.CHECKED_OUT : Status.DONE, articlesOf(cart));
   }
 
   private static Map<String, Long> articlesOf(Rows cart) {
     Map<String, Long> articles = new TreeMap<>();
     for (Row row : cart.scan(ARTICLES, MAX_ARTICLES)) {
-      articles.put(row.name().substring(ARTICLE.length()), row.value(NUMBER));
+      articles.put(row.name().substring(ARTICLE.length()), row.value(Long.class));
     }
     return articles;
   }

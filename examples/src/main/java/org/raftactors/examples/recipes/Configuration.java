@@ -1,35 +1,31 @@
 package org.raftactors.examples.recipes;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
-import org.raftactors.Codec;
 import org.raftactors.Codecs;
-import org.raftactors.FrozenMap;
-import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
-import org.raftactors.SnapshotReader;
-import org.raftactors.SnapshotView;
-import org.raftactors.StateMachine;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.StateStore;
 
 /** Replicated configuration: named documents with versions. A query is the name of a document. */
 public final class Configuration
-    implements StateMachine<Configuration.Replace, String, Configuration.Result> {
+    implements DiskMachine<Configuration.Replace, String, Configuration.Result> {
 
   /** A text in any format, such as HOCON. A missing document is empty and has version 0. */
   public record Document(long version, String text) {}
@@ -45,22 +41,16 @@ public final class Configuration
   /** The document after a request, and whether that request has replaced it. */
   public record Result(boolean replaced, Document document) {}
 
-  /** The application. One partition is enough, since configuration changes rarely. */
-  public static final NamedApplication<Replace, String, Result> APPLICATION =
-      NamedApplication.of(
-          "configuration",
-          1,
-          RaftApplication.of(
-              new Codecs<>(
-                      CborCodec.evolving(Replace.class).strict(),
-                      PlainCodecs.TEXT,
-                      CborCodec.evolving(Result.class))
-                  .withKeys(Replace::name, name -> name),
-              partition -> new Configuration()));
+  public static final Codecs<Replace, String, Result> CODECS =
+      Codecs.of(Replace.class, String.class, Result.class).withKeys(Replace::name, name -> name);
 
-  private static final Codec<Document> DOCUMENT = CborCodec.evolving(Document.class);
-
-  private final FrozenMap<String, Document> documents = FrozenMap.create();
+  /** Makes the application. One partition is enough, since configuration changes rarely. */
+  public static NamedApplication<Replace, String, Result> application(ActorSystem<?> system) {
+    return NamedApplication.of(
+        "configuration",
+        1,
+        RaftApplication.of(CODECS, StateStore.get(system).recording(new Configuration())));
+  }
 
   /**
    * Changes a document without overwriting the change of another caller.
@@ -109,28 +99,19 @@ public final class Configuration
   }
 
   @Override
-  public Result apply(ApplyContext context, Replace command) {
-    Result present = query(command.name());
+  public Result apply(ApplyContext context, Replace command, DiskState state) {
+    Result present = query(command.name(), state);
     if (present.document().version() != command.expectedVersion()) {
       return present;
     }
     Document next = new Document(command.expectedVersion() + 1, command.text());
-    documents.put(command.name(), next);
+    state.of(command.name()).put("document", Document.class, next);
     return new Result(true, next);
   }
 
   @Override
-  public Result query(String name) {
-    return new Result(false, requireNonNullElse(documents.get(name), new Document(0, "")));
-  }
-
-  @Override
-  public SnapshotView snapshot() {
-    return documents.snapshot(PlainCodecs.TEXT, DOCUMENT);
-  }
-
-  @Override
-  public void restore(SnapshotReader in) throws IOException {
-    documents.restore(in.state(), PlainCodecs.TEXT, DOCUMENT);
+  public Result query(String name, DiskState state) {
+    Optional<Document> stored = state.of(name).get("document", Document.class);
+    return new Result(false, stored.orElse(new Document(0, "")));
   }
 }

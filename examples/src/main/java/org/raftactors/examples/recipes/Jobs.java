@@ -4,36 +4,35 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.completedStage;
 
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import java.io.IOException;
-import java.util.Comparator;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
-import org.raftactors.Codec;
 import org.raftactors.Codecs;
-import org.raftactors.FrozenMap;
-import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
-import org.raftactors.SnapshotReader;
-import org.raftactors.SnapshotView;
-import org.raftactors.StateMachine;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
-import org.raftactors.cluster.RaftSession;
+import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.work.KeyGroups;
 import org.raftactors.cluster.work.KeyWorker;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.RowRange;
+import org.raftactors.state.Rows;
+import org.raftactors.state.StateStore;
 
 /**
  * Idempotent jobs. A job is stored once for its id, may run several times, and gets one result. A
  * worker claims a job for the time of its lease, after which any worker may claim the job again.
  */
-public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.Result> {
+public final class Jobs implements DiskMachine<Jobs.Command, Jobs.Query, Jobs.Result> {
 
   /** The stored state depends on the number of keys, so that number may never change. */
   public static final KeyGroups GROUPS = KeyGroups.of(16);
@@ -52,17 +51,12 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
   public record Job(Submit request, Stage stage, int attempts, long dueMillis, String result) {}
 
   /** Each command changes one job. */
-  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-  @JsonSubTypes({
-    @JsonSubTypes.Type(value = Submit.class, name = "submit"),
-    @JsonSubTypes.Type(value = Claim.class, name = "claim"),
-    @JsonSubTypes.Type(value = Finish.class, name = "finish")
-  })
   public sealed interface Command {
     String id();
   }
 
   /** Stores a job, unless its id is known. It is safe to retry at any later time. */
+  @JsonTypeName("submit")
   public record Submit(String id, String payload, int leaseMillis) implements Command {
     public Submit {
       requireNonNull(id);
@@ -74,6 +68,7 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
   }
 
   /** Begins the next attempt at a job that is due. */
+  @JsonTypeName("claim")
   public record Claim(String id) implements Command {
     public Claim {
       requireNonNull(id);
@@ -81,6 +76,7 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
   }
 
   /** Stores the result of a job, unless the job has a result. */
+  @JsonTypeName("finish")
   public record Finish(String id, String result) implements Command {
     public Finish {
       requireNonNull(id);
@@ -89,16 +85,12 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
   }
 
   /** Each query reads the state of one key. */
-  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-  @JsonSubTypes({
-    @JsonSubTypes.Type(value = Get.class, name = "get"),
-    @JsonSubTypes.Type(value = Due.class, name = "due")
-  })
   public sealed interface Query {
     String key();
   }
 
   /** Asks for one job. */
+  @JsonTypeName("get")
   public record Get(String id) implements Query {
     @Override
     public String key() {
@@ -107,40 +99,29 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
   }
 
   /** Asks for the jobs that are due by the caller's clock. The claim checks the log time. */
+  @JsonTypeName("due")
   public record Due(String key, long nowMillis) implements Query {}
 
   /** Whether a command was accepted, and the jobs that a request concerns. */
   public record Result(boolean accepted, List<Job> jobs) {}
 
-  /** The application. */
-  public static final NamedApplication<Command, Query, Result> APPLICATION =
-      NamedApplication.of(
-          "jobs",
-          2,
-          RaftApplication.of(
-              new Codecs<>(
-                      CborCodec.evolving(Command.class).strict(),
-                      CborCodec.evolving(Query.class).strict(),
-                      CborCodec.evolving(Result.class))
-                  .withKeys(command -> GROUPS.keyOf(command.id()), Query::key),
-              partition -> new Jobs()));
+  public static final Codecs<Command, Query, Result> CODECS =
+      Codecs.of(Command.class, Query.class, Result.class)
+          .withKeys(command -> GROUPS.keyOf(command.id()), Query::key);
 
   private static final int MOST_JOBS_PER_SCAN = 16;
-  private static final Codec<Job> JOB = CborCodec.evolving(Job.class);
+  private static final String JOB = "job/";
 
-  private record Slot(String key, long dueMillis, String id) {
-    static final Comparator<Slot> ORDER =
-        Comparator.comparing(Slot::key).thenComparingLong(Slot::dueMillis).thenComparing(Slot::id);
+  /**
+   * The prefix of an index, whose rows hold the ids of the open jobs in the order of their times.
+   */
+  private static final String DUE = "due/";
 
-    static Slot of(Job job) {
-      return new Slot(GROUPS.keyOf(job.request().id()), job.dueMillis(), job.request().id());
-    }
+  /** Makes the application for the node of an actor system. */
+  public static NamedApplication<Command, Query, Result> application(ActorSystem<?> system) {
+    return NamedApplication.of(
+        "jobs", 2, RaftApplication.of(CODECS, StateStore.get(system).recording(new Jobs())));
   }
-
-  private final FrozenMap<String, Job> jobs = FrozenMap.create();
-
-  /** An index of the open jobs, which a restore computes again. */
-  private final FrozenMap<Slot, Job> queue = FrozenMap.create(Slot.ORDER);
 
   /**
    * Returns the worker that runs jobs. Run it on every node.
@@ -151,7 +132,6 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
   public static KeyWorker worker(
       RaftClient<Command, Query, Result> client,
       Function<Submit, CompletionStage<String>> handler) {
-    RaftSession<Command, Result> session = client.renewingSession();
     // #worker
     return KeyWorker.of(
         GROUPS,
@@ -159,25 +139,28 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
             client
                 .read(new Due(key, System.currentTimeMillis()), ReadLevel.LINEARIZABLE)
                 .thenApply(read -> read.resultOrThrow().jobs()),
-        job -> attempt(session, job.request(), handler));
+        job -> attempt(client, job.request(), handler));
     // #worker
   }
 
   // #attempt
   private static CompletionStage<Boolean> attempt(
-      RaftSession<Command, Result> session,
+      RaftClient<Command, Query, Result> client,
       Submit job,
       Function<Submit, CompletionStage<String>> handler) {
-    return session
-        .propose(new Claim(job.id()))
+    // Each attempt has its own id. With a shared id, two workers would both get the accepted claim.
+    String attempt = UUID.randomUUID().toString();
+    return client
+        .proposeOnce(new Claim(job.id()), RequestId.of("claim-" + attempt, job.id()))
         .thenCompose(
             claim -> {
               if (!claim.resultOrThrow().accepted()) {
                 return completedStage(false);
               }
+              RequestId finishId = RequestId.of("finish-" + attempt, job.id());
               return completedFuture(job)
                   .thenCompose(handler)
-                  .thenCompose(result -> session.propose(new Finish(job.id(), result)))
+                  .thenCompose(result -> client.proposeOnce(new Finish(job.id(), result), finishId))
                   .thenApply(finish -> finish.resultOrThrow().accepted())
                   // This ends only the wait. A late result is still stored.
                   .orTimeout(job.leaseMillis(), TimeUnit.MILLISECONDS);
@@ -187,61 +170,58 @@ public final class Jobs implements StateMachine<Jobs.Command, Jobs.Query, Jobs.R
   // #attempt
 
   @Override
-  public Result apply(ApplyContext context, Command command) {
+  public Result apply(ApplyContext context, Command command, DiskState state) {
+    Rows rows = state.of(GROUPS.keyOf(command.id()));
     long now = context.timestamp().toEpochMilli();
-    Job job = jobs.get(command.id());
+    Job job = find(rows, command.id()).orElse(null);
     if (job == null) {
       return command instanceof Submit submit
-          ? store(true, new Job(submit, Stage.OPEN, 0, now, ""))
+          ? store(rows, true, new Job(submit, Stage.OPEN, 0, now, ""))
           : new Result(false, List.of());
     }
     Submit request = job.request();
     if (command instanceof Finish finish && job.stage() != Stage.DONE) {
-      return store(true, new Job(request, Stage.DONE, job.attempts(), now, finish.result()));
+      return store(rows, true, new Job(request, Stage.DONE, job.attempts(), now, finish.result()));
     }
     if (command instanceof Claim && job.stage() == Stage.OPEN && job.dueMillis() <= now) {
       long leaseEnd = now + request.leaseMillis();
       return job.attempts() < MOST_ATTEMPTS
-          ? store(true, new Job(request, Stage.OPEN, job.attempts() + 1, leaseEnd, ""))
-          : store(false, new Job(request, Stage.FAILED, job.attempts(), now, ""));
+          ? store(rows, true, new Job(request, Stage.OPEN, job.attempts() + 1, leaseEnd, ""))
+          : store(rows, false, new Job(request, Stage.FAILED, job.attempts(), now, ""));
     }
     return new Result(false, List.of(job));
   }
 
-  private Result store(boolean accepted, Job job) {
-    Job before = jobs.put(job.request().id(), job);
-    if (before != null) {
-      queue.remove(Slot.of(before));
+  private static Result store(Rows rows, boolean accepted, Job job) {
+    String id = job.request().id();
+    find(rows, id).ifPresent(before -> rows.delete(dueAt(before.dueMillis()) + id));
+    rows.put(JOB + id, Job.class, job);
+    if (job.stage() == Stage.OPEN) {
+      rows.put(dueAt(job.dueMillis()) + id, String.class, id);
     }
-    index(job);
     return new Result(accepted, List.of(job));
   }
 
-  private void index(Job job) {
-    if (job.stage() == Stage.OPEN) {
-      queue.put(Slot.of(job), job);
-    }
+  private static Optional<Job> find(Rows rows, String id) {
+    return rows.get(JOB + id, Job.class);
+  }
+
+  /** All times have the same number of digits, so that the names of the rows sort by time. */
+  private static String dueAt(long millis) {
+    return DUE + HexFormat.of().toHexDigits(millis) + "/";
   }
 
   @Override
-  public Result query(Query query) {
+  public Result query(Query query, DiskState state) {
+    Rows rows = state.of(query.key());
     if (query instanceof Due due) {
-      Slot first = new Slot(due.key(), Long.MIN_VALUE, "");
-      Slot end = new Slot(due.key(), due.nowMillis(), "");
-      return new Result(true, List.copyOf(queue.page(first, end, MOST_JOBS_PER_SCAN).values()));
+      RowRange range = RowRange.withPrefix(DUE).before(dueAt(due.nowMillis()));
+      List<Job> jobs =
+          rows.scan(range, MOST_JOBS_PER_SCAN).stream()
+              .map(row -> find(rows, row.value(String.class)).orElseThrow())
+              .toList();
+      return new Result(true, jobs);
     }
-    Job job = jobs.get(((Get) query).id());
-    return new Result(true, job == null ? List.of() : List.of(job));
-  }
-
-  @Override
-  public SnapshotView snapshot() {
-    return jobs.snapshot(PlainCodecs.TEXT, JOB);
-  }
-
-  @Override
-  public void restore(SnapshotReader in) throws IOException {
-    jobs.restore(in.state(), PlainCodecs.TEXT, JOB);
-    jobs.forEach((id, job) -> index(job));
+    return new Result(true, find(rows, ((Get) query).id()).stream().toList());
   }
 }

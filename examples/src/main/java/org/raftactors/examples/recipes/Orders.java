@@ -2,44 +2,41 @@ package org.raftactors.examples.recipes;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import java.io.IOException;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
-import org.raftactors.Codec;
 import org.raftactors.Codecs;
-import org.raftactors.FrozenMap;
-import org.raftactors.PlainCodecs;
-import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
-import org.raftactors.SnapshotReader;
-import org.raftactors.SnapshotView;
-import org.raftactors.StateMachine;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.work.KeyGroups;
 import org.raftactors.cluster.work.KeyWorker;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
+import org.raftactors.state.Row;
+import org.raftactors.state.RowRange;
+import org.raftactors.state.Rows;
+import org.raftactors.state.StateStore;
 
 /**
- * A durable workflow with a timer. An order is shipped if it is paid before its deadline, and is
- * cancelled otherwise. The state machine decides, and a worker carries out each decision. Every
- * command is safe to retry at any later time, because an order never returns to an earlier stage.
+ * A durable workflow with a deadline. An order is shipped if it is paid in time, and is cancelled
+ * otherwise. The state machine decides, and a worker carries out each decision. Every command is
+ * safe to retry at any later time, because an order never returns to an earlier stage.
  */
-public final class Orders implements StateMachine<Orders.Command, Orders.Query, Orders.Result> {
+public final class Orders implements DiskMachine<Orders.Command, Orders.Query, Orders.Result> {
 
   /** The stored state depends on the number of keys, so that number may never change. */
   public static final KeyGroups GROUPS = KeyGroups.of(16);
 
   /** The stages of an order. */
   public enum Stage {
-    /** The worker has to set the timer. */
-    PLACED,
-    /** The timer is set. */
+    /** The order waits for its payment or its deadline. */
     WAITING,
     /** The worker has to ship the order. */
     PAID,
@@ -63,18 +60,12 @@ public final class Orders implements StateMachine<Orders.Command, Orders.Query, 
   }
 
   /** Each command changes one order. */
-  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-  @JsonSubTypes({
-    @JsonSubTypes.Type(value = Place.class, name = "place"),
-    @JsonSubTypes.Type(value = Pay.class, name = "pay"),
-    @JsonSubTypes.Type(value = Expire.class, name = "expire"),
-    @JsonSubTypes.Type(value = StepDone.class, name = "step-done")
-  })
   public sealed interface Command {
     String id();
   }
 
   /** Begins the workflow, unless its id is known. */
+  @JsonTypeName("place")
   public record Place(String id, int secondsToPay) implements Command {
     public Place {
       requireNonNull(id);
@@ -82,13 +73,15 @@ public final class Orders implements StateMachine<Orders.Command, Orders.Query, 
   }
 
   /** Pays an order. The payment counts if the result is {@code PAID} or {@code SHIPPED}. */
+  @JsonTypeName("pay")
   public record Pay(String id) implements Command {
     public Pay {
       requireNonNull(id);
     }
   }
 
-  /** The command of the timer. */
+  /** The command that an order schedules for its deadline. */
+  @JsonTypeName("expire")
   public record Expire(String id) implements Command {
     public Expire {
       requireNonNull(id);
@@ -96,6 +89,7 @@ public final class Orders implements StateMachine<Orders.Command, Orders.Query, 
   }
 
   /** Reports that the worker has done what a stage requires. */
+  @JsonTypeName("step-done")
   public record StepDone(String id, Stage stage) implements Command {
     public StepDone {
       requireNonNull(id);
@@ -104,16 +98,12 @@ public final class Orders implements StateMachine<Orders.Command, Orders.Query, 
   }
 
   /** Each query reads the state of one key. */
-  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
-  @JsonSubTypes({
-    @JsonSubTypes.Type(value = Get.class, name = "get"),
-    @JsonSubTypes.Type(value = Scan.class, name = "scan")
-  })
   public sealed interface Query {
     String key();
   }
 
   /** Asks for one order. */
+  @JsonTypeName("get")
   public record Get(String id) implements Query {
     @Override
     public String key() {
@@ -122,31 +112,27 @@ public final class Orders implements StateMachine<Orders.Command, Orders.Query, 
   }
 
   /** Asks for the orders that wait for the worker. */
+  @JsonTypeName("scan")
   public record Scan(String key) implements Query {}
 
   /** The orders that a request concerns, as they are after the request. */
   public record Result(List<Order> orders) {}
 
-  /** The application. */
-  public static final NamedApplication<Command, Query, Result> APPLICATION =
-      NamedApplication.of(
-          "orders",
-          2,
-          RaftApplication.of(
-              new Codecs<>(
-                      CborCodec.evolving(Command.class).strict(),
-                      CborCodec.evolving(Query.class).strict(),
-                      CborCodec.evolving(Result.class))
-                  .withKeys(command -> GROUPS.keyOf(command.id()), Query::key),
-              partition -> new Orders()));
+  public static final Codecs<Command, Query, Result> CODECS =
+      Codecs.of(Command.class, Query.class, Result.class)
+          .withKeys(command -> GROUPS.keyOf(command.id()), Query::key);
 
   private static final int MOST_ORDERS_PER_SCAN = 256;
-  private static final Codec<Order> ORDER = CborCodec.evolving(Order.class);
+  private static final String ORDER = "order/";
 
-  private final FrozenMap<String, Order> orders = FrozenMap.create();
+  /** The prefix of an index, whose rows hold the orders that wait for the worker. */
+  private static final String STEP = "step/";
 
-  /** An index of the orders that wait for the worker, by "key/id". A restore computes it again. */
-  private final FrozenMap<String, Order> steps = FrozenMap.create();
+  /** Makes the application for the node of an actor system. */
+  public static NamedApplication<Command, Query, Result> application(ActorSystem<?> system) {
+    return NamedApplication.of(
+        "orders", 2, RaftApplication.of(CODECS, StateStore.get(system).recording(new Orders())));
+  }
 
   /** Returns the worker that carries out the steps. Run it on every node. */
   public static KeyWorker worker(RaftClient<Command, Query, Result> client, Warehouse warehouse) {
@@ -165,37 +151,44 @@ public final class Orders implements StateMachine<Orders.Command, Orders.Query, 
     String id = order.id();
     CompletionStage<?> effect =
         switch (order.stage()) {
-          case PLACED ->
-              client
-                  .setTimer(GROUPS.keyOf(id), "expire-" + id, order.deadline(), new Expire(id))
-                  .thenApply(ProposalResult::resultOrThrow);
           case PAID -> warehouse.ship(id);
           case EXPIRED -> warehouse.cancel(id);
           default -> throw new IllegalArgumentException(order + " needs no step");
         };
+    RequestId request = RequestId.of("step-" + order.stage() + "-" + id, "done");
     return effect
-        .thenCompose(done -> client.propose(new StepDone(id, order.stage())))
+        .thenCompose(done -> client.proposeOnce(new StepDone(id, order.stage()), request))
         .thenApply(outcome -> !outcome.resultOrThrow().orders().contains(order));
   }
 
   // #step
 
+  // #apply
   @Override
-  public Result apply(ApplyContext context, Command command) {
-    Order order = orders.get(command.id());
-    if (order != null) {
-      store(new Order(order.id(), next(order, command, context.timestamp()), order.deadline()));
+  public Result apply(ApplyContext context, Command command, DiskState state) {
+    String id = command.id();
+    Rows rows = state.of(GROUPS.keyOf(id));
+    Optional<Order> order = rows.get(ORDER + id, Order.class);
+    if (order.isPresent()) {
+      Stage stage = next(order.get(), command, context.timestamp());
+      store(rows, new Order(id, stage, order.get().deadline()));
+      if (stage != Stage.WAITING) {
+        rows.cancel(id);
+      }
     } else if (command instanceof Place place) {
       Instant deadline = context.timestamp().plusSeconds(place.secondsToPay());
-      store(new Order(place.id(), Stage.PLACED, deadline));
+      store(rows, new Order(id, Stage.WAITING, deadline));
+      rows.schedule(id, deadline, new Expire(id));
     }
-    return query(new Get(command.id()));
+    return query(new Get(id), state);
   }
 
+  // #apply
+
   private static Stage next(Order order, Command command, Instant now) {
-    boolean undecided = order.stage() == Stage.PLACED || order.stage() == Stage.WAITING;
+    boolean undecided = order.stage() == Stage.WAITING;
     if (undecided && command instanceof Pay) {
-      // A timer can fire late, so the payment checks the deadline itself.
+      // A scheduled command can arrive late, so the payment checks the deadline itself.
       return now.isBefore(order.deadline()) ? Stage.PAID : Stage.EXPIRED;
     }
     if (undecided && command instanceof Expire) {
@@ -209,46 +202,28 @@ public final class Orders implements StateMachine<Orders.Command, Orders.Query, 
 
   private static Stage afterStep(Stage stage) {
     return switch (stage) {
-      case PLACED -> Stage.WAITING;
       case PAID -> Stage.SHIPPED;
       case EXPIRED -> Stage.CANCELLED;
       case WAITING, SHIPPED, CANCELLED -> stage;
     };
   }
 
-  private void store(Order order) {
-    orders.put(order.id(), order);
-    index(order);
-  }
-
-  private void index(Order order) {
-    String name = GROUPS.keyOf(order.id()) + '/' + order.id();
+  private static void store(Rows rows, Order order) {
+    rows.put(ORDER + order.id(), Order.class, order);
     if (afterStep(order.stage()) == order.stage()) {
-      steps.remove(name);
+      rows.delete(STEP + order.id());
     } else {
-      steps.put(name, order);
+      rows.put(STEP + order.id(), Order.class, order);
     }
   }
 
   @Override
-  public Result query(Query query) {
+  public Result query(Query query, DiskState state) {
+    Rows rows = state.of(query.key());
     if (query instanceof Get get) {
-      Order order = orders.get(get.id());
-      return new Result(order == null ? List.of() : List.of(order));
+      return new Result(rows.get(ORDER + get.id(), Order.class).stream().toList());
     }
-    // The character '0' follows '/'.
-    var page = steps.page(query.key() + '/', query.key() + '0', MOST_ORDERS_PER_SCAN);
-    return new Result(List.copyOf(page.values()));
-  }
-
-  @Override
-  public SnapshotView snapshot() {
-    return orders.snapshot(PlainCodecs.TEXT, ORDER);
-  }
-
-  @Override
-  public void restore(SnapshotReader in) throws IOException {
-    orders.restore(in.state(), PlainCodecs.TEXT, ORDER);
-    orders.forEach((id, order) -> index(order));
+    List<Row> steps = rows.scan(RowRange.withPrefix(STEP), MOST_ORDERS_PER_SCAN);
+    return new Result(steps.stream().map(row -> row.value(Order.class)).toList());
   }
 }

@@ -19,8 +19,7 @@ import org.raftactors.examples.process.FreePorts;
 @Tag("long")
 class DemoTest {
 
-  private static final Pattern APPLIED =
-      Pattern.compile("(n\\d) applies (.*?) +-> (\\{.*})", Pattern.MULTILINE);
+  private static final Pattern APPLIED = Pattern.compile("(n\\d) has (\\{.*})", Pattern.MULTILINE);
 
   @TempDir private Path directory = Path.of("");
 
@@ -43,7 +42,7 @@ class DemoTest {
     Map<String, String> last = new TreeMap<>();
     Matcher applied = APPLIED.matcher(printed);
     while (applied.find()) {
-      last.put(applied.group(1), applied.group(3));
+      last.put(applied.group(1), applied.group(2));
     }
     return last;
   }

@@ -1,9 +1,9 @@
 package org.raftactors.examples.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.recipes.Machines.at;
-import static org.raftactors.examples.recipes.Machines.copy;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,41 +20,41 @@ import org.raftactors.examples.recipes.Catalog.Listing;
 import org.raftactors.examples.recipes.Configuration.Document;
 import org.raftactors.examples.recipes.Configuration.Replace;
 import org.raftactors.examples.recipes.Orders.Stage;
+import org.raftactors.state.MachineTestKit;
 
-/** The rules of the smaller recipes under late and repeated commands, and their snapshots. */
+/** The rules of the smaller recipes under late and repeated commands. */
 class RecipeRulesTest {
 
   @Test
   void configuration_refusesAnOldVersion() {
-    Configuration machine = new Configuration();
-    assertThat(machine.apply(at(0), new Replace("a", 0, "one")).replaced()).isTrue();
+    var machine = MachineTestKit.of(Configuration.CODECS, new Configuration(), Instant.EPOCH);
+    assertThat(machine.run(new Replace("a", 0, "one")).replaced()).isTrue();
 
-    assertThat(copy(machine, new Configuration()).apply(at(0), new Replace("a", 0, "two")))
+    assertThat(machine.run(new Replace("a", 0, "two")))
         .isEqualTo(new Configuration.Result(false, new Document(1, "one")));
   }
 
   @Test
   void job_isClaimedOncePerLease_untilItIsGivenUp() {
-    Jobs jobs = new Jobs();
+    var jobs = MachineTestKit.of(Jobs.CODECS, new Jobs(), Instant.EPOCH);
     Jobs.Submit submit = new Jobs.Submit("a", "payload", 100);
-    assertThat(jobs.apply(at(0), new Jobs.Claim("a")).accepted()).isFalse();
-    assertThat(jobs.apply(at(0), submit).accepted()).isTrue();
+    assertThat(jobs.run(new Jobs.Claim("a")).accepted()).isFalse();
+    assertThat(jobs.run(submit).accepted()).isTrue();
     for (int attempt = 0; attempt < Jobs.MOST_ATTEMPTS; attempt++) {
       long now = attempt * 100L;
-      jobs = copy(jobs, new Jobs());
       assertThat(jobs.query(new Jobs.Due(Jobs.GROUPS.keyOf("a"), now + 1)).jobs()).hasSize(1);
-      assertThat(jobs.apply(at(now), new Jobs.Claim("a")).accepted()).isTrue();
-      assertThat(jobs.apply(at(now + 99), new Jobs.Claim("a")).accepted()).isFalse();
+      assertThat(runAt(jobs, now, new Jobs.Claim("a")).accepted()).isTrue();
+      assertThat(runAt(jobs, now + 99, new Jobs.Claim("a")).accepted()).isFalse();
       assertThat(jobs.query(new Jobs.Due(Jobs.GROUPS.keyOf("a"), now + 99)).jobs()).isEmpty();
     }
-    Jobs.Result last = jobs.apply(at(1000), new Jobs.Claim("a"));
+    Jobs.Result last = runAt(jobs, 1000, new Jobs.Claim("a"));
     assertThat(last.accepted()).isFalse();
     assertThat(last.jobs().get(0).stage()).isEqualTo(Jobs.Stage.FAILED);
     assertThat(jobs.query(new Jobs.Due(Jobs.GROUPS.keyOf("a"), 9000)).jobs()).isEmpty();
 
-    assertThat(jobs.apply(at(1001), new Jobs.Finish("a", "first")).accepted()).isTrue();
+    assertThat(runAt(jobs, 1001, new Jobs.Finish("a", "first")).accepted()).isTrue();
     for (Jobs.Command late : List.of(new Jobs.Finish("a", "second"), submit, new Jobs.Claim("a"))) {
-      Jobs.Result result = jobs.apply(at(2000), late);
+      Jobs.Result result = runAt(jobs, 2000, late);
       assertThat(result.accepted()).isFalse();
       assertThat(result.jobs().get(0).result()).isEqualTo("first");
     }
@@ -62,20 +62,23 @@ class RecipeRulesTest {
 
   @Test
   void order_keepsItsFirstDecision() {
-    Orders orders = new Orders();
+    var orders = MachineTestKit.of(Orders.CODECS, new Orders(), Instant.EPOCH);
     for (String id : List.of("paid", "late", "expired")) {
-      orders.apply(at(0), new Orders.Place(id, 1));
+      orders.run(new Orders.Place(id, 1));
     }
+    orders.pauseMessages(); // The scheduled commands are late.
     assertThat(stage(orders, 999, new Orders.Pay("paid"))).isEqualTo(Stage.PAID);
     assertThat(stage(orders, 1000, new Orders.Pay("late"))).isEqualTo(Stage.EXPIRED);
-    assertThat(stage(orders, 1000, new Orders.Expire("expired"))).isEqualTo(Stage.EXPIRED);
-    orders = copy(orders, new Orders());
+    orders.resumeMessages();
+    assertThat(orders.query(new Orders.Get("expired")).orders())
+        .extracting(Orders.Order::stage)
+        .containsExactly(Stage.EXPIRED);
 
     for (String id : List.of("paid", "expired")) {
       Stage decided = id.equals("paid") ? Stage.PAID : Stage.EXPIRED;
       for (Orders.Command late :
           List.of(
-              new Orders.StepDone(id, Stage.PLACED),
+              new Orders.StepDone(id, Stage.WAITING),
               new Orders.Expire(id),
               new Orders.Pay(id),
               new Orders.Place(id, 1))) {
@@ -89,30 +92,33 @@ class RecipeRulesTest {
     }
   }
 
-  private static Stage stage(Orders orders, long millis, Orders.Command command) {
-    return orders.apply(at(millis), command).orders().get(0).stage();
+  private static Stage stage(
+      MachineTestKit<Orders.Command, Orders.Query, Orders.Result> orders,
+      long millis,
+      Orders.Command command) {
+    return runAt(orders, millis, command).orders().get(0).stage();
   }
 
   @Test
-  void catalog_neverReusesAVersion_acrossASplitAndAMerge() {
-    Catalog catalog = new Catalog();
+  void catalog_neverReusesAVersion_afterAPathWasDeleted() {
+    var catalog = MachineTestKit.of(Catalog.CODECS, new Catalog(), Instant.EPOCH);
     for (String tenant : List.of("a", "ab")) {
-      catalog.apply(at(0), new Change(tenant, List.of(put("/x", 0), put("/y", 0))));
+      catalog.run(new Change(tenant, List.of(put("/x", 0), put("/y", 0))));
     }
-    long position = Machines.ALL.space().position("a");
-    Catalog child =
-        copy(catalog.split(new KeyRange(Machines.ALL.space(), position, position)), new Catalog());
-    assertThat(catalog.query(new Listing("a", "", 10)).items()).isEmpty();
-    child.apply(at(0), new Change("a", List.of(new Edit("/x", 1, Optional.empty()))));
-    catalog.merge(child);
-    catalog.apply(at(0), new Change("a", List.of(put("/x", 0))));
+    catalog.run(new Change("a", List.of(new Edit("/x", 1, Optional.empty()))));
+    catalog.run(new Change("a", List.of(put("/x", 0))));
 
     Change stale = new Change("a", List.of(put("/y", 1), put("/x", 1)));
-    assertThat(catalog.apply(at(0), stale).changed()).isFalse();
+    assertThat(catalog.run(stale).changed()).isFalse();
     assertThat(catalog.query(new Listing("a", "", 10)).items())
         .containsExactly(new Item("/x", 3, "value"), new Item("/y", 1, "value"));
     assertThat(catalog.query(new Listing("ab", "/x\0", 1)).items())
         .containsExactly(new Item("/y", 1, "value"));
+  }
+
+  private static <C, R> R runAt(MachineTestKit<C, ?, R> kit, long millis, C command) {
+    kit.advance(Duration.between(kit.now(), Instant.ofEpochMilli(millis)));
+    return kit.run(command);
   }
 
   private static Edit put(String path, long version) {

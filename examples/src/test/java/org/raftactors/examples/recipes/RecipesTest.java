@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,8 +51,6 @@ class RecipesTest {
   private static final NodeId CALLER = new NodeId("n1");
   private static final RaftApplication<Tickets.Take, Tickets.Last, Long> TICKETS =
       RaftApplication.of(Tickets.CODECS, partition -> new Tickets());
-  private static final NamedApplication<Change, Listing, Catalog.Result> CATALOG =
-      NamedApplication.of("catalog", 2, Catalog.APPLICATION);
   private static final NamedApplication<Transfers.Command, Transfers.Query, Transfers.Result>
       LEDGER = NamedApplication.of("ledger", 2, Transfers.APPLICATION);
 
@@ -74,7 +73,14 @@ class RecipesTest {
     }
     cluster =
         TestCluster.builder(TICKETS)
-            .named(Configuration.APPLICATION, Jobs.APPLICATION, Orders.APPLICATION, CATALOG, LEDGER)
+            .namedPerSystem(
+                system ->
+                    List.of(
+                        Configuration.application(system),
+                        Jobs.application(system),
+                        Orders.application(system),
+                        catalog(system),
+                        LEDGER))
             .settings(Faults.PATIENT_CLIENTS)
             .settings("raft-actors.node.partitions = 1")
             .timeout(Faults.LONG)
@@ -82,10 +88,15 @@ class RecipesTest {
     faults = new Faults(cluster, this::runWorkers);
   }
 
+  private static NamedApplication<Change, Listing, Catalog.Result> catalog(ActorSystem<?> system) {
+    return NamedApplication.of("catalog", 2, Catalog.application(system));
+  }
+
   private void runWorkers(RaftNode node) {
+    var jobs = Jobs.application(cluster.system(node.id()));
+    var orders = Orders.application(cluster.system(node.id()));
     new DeskReport(node, TICKETS, database, "meat").runAtLeader("report");
-    Jobs.worker(node.client(Jobs.APPLICATION), job -> effect(job.id(), node))
-        .run(node, "jobs", Jobs.APPLICATION);
+    Jobs.worker(node.client(jobs), job -> effect(job.id(), node)).run(node, "jobs", jobs);
     Orders.Warehouse warehouse =
         new Orders.Warehouse() {
           @Override
@@ -98,8 +109,7 @@ class RecipesTest {
             return effect("cancel " + order, node);
           }
         };
-    Orders.worker(node.client(Orders.APPLICATION), warehouse)
-        .run(node, "orders", Orders.APPLICATION);
+    Orders.worker(node.client(orders), warehouse).run(node, "orders", orders);
     Transfers.RELAY.run(node, "relay", LEDGER);
   }
 
@@ -188,8 +198,8 @@ class RecipesTest {
 
   @Test
   void configuration_losesNoUpdate_despiteRivalsAndAKilledLeader() {
-    var client = cluster.client(CALLER, Configuration.APPLICATION);
-    NodeId leader = leaderOf(Configuration.APPLICATION, "flags");
+    var client = cluster.client(CALLER, Configuration.application(callerSystem()));
+    NodeId leader = leaderOf(Configuration.application(callerSystem()), "flags");
     CompletionStage<List<Document>> seen =
         Configuration.watch(client, "flags", Duration.ofMillis(100))
             .takeWhile(document -> document.version() < 11, true)
@@ -214,8 +224,8 @@ class RecipesTest {
 
   @Test
   void job_getsOneResult_afterItsWorkerWasKilled() {
-    var session = cluster.client(CALLER, Jobs.APPLICATION).renewingSession();
-    NodeId leader = leaderOf(Jobs.APPLICATION, Jobs.GROUPS.keyOf("mail"));
+    var session = cluster.client(CALLER, Jobs.application(callerSystem())).renewingSession();
+    NodeId leader = leaderOf(Jobs.application(callerSystem()), Jobs.GROUPS.keyOf("mail"));
     Jobs.Submit mail = new Jobs.Submit("mail", "hello", 5000);
     assertThat(cluster.await(session.propose(mail)).resultOrThrow().accepted()).isTrue();
     eventually().until(() -> !effects.isEmpty());
@@ -232,7 +242,7 @@ class RecipesTest {
   }
 
   private Jobs.Job awaitJob(String id, Jobs.Stage stage) {
-    var client = cluster.client(CALLER, Jobs.APPLICATION);
+    var client = cluster.client(CALLER, Jobs.application(callerSystem()));
     return eventually()
         .until(
             () ->
@@ -252,11 +262,11 @@ class RecipesTest {
             .filter(id -> Orders.GROUPS.keyOf(id).equals(Orders.GROUPS.keyOf("paid")))
             .findFirst()
             .orElseThrow();
-    var session = cluster.client(CALLER, Orders.APPLICATION).renewingSession();
-    NodeId leader = leaderOf(Orders.APPLICATION, Orders.GROUPS.keyOf("paid"));
+    var session = cluster.client(CALLER, Orders.application(callerSystem())).renewingSession();
+    NodeId leader = leaderOf(Orders.application(callerSystem()), Orders.GROUPS.keyOf("paid"));
     cluster.await(session.propose(new Orders.Place("paid", 3600))).resultOrThrow();
     awaitOrder("paid", Orders.Stage.WAITING);
-    // Both steps come in one round, so the timer is set although the shipment hangs.
+    // The second order expires although the shipment of the first order hangs.
     cluster
         .await(
             session.proposeAll(
@@ -276,7 +286,7 @@ class RecipesTest {
   }
 
   private void awaitOrder(String id, Orders.Stage... stages) {
-    var client = cluster.client(CALLER, Orders.APPLICATION);
+    var client = cluster.client(CALLER, Orders.application(callerSystem()));
     eventually()
         .until(
             () ->
@@ -289,8 +299,8 @@ class RecipesTest {
 
   @Test
   void catalog_renamesOnce_despiteAKilledLeader() {
-    var client = cluster.client(CALLER, CATALOG);
-    NodeId leader = leaderOf(CATALOG, "acme");
+    var client = cluster.client(CALLER, catalog(callerSystem()));
+    NodeId leader = leaderOf(catalog(callerSystem()), "acme");
     for (String tenant : List.of("acme", "globex")) {
       Change create = new Change(tenant, List.of(new Edit("/draft", 0, Optional.of("blob-1"))));
       cluster.await(client.proposeOnce(create, RequestId.of("create", ""))).resultOrThrow();
@@ -323,6 +333,10 @@ class RecipesTest {
                 .resultOrThrow()
                 .items())
         .containsExactly(new Item("/draft", 1, "blob-1"));
+  }
+
+  private ActorSystem<?> callerSystem() {
+    return cluster.system(CALLER);
   }
 
   /** Returns the leader of a key, which is not the node of the test's clients. */

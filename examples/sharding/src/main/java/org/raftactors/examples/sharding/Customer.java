@@ -6,6 +6,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.sharding.Orders.Order;
 
 /** A sharded entity that keeps its customer's orders in Raft. */
@@ -26,9 +27,10 @@ final class Customer {
   static Behavior<Place> create(String customer, RaftClient<Order, Order, Boolean> orders) {
     return Behaviors.receiveMessage(
         place -> {
+          RequestId id = RequestId.of("order-" + place.number(), "place");
           var unused =
               orders
-                  .propose(customer, new Order(customer, place.number()))
+                  .proposeOnce(new Order(customer, place.number()), id)
                   .thenApply(outcome -> outcome instanceof ProposalResult.Committed)
                   .thenAccept(done -> place.replyTo().tell(new Answer(place.number(), done)));
           return Behaviors.same();

@@ -9,6 +9,7 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.examples.sharding.Orders.Order;
+import org.raftactors.state.StateStore;
 
 /** One member of a sharded application, with or without a Raft node. */
 final class Shop {
@@ -20,7 +21,8 @@ final class Shop {
   static RaftClient<Order, Order, Boolean> start(ActorSystem<?> system) {
     RaftClient<Order, Order, Boolean> orders;
     if (Cluster.get(system).selfMember().hasRole("raft-node")) {
-      var application = RaftApplication.of(Orders.CODECS, partition -> new Orders());
+      var application =
+          RaftApplication.of(Orders.CODECS, StateStore.get(system).recording(new Orders()));
       var unused = RaftNode.get(system).start(application);
       orders = RaftNode.get(system).client(application);
     } else {

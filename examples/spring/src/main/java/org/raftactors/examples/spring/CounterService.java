@@ -1,14 +1,19 @@
 package org.raftactors.examples.spring;
 
+import static java.util.concurrent.CompletableFuture.completedStage;
+
 import java.util.concurrent.CompletionStage;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.RaftClient;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.examples.spring.Counters.Increment;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 
 /** A web service with replicated counters. */
@@ -16,9 +21,9 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 public class CounterService {
 
-  private final RaftClient<String, String, Long> counters;
+  private final RaftClient<Increment, String, Long> counters;
 
-  CounterService(RaftClient<String, String, Long> counters) {
+  CounterService(RaftClient<Increment, String, Long> counters) {
     this.counters = counters;
   }
 
@@ -27,10 +32,20 @@ public class CounterService {
     SpringApplication.run(CounterService.class, arguments);
   }
 
-  /** Adds one to the counter that the body names, and answers with the new count. */
+  /**
+   * Adds one to the counter that the body names, and answers with the new count. A retry with the
+   * same id gets the same answer, and adds nothing.
+   */
   @PostMapping("/counters")
-  CompletionStage<ResponseEntity<String>> add(@RequestBody String name) {
-    return counters.propose(name, name).thenApply(CounterService::response);
+  CompletionStage<ResponseEntity<String>> add(
+      @RequestBody String name, @RequestHeader("Idempotency-Key") String id) {
+    if (id.isBlank()) {
+      return completedStage(
+          ResponseEntity.badRequest().body("The header Idempotency-Key must not be empty."));
+    }
+    return counters
+        .proposeOnce(new Increment(name), RequestId.of(id, "increment"))
+        .thenApply(CounterService::response);
   }
 
   private static ResponseEntity<String> response(ProposalResult<Long> outcome) {

@@ -1,48 +1,27 @@
 package org.raftactors.examples.spring;
 
-import java.io.IOException;
-import java.util.Map;
-import java.util.TreeMap;
 import org.raftactors.ApplyContext;
-import org.raftactors.CborCodec;
-import org.raftactors.Codec;
 import org.raftactors.Codecs;
-import org.raftactors.PlainCodecs;
-import org.raftactors.SnapshotReader;
-import org.raftactors.SnapshotView;
-import org.raftactors.StateMachine;
+import org.raftactors.state.DiskMachine;
+import org.raftactors.state.DiskState;
 
 /** Named counters. A command adds one, a query reads. */
-final class Counters implements StateMachine<String, String, Long> {
+final class Counters implements DiskMachine<Counters.Increment, String, Long> {
 
-  /** Codecs of commands, queries and results. */
-  static final Codecs<String, String, Long> CODECS =
-      new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, CborCodec.of(Long.class));
+  record Increment(String name) {}
 
-  private record State(Map<String, Long> counts) {}
-
-  private static final Codec<State> STATE = CborCodec.of(State.class);
-
-  private final Map<String, Long> counts = new TreeMap<>();
+  static final Codecs<Increment, String, Long> CODECS =
+      Codecs.of(Increment.class, String.class, Long.class).withKeys(Increment::name, name -> name);
 
   @Override
-  public Long apply(ApplyContext context, String name) {
-    return counts.merge(name, 1L, Long::sum);
+  public Long apply(ApplyContext context, Increment increment, DiskState state) {
+    long count = query(increment.name(), state) + 1;
+    state.of(increment.name()).put("count", Long.class, count);
+    return count;
   }
 
   @Override
-  public Long query(String name) {
-    return counts.getOrDefault(name, 0L);
-  }
-
-  @Override
-  public SnapshotView snapshot() {
-    return SnapshotView.of(STATE.encode(new State(counts)));
-  }
-
-  @Override
-  public void restore(SnapshotReader in) throws IOException {
-    byte[] state = in.state().readAllBytes();
-    counts.putAll(STATE.decode(state, 0, state.length).counts());
+  public Long query(String name, DiskState state) {
+    return state.of(name).get("count", Long.class).orElse(0L);
   }
 }

@@ -7,6 +7,8 @@ import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.examples.spring.Counters.Increment;
+import org.raftactors.state.StateStore;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
@@ -17,10 +19,6 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 class RaftConfiguration {
 
-  // Each partition needs a state machine of its own, so the state machine must not be a bean.
-  private static final RaftApplication<String, String, Long> APPLICATION =
-      RaftApplication.of(Counters.CODECS, partition -> new Counters());
-
   /**
    * Spring closes this bean after the web server has finished its requests, and after all beans
    * that use the node. Closing runs Pekko's coordinated shutdown, and waits for its end.
@@ -30,17 +28,18 @@ class RaftConfiguration {
     return ActorSystem.create(Behaviors.empty(), "counters", ConfigFactory.load("counters"));
   }
 
-  /** The start may have to wait for other nodes, so Spring goes on and the health reports it. */
   @Bean
   RaftNode raftNode(ActorSystem<Void> system) {
-    RaftNode node = RaftNode.get(system);
-    var unused = node.start(APPLICATION);
-    return node;
+    return RaftNode.get(system);
   }
 
+  /** The start may have to wait for other nodes, so Spring goes on and the health reports it. */
   @Bean
-  RaftClient<String, String, Long> counters(RaftNode node) {
-    return node.client(APPLICATION);
+  RaftClient<Increment, String, Long> counters(ActorSystem<Void> system, RaftNode node) {
+    var application =
+        RaftApplication.of(Counters.CODECS, StateStore.get(system).recording(new Counters()));
+    var unused = node.start(application);
+    return node.client(application);
   }
 
   /** Actuator shows this indicator under the name "raft". */

@@ -35,14 +35,19 @@ class GracefulShutdownTest {
 
   @Test
   void requestInFlight_isCommitted_afterTheSignal() throws Exception {
-    Process service = start(directory.resolve("n1").toString());
+    Process service = start("on");
     await().atMost(PATIENCE).ignoreExceptions().until(this::isReady);
 
     // The server has accepted the request and waits for its body when the signal arrives.
     try (Socket request =
         send(
             "POST /counters",
-            "Content-Type: text/plain\r\nContent-Length: 1\r\nExpect: 100-continue\r\n")) {
+            """
+            Idempotency-Key: 1\r
+            Content-Type: text/plain\r
+            Content-Length: 1\r
+            Expect: 100-continue\r
+            """)) {
       assertThat(request.getInputStream().readNBytes(CONTINUE.length()))
           .asString(US_ASCII)
           .isEqualTo(CONTINUE);
@@ -59,13 +64,13 @@ class GracefulShutdownTest {
 
   @Test
   void process_endsWith78_whenItsNodeIsRefused() throws Exception {
-    Process service = start("");
+    Process service = start("off"); // The node has no data, and may not create a cluster.
 
     assertThat(service.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as(log()).isTrue();
     assertThat(service.exitValue()).as(log()).isEqualTo(78);
   }
 
-  private Process start(String store) throws IOException {
+  private Process start(String bootstrap) throws IOException {
     int remoting;
     try (ServerSocket first = new ServerSocket(0, 1, LOOPBACK);
         ServerSocket second = new ServerSocket(0, 1, LOOPBACK)) {
@@ -79,7 +84,8 @@ class GracefulShutdownTest {
             "-XX:TieredStopAtLevel=1",
             "-Dserver.port=" + port,
             "-Dpekko.remote.artery.canonical.port=" + remoting,
-            "-Draft-actors.persistence.rocksdb.store.directory=" + store,
+            "-Draft-actors.persistence.rocksdb.store.directory=" + directory.resolve("n1"),
+            "-Draft-actors.node.bootstrap=" + bootstrap,
             "-cp",
             System.getProperty("java.class.path"),
             CounterService.class.getName())

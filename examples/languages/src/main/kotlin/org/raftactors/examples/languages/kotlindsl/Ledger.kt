@@ -2,15 +2,17 @@ package org.raftactors.examples.languages.kotlindsl
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo
 import com.fasterxml.jackson.annotation.JsonTypeName
+import org.apache.pekko.actor.typed.ActorSystem
 import org.raftactors.ApplyContext
 import org.raftactors.CborCodec
+import org.raftactors.Codec
 import org.raftactors.Codecs
-import org.raftactors.PlainCodecs
 import org.raftactors.ProposalResult
-import org.raftactors.SnapshotReader
-import org.raftactors.SnapshotView
-import org.raftactors.StateMachine
 import org.raftactors.cluster.RaftApplication
+import org.raftactors.state.DiskMachine
+import org.raftactors.state.DiskState
+import org.raftactors.state.Rows
+import org.raftactors.state.StateStore
 
 // #protocol
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
@@ -37,12 +39,13 @@ data object Insufficient : Reply()
 val codecs: Codecs<Command, String, Reply> =
   Codecs(
       CborCodec.forKotlin(Command::class.java),
-      PlainCodecs.TEXT,
+      Codec.of(String::class.java),
       CborCodec.forKotlin(Reply::class.java),
     )
     .withKeys({ command -> command.account }, { account -> account })
 
-val application = RaftApplication.of(codecs) { Ledger() }
+fun application(system: ActorSystem<*>): RaftApplication<Command, String, Reply> =
+  RaftApplication.of(codecs, StateStore.get(system).recording(Ledger()))
 // #protocol
 
 fun describe(outcome: ProposalResult<Reply>): String =
@@ -56,35 +59,29 @@ fun describe(outcome: ProposalResult<Reply>): String =
     is ProposalResult.Unknown -> "unknown"
   }
 
-internal data class State(val balances: Map<String, Long>)
+/** The one row of an account. */
+internal data class Account(val amount: Long)
 
-private val states = CborCodec.forKotlin(State::class.java)
+private val accounts = CborCodec.forKotlin(Account::class.java)
 
 /** Balances of accounts. A query is the name of an account. */
-class Ledger : StateMachine<Command, String, Reply> {
-  private val balances = mutableMapOf<String, Long>()
-
-  override fun apply(context: ApplyContext, command: Command): Reply =
-    when (command) {
-      is Deposit -> add(command.account, command.amount * command.times)
+class Ledger : DiskMachine<Command, String, Reply> {
+  override fun apply(context: ApplyContext, command: Command, state: DiskState): Reply {
+    val rows = state.of(command.account)
+    return when (command) {
+      is Deposit -> add(rows, command.amount * command.times)
       is Withdraw ->
-        if (command.amount <= amountOf(command.account)) add(command.account, -command.amount)
-        else Insufficient
+        if (command.amount <= amountIn(rows)) add(rows, -command.amount) else Insufficient
     }
-
-  override fun query(query: String): Reply = Balance(amountOf(query))
-
-  override fun snapshot(): SnapshotView = SnapshotView.of(states.encode(State(balances)))
-
-  override fun restore(snapshot: SnapshotReader) {
-    val bytes = snapshot.state().readAllBytes()
-    balances.putAll(states.decode(bytes, 0, bytes.size).balances)
   }
 
-  private fun amountOf(account: String) = balances[account] ?: 0
+  override fun query(query: String, state: DiskState): Reply = Balance(amountIn(state.of(query)))
 
-  private fun add(account: String, amount: Long): Reply {
-    balances[account] = amountOf(account) + amount
-    return query(account)
+  private fun amountIn(rows: Rows): Long = rows.get("account", accounts).orElse(Account(0)).amount
+
+  private fun add(rows: Rows, amount: Long): Reply {
+    val sum = amountIn(rows) + amount
+    rows.put("account", accounts, Account(sum))
+    return Balance(sum)
   }
 }

@@ -1,10 +1,10 @@
 package org.raftactors.examples.languages.scaladsl
 
 import com.fasterxml.jackson.annotation.{JsonSubTypes, JsonTypeInfo}
-import com.fasterxml.jackson.databind.annotation.JsonDeserialize
+import org.apache.pekko.actor.typed.ActorSystem
 import org.raftactors.cluster.RaftApplication
-import org.raftactors.{ApplyContext, CborCodec, Codecs, PlainCodecs}
-import org.raftactors.{SnapshotReader, SnapshotView, StateMachine}
+import org.raftactors.state.{DiskMachine, DiskState, Rows, StateStore}
+import org.raftactors.{ApplyContext, CborCodec, Codec, Codecs}
 
 object Ledger {
   // #protocol
@@ -28,51 +28,41 @@ object Ledger {
   val codecs: Codecs[Command, String, Reply] =
     new Codecs(
       CborCodec.forScala(classOf[Command]),
-      PlainCodecs.TEXT,
+      Codec.of(classOf[String]),
       CborCodec.forScala(classOf[Reply])
     ).withKeys(command => command.account, account => account)
 
-  val application: RaftApplication[Command, String, Reply] =
-    RaftApplication.of(codecs, _ => new Ledger)
+  def application(system: ActorSystem[_]): RaftApplication[Command, String, Reply] =
+    RaftApplication.of(codecs, StateStore.get(system).recording(new Ledger))
   // #protocol
 
-  // #state
-  final case class State(
-      @JsonDeserialize(contentAs = classOf[java.lang.Long]) balances: Map[String, Long])
-  // #state
+  /** The one row of an account. */
+  final case class Account(amount: Long)
 
-  private val states = CborCodec.forScala(classOf[State])
+  private val accounts = CborCodec.forScala(classOf[Account])
 }
 
 /** Balances of accounts. A query is the name of an account. */
-final class Ledger extends StateMachine[Ledger.Command, String, Ledger.Reply] {
+final class Ledger extends DiskMachine[Ledger.Command, String, Ledger.Reply] {
   import Ledger._
 
-  private var balances = Map.empty[String, Long]
-
-  override def apply(context: ApplyContext, command: Command): Reply = command match {
-    case Deposit(account, amount, times) => add(account, amount * times)
-    case Withdraw(account, amount, _) if amount <= amountOf(account) => add(account, -amount)
-    case _: Withdraw => Insufficient
+  override def apply(context: ApplyContext, command: Command, state: DiskState): Reply = {
+    val rows = state.of(command.account)
+    command match {
+      case Deposit(_, amount, times) => add(rows, amount * times)
+      case Withdraw(_, amount, _) if amount <= amountIn(rows) => add(rows, -amount)
+      case _: Withdraw => Insufficient
+    }
   }
 
-  override def query(account: String): Reply = Balance(amountOf(account))
+  override def query(account: String, state: DiskState): Reply =
+    Balance(amountIn(state.of(account)))
 
-  /** The map is immutable, so another thread can encode it while commands are applied. */
-  override def snapshot(): SnapshotView = {
-    val state = State(balances)
-    out => out.write(states.encode(state))
-  }
+  private def amountIn(rows: Rows): Long = rows.get("account", accounts).orElse(Account(0)).amount
 
-  override def restore(in: SnapshotReader): Unit = {
-    val bytes = in.state().readAllBytes()
-    balances = states.decode(bytes, 0, bytes.length).balances
-  }
-
-  private def amountOf(account: String): Long = balances.getOrElse(account, 0L)
-
-  private def add(account: String, amount: Long): Reply = {
-    balances = balances.updated(account, amountOf(account) + amount)
-    query(account)
+  private def add(rows: Rows, amount: Long): Reply = {
+    val sum = amountIn(rows) + amount
+    rows.put("account", accounts, Account(sum))
+    Balance(sum)
   }
 }

@@ -6,6 +6,7 @@ import org.assertj.core.api.Assertions.assertThat
 import org.junit.jupiter.api.Test
 import org.raftactors.ProposalResult
 import org.raftactors.cluster.RaftRequest
+import org.raftactors.cluster.RequestId
 import org.raftactors.cluster.testkit.TestCluster
 
 class KotlinLedgerTest {
@@ -13,17 +14,19 @@ class KotlinLedgerTest {
 
   @Test
   fun commands_areSentAsMessages() {
-    TestCluster.builder(application).nodes(1).start().use { cluster ->
+    TestCluster.builderPerSystem(::application).nodes(1).start().use { cluster ->
       val node = cluster.leaderOf("alice")
-      val client = cluster.client(node, application)
+      val client = cluster.client(node, application(cluster.system(node)))
       val replies = TestProbe.create<ProposalResult<Reply>>(cluster.system(node))
       val replyTo = replies.ref
 
       val ledger = client.ref()
-      ledger.tell(RaftRequest.writeInOrder(Deposit("alice", 10), replyTo))
+      val depositId = RequestId.of("order-1", "deposit 10")
+      ledger.tell(RaftRequest.writeOnce(Deposit("alice", 10), depositId, replyTo))
       assertThat(describe(replies.receiveMessage(patience))).isEqualTo("done, 10 left")
 
-      ledger.tell(RaftRequest.writeInOrder(Withdraw("alice", 11), replyTo))
+      val withdrawId = RequestId.of("order-2", "withdraw 11")
+      ledger.tell(RaftRequest.writeOnce(Withdraw("alice", 11), withdrawId, replyTo))
       assertThat(describe(replies.receiveMessage(patience))).isEqualTo("not enough money")
     }
   }

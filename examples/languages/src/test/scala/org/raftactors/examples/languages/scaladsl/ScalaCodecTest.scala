@@ -36,6 +36,11 @@ object ScalaCodecTest {
       @JsonInclude(JsonInclude.Include.NON_ABSENT) note: Option[String] = None)
   // #added
 
+  // #erased
+  final case class Holdings(
+      @JsonDeserialize(contentAs = classOf[java.lang.Long]) balances: Map[String, Long])
+  // #erased
+
   final case class Id(value: String) extends AnyVal
   final case class Mixed(
       id: Id,
@@ -169,7 +174,7 @@ class ScalaCodecTest extends AnyFunSuite {
   test("numbers whose type is named can be used") {
     val named = copy(Named(Some(5), Map(6L -> "a"), Map("b" -> List(7L))))
     assert(named.limit.get + named.names.keys.head + named.nested("b").head == 18)
-    assert(copy(Ledger.State(Map("a" -> 5))).balances("a") + 1 == 6)
+    assert(copy(Holdings(Map("a" -> 5))).balances("a") + 1 == 6)
   }
 
   test("a sealed trait without annotations is told which to add") {

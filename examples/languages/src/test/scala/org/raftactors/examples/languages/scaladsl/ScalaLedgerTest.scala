@@ -7,7 +7,7 @@ import org.apache.pekko.stream.Materializer
 import org.apache.pekko.stream.scaladsl.{Sink, Source}
 import org.apache.pekko.util.Timeout
 import org.raftactors.cluster.testkit.TestCluster
-import org.raftactors.cluster.{RaftFlow, RaftRequest}
+import org.raftactors.cluster.{NodeId, RaftFlow, RaftRequest, RequestId}
 import org.raftactors.examples.languages.scaladsl.Ledger._
 import org.raftactors.{ProposalResult, ReadResult, UnknownReason}
 import org.scalatest.BeforeAndAfterAll
@@ -20,7 +20,8 @@ import scala.jdk.DurationConverters._
 class ScalaLedgerTest extends AnyFunSuite with BeforeAndAfterAll {
   private val patience = 2.minutes
   private lazy val testKit = ActorTestKit()
-  private lazy val cluster = TestCluster.builder(Ledger.application).timeout(patience.toJava).start()
+  private lazy val cluster =
+    TestCluster.builderPerSystem(Ledger.application(_)).timeout(patience.toJava).start()
 
   override def afterAll(): Unit =
     try testKit.shutdownTestKit()
@@ -28,11 +29,11 @@ class ScalaLedgerTest extends AnyFunSuite with BeforeAndAfterAll {
 
   test("a deposit survives the loss of its leader") {
     val leader = cluster.leaderOf("alice")
-    val ledger = cluster.client(cluster.otherThan(leader), Ledger.application).ref()
+    val ledger = clientAt(cluster.otherThan(leader)).ref()
     val writes = testKit.createTestProbe[ProposalResult[Reply]]()
     val reads = testKit.createTestProbe[ReadResult[Reply]]()
 
-    ledger ! RaftRequest.writeInOrder(Deposit("alice", 10), writes.ref)
+    ledger ! RaftRequest.writeOnce(Deposit("alice", 10), RequestId.of("1", "deposit 10"), writes.ref)
     val committed = writes.expectMessageType[ProposalResult.Committed[Reply]](patience)
     assert(committed.result == Balance(10))
 
@@ -44,7 +45,9 @@ class ScalaLedgerTest extends AnyFunSuite with BeforeAndAfterAll {
     assert(answered.result == Balance(10))
   }
 
-  private def client = cluster.client(cluster.running().get(0), Ledger.application)
+  private def clientAt(node: NodeId) = cluster.client(node, Ledger.application(cluster.system(node)))
+
+  private def client = clientAt(cluster.running().get(0))
 
   test("an actor asks, and a request that it sends again is applied once") {
     implicit val timeout: Timeout = patience
