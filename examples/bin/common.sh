@@ -129,6 +129,9 @@ run_program() {
   [ -z "${KV_LOG_LEVEL+set}" ] || translate_log_level
   find_java
   need_built
+  # The image lists its jars for its class archive, because the order of a wildcard depends on the file system.
+  local libraries="$target/lib/*"
+  [ ! -r "$target/libraries" ] || libraries="$(<"$target/libraries")"
   # shellcheck disable=SC2086 # JAVA_OPTS is a list of words
-  exec "$java" "@$options_file" ${JAVA_OPTS:-} -cp "$(own_jar):$target/lib/*${with_tools:+:$(jar_of examples/tools)}${with_ca:+:$target/lib/ca/*}${more_jars:+:$more_jars}" "$@"
+  exec "$java" "@$options_file" ${JAVA_OPTS:-} -cp "$(own_jar):$libraries${with_tools:+:$(jar_of examples/tools)}${with_ca:+:$target/lib/ca/*}${more_jars:+:$more_jars}" "$@"
 }

@@ -6,6 +6,11 @@ COPY examples/target/lib /opt/kv/examples/target/lib
 COPY examples/target/raft-actors-examples-*.jar /opt/kv/examples/target/
 COPY examples/bin examples/kubernetes/kv-pod /opt/kv/examples/bin/
 COPY deploy/jvm.options deploy/jvm.env /opt/kv/deploy/
+# A class archive shortens each start. It fits only this JVM, and these jars in this order, so it is made here.
+# Two nodes with temporary data run on loopback for that. If they fail, the image works without an archive.
+RUN cd /opt/kv/examples && ls "$PWD"/target/lib/*.jar | paste -s -d : > target/libraries \
+  && java -cp 'target/*:target/lib/*' org.raftactors.examples.process.ClassArchive bin/kv-node \
+  && rm -f /tmp/librocksdbjni*
 RUN install -d -o 10001 -g 10001 /var/lib/kv
 ENV PATH=/opt/kv/examples/bin:$PATH
 USER 10001:10001

@@ -70,6 +70,7 @@
   </dependencies>
 
   <build>
+    <finalName>wallet</finalName>
     <plugins>
       <!-- Without this version, Maven 3.8 skips the tests and reports success. -->
       <plugin>
@@ -82,6 +83,13 @@
         <version>3.4.2</version>
         <configuration>
           <outputDirectory>${project.build.directory}/lib</outputDirectory>
+          <!-- The jar lists its libraries, because a class archive needs them in a fixed order. -->
+          <archive>
+            <manifest>
+              <addClasspath>true</addClasspath>
+              <useUniqueVersions>false</useUniqueVersions>
+            </manifest>
+          </archive>
         </configuration>
       </plugin>
       <plugin>
@@ -96,6 +104,31 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Makes the class archive target/wallet.jsa, with which nodes start sooner. -Dexec.skip leaves it out. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.4</version>
+        <executions>
+          <execution>
+            <id>class-archive</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <commandlineArgs>
+                -XX:ArchiveClassesAtExit=target/wallet.jsa -XX:TieredStopAtLevel=1 -XX:+UseParallelGC -Xmx1g
+                -cp target/lib/wallet.jar org.raftactors.examples.wallet.Training
+              </commandlineArgs>
+              <outputFile>${project.build.directory}/training.log</outputFile>
+              <!-- Nodes do not need the archive, so a failed training run does not fail the build. -->
+              <successCodes>0,1,75,78</successCodes>
             </configuration>
           </execution>
         </executions>

@@ -80,7 +80,8 @@ class OutsideApplicationIT {
   void starterProject_passesItsTestsOutsideTheCheckout() throws Exception {
     copyProject(PROJECT.resolve("examples/wallet"));
 
-    assertThat(maven("package", "-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"))
+    assertThat(
+            maven("package", "-Dexec.skip", "-DargLine=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"))
         .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
     String jar = "raft-cluster-state-" + property("raft.version") + ".jar";
     assertThat(application.resolve("target/lib").resolve(jar))
