@@ -80,8 +80,11 @@ final class CommandWatch {
         charged += now - Math.max(tickedAt, command.beganAt);
       }
       long granted = command.grantedMillis * MILLI;
-      core.excuseMachine(command.beganAt + granted);
-      boolean isToBlame = charged >= Math.max(stallTimeout, granted) / 4 * 3;
+      long limit = Math.max(stallTimeout, granted);
+      boolean isToBlame = charged >= limit;
+      // Short pauses delay the hand-over, or else a slow command would pass from leader to leader.
+      boolean waits = !isToBlame && now - command.beganAt - charged <= limit / 2;
+      core.excuseMachine(command.beganAt + (waits ? limit + limit / 2 : granted));
       if (charged >= Math.max(timeout, granted) || (isToBlame && core.givesWayForStall(now))) {
         abort(command, now);
       }

@@ -213,6 +213,21 @@ class SuspendedKeysTest {
     assertThat(node.countOf("shop")).isOne();
   }
 
+  @ParameterizedTest
+  @CsvSource({"9, done", "12, key-suspended"})
+  void command_isJudgedByItsOwnTime_afterAShortWaitForTheDisk(int seconds, String expected) {
+    start(
+        3,
+        "auto",
+        state -> {
+          SlowReads.read(state, () -> pause(Duration.ofSeconds(2)));
+          work(seconds, SuspendedKeysTest::heedInterrupt);
+        });
+
+    assertThat(outcome("shop", "add")).isEqualTo(expected);
+    assertThat(runs).isOne();
+  }
+
   @Test
   void slowMessage_onlyFails_whenTheLevelIsTooLow() {
     settings.put(NodeConfiguration.NEWEST_LEVEL, false);
