@@ -27,7 +27,7 @@
     <module>raft-cluster-bridge/metrics</module>
     <module>raft-cluster-bridge/persistence</module>
     <module>raft-cluster-bridge/s3</module>
-    <module>publishing/bom</module>
+    <module>raft-cluster-bridge/publishing/bom</module>
     <module>examples</module>
     <module>examples/tools</module>
   </modules>
@@ -549,8 +549,8 @@
             </dependency>
           </dependencies>
           <configuration>
-            <configLocation>${maven.multiModuleProjectDirectory}/config/checkstyle.xml</configLocation>
-            <suppressionsLocation>${maven.multiModuleProjectDirectory}/config/checkstyle-suppressions.xml</suppressionsLocation>
+            <configLocation>${maven.multiModuleProjectDirectory}/.mvn/config/checkstyle.xml</configLocation>
+            <suppressionsLocation>${maven.multiModuleProjectDirectory}/.mvn/config/checkstyle-suppressions.xml</suppressionsLocation>
             <includeTestSourceDirectory>true</includeTestSourceDirectory>
             <consoleOutput>true</consoleOutput>
             <violationSeverity>warning</violationSeverity>
@@ -581,7 +581,7 @@
             <quiet>true</quiet>
             <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             <bottom>Licensed under the Apache License, Version 2.0.</bottom>
-            <overview>${maven.multiModuleProjectDirectory}/config/javadoc-overview.html</overview>
+            <overview>${maven.multiModuleProjectDirectory}/.mvn/config/javadoc-overview.html</overview>
             <!-- The one list of the API. It selects the Javadoc, and ApiList reads it for the Released* tests.
                  Every other package and public type is marked @InternalApi (ApiBoundaryTest). -->
             <sourceFileIncludes>
@@ -752,7 +752,7 @@
         <module>examples/sharding</module>
         <module>examples/shop</module>
         <module>examples/spring</module>
-        <module>publishing</module>
+        <module>raft-cluster-bridge/publishing</module>
       </modules>
       <properties>
         <surefire.excluded.tag/>
@@ -762,10 +762,10 @@
       </properties>
     </profile>
     <profile>
-      <!-- Builds what Maven Central demands into publishing/target. CONTRIBUTING.md has the command. -->
+      <!-- Builds what Maven Central demands into raft-cluster-bridge/publishing/target. CONTRIBUTING.md has the command. -->
       <id>publish</id>
       <modules>
-        <module>publishing</module>
+        <module>raft-cluster-bridge/publishing</module>
       </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>

@@ -13,7 +13,7 @@ more_jars=
 options_file="$bin/java-options"
 java_found=
 # The JVM options that every node needs, as a list of words.
-required_options="$(grep '^-' "$project/deploy/jvm.options" | tr -s '\r\n' ' ')"
+required_options="$(grep '^-' "$project/examples/deploy/jvm.options" | tr -s '\r\n' ' ')"
 
 fail() {
   echo "$(basename "$0"): $*" >&2
@@ -117,7 +117,7 @@ use_required_environment() {
   local name value
   while IFS== read -r name value; do
     [[ $name != [A-Z]* ]] || export "$name=${!name:-$value}"
-  done <"$project/deploy/jvm.env"
+  done <"$project/examples/deploy/jvm.env"
 }
 
 # Replaces this process by a program of the examples. With $with_ca, the program can make certificates.

@@ -5,7 +5,7 @@ FROM eclipse-temurin:17-jre
 COPY examples/target/lib /opt/kv/examples/target/lib
 COPY examples/target/raft-actors-examples-*.jar /opt/kv/examples/target/
 COPY examples/bin examples/kubernetes/kv-pod /opt/kv/examples/bin/
-COPY deploy/jvm.options deploy/jvm.env /opt/kv/deploy/
+COPY examples/deploy/jvm.options examples/deploy/jvm.env /opt/kv/examples/deploy/
 # A class archive shortens each start. It fits only this JVM, and these jars in this order, so it is made here.
 # Two nodes with temporary data run on loopback for that. If they fail, the image works without an archive.
 RUN cd /opt/kv/examples && ls "$PWD"/target/lib/*.jar | paste -s -d : > target/libraries \

@@ -13,5 +13,5 @@ data:
   # one and runs node kv-1-g2, which replaces node kv-1. Entries stay for good.
   KV_GENERATIONS: ""
   # Half of the memory is left to RocksDB, buffers and the JVM itself.
-  # The script kv-node adds deploy/jvm.options and deploy/jvm.env, which are in the image.
+  # The script kv-node adds examples/deploy/jvm.options and examples/deploy/jvm.env, which are in the image.
   KV_NODE_JAVA_OPTS: -XX:MaxRAMPercentage=50 -XX:+UseParallelGC -XX:MetaspaceSize=160m

@@ -42,7 +42,7 @@ class RestoreChecklistTest {
         .contains("(projections.md", "(streams.md", "(leader-work.md", "(reads.md", "(lease.md")
         .contains("(erasure.md", "(own-storage.md", "(transfers.md", "(journal-restore.md");
     for (String page :
-        List.of("log-archive.md", "recovery.md", "standby.md", "../deploy/README.md")) {
+        List.of("log-archive.md", "recovery.md", "standby.md", "../examples/deploy/README.md")) {
       assertThat(MANUAL.resolve(page)).content(UTF_8).contains("backup.md#after-a-restore");
     }
   }

@@ -33,7 +33,7 @@ class ReadmeTest {
       List.of("", "examples", "examples/languages", "examples/spring", "examples/tools");
   private static final List<String> FOLDERS =
       List.of(
-          "deploy",
+          "examples/deploy",
           "src-docs",
           "raft-actors/src",
           "raft-persistence-rocksdb/src",

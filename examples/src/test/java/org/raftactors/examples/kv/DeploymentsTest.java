@@ -22,7 +22,7 @@ import org.raftactors.examples.process.Programs;
 class DeploymentsTest {
 
   private static final Path KUBERNETES = Path.of("kubernetes").toAbsolutePath();
-  private static final Path UNIT = Path.of("..", "deploy", "systemd", "kv-node.service");
+  private static final Path UNIT = Path.of("deploy", "systemd", "kv-node.service");
   private static final String CONTAINER = "/spec/template/spec/containers/0";
 
   @TempDir Path directory;
@@ -102,7 +102,7 @@ class DeploymentsTest {
           wait*-1*Ready*) rm "$0.fixed" ;;
         esac\
         """;
-    for (Path folder : List.of(KUBERNETES, Path.of("../deploy/kubernetes"))) {
+    for (Path folder : List.of(KUBERNETES, Path.of("deploy/kubernetes"))) {
       assertThat(
               Programs.run(fake("kubectl", kubectl), folder.resolve("rolling-restart").toString()))
           .isEqualTo(new Programs.Result(0, "0\n2\n1\n"));

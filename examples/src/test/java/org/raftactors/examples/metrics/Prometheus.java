@@ -27,7 +27,7 @@ import org.raftactors.examples.process.FreePorts;
 /** A Prometheus server on loopback with the project's alert rules, and its tool. */
 final class Prometheus implements AutoCloseable {
 
-  static final Path FILES = Path.of("..", "deploy", "monitoring").toAbsolutePath().normalize();
+  static final Path FILES = Path.of("deploy", "monitoring").toAbsolutePath().normalize();
 
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();

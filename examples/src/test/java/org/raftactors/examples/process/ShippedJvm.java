@@ -11,7 +11,7 @@ import java.util.Map;
 /** The JVM options and the environment that the folder {@code deploy} gives to every node. */
 final class ShippedJvm {
 
-  static final Path DEPLOY = Path.of("..", "deploy").toAbsolutePath().normalize();
+  static final Path DEPLOY = Path.of("deploy").toAbsolutePath().normalize();
 
   private ShippedJvm() {}
 

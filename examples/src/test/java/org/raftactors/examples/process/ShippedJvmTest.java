@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Everything that starts a node follows {@code deploy/jvm.options} and {@code deploy/jvm.env}. */
+/**
+ * Everything that starts a node follows {@code examples/deploy/jvm.options} and {@code
+ * examples/deploy/jvm.env}.
+ */
 class ShippedJvmTest {
 
   @TempDir Path image;
@@ -92,7 +95,7 @@ class ShippedJvmTest {
     }
     assertThat(DEPLOY.resolve("systemd/kv-node.service"))
         .content(UTF_8)
-        .contains("\nEnvironmentFile=/opt/kv/deploy/jvm.env\n");
+        .contains("\nEnvironmentFile=/opt/kv/examples/deploy/jvm.env\n");
   }
 
   @Test
@@ -100,7 +103,7 @@ class ShippedJvmTest {
     for (String page : List.of("deploying.md", "disks.md")) {
       assertThat(Path.of("..", "src-docs", page))
           .content(UTF_8)
-          .contains("(../deploy/jvm.env)")
+          .contains("(../examples/deploy/jvm.env)")
           .doesNotContain("-XX:", "-Dsun.");
     }
   }

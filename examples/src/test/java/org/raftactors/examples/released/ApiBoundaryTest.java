@@ -113,7 +113,7 @@ class ApiBoundaryTest {
 
   @Test
   void javadocOverview_listsTheSameApiTypesAsTheConcepts() {
-    String file = "config/javadoc-overview.html";
+    String file = ".mvn/config/javadoc-overview.html";
     assertThat(ApiList.read(Path.of("pom.xml"))).contains(file + "</overview>");
     List<String> overview =
         ApiList.TYPE

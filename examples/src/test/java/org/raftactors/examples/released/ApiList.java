@@ -73,7 +73,9 @@ public final class ApiList {
     List<Source> sources = new ArrayList<>();
     for (String module : elements("module")) {
       Path root = PROJECT.resolve(module).resolve("src/main/java");
-      if (module.startsWith("raft-") && Files.isDirectory(root)) {
+      if (module.startsWith("raft-")
+          && !module.endsWith("/publishing")
+          && Files.isDirectory(root)) {
         try (Stream<Path> files = Files.walk(root)) {
           for (Path file : files.filter(each -> each.toString().endsWith(".java")).toList()) {
             String name = root.relativize(file).toString().replaceFirst("\\.java$", "");

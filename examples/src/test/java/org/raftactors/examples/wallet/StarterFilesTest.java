@@ -18,7 +18,7 @@ class StarterFilesTest {
 
   @Test
   void jvmOptions_areTheRequiredAndTheRecommendedOptions() throws IOException {
-    List<String> expected = new ArrayList<>(optionsIn("../deploy/jvm.options"));
+    List<String> expected = new ArrayList<>(optionsIn("deploy/jvm.options"));
     expected.addAll(optionsIn("bin/node-options.sh"));
     expected.remove("-XX:+UseTransparentHugePages"); // Only a JVM on Linux starts with it.
 
@@ -27,7 +27,7 @@ class StarterFilesTest {
 
   @Test
   void environment_isThatOfEveryNode() {
-    assertThat(Path.of("wallet/jvm.env")).hasSameTextualContentAs(Path.of("../deploy/jvm.env"));
+    assertThat(Path.of("wallet/jvm.env")).hasSameTextualContentAs(Path.of("deploy/jvm.env"));
   }
 
   private static List<String> optionsIn(String file) throws IOException {

@@ -15,13 +15,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A pod of {@code deploy/kubernetes} without a container, with the shop as its image. It has the
- * environment and the files that the manifests give it. Only its mount points move below a
+ * A pod of {@code examples/deploy/kubernetes} without a container, with the shop as its image. It
+ * has the environment and the files that the manifests give it. Only its mount points move below a
  * directory, and a loopback address of its own takes the place of 0.0.0.0.
  */
 record Pod(Path cluster, int ordinal, int generation) {
 
-  static final Path MANIFESTS = Path.of("..", "..", "deploy", "kubernetes").toAbsolutePath();
+  static final Path MANIFESTS = Path.of("..", "deploy", "kubernetes").toAbsolutePath();
   static final String DOMAIN = "app-nodes.shop.svc.cluster.local";
 
   /** Only options of the JVM belong here, because the test is to run the settings as shipped. */

@@ -223,7 +223,7 @@ class GuestScenariosTest {
     awaitOneCluster();
   }
 
-  /** Gives the nodes the settings of deploy/kubernetes. */
+  /** Gives the nodes the settings of examples/deploy/kubernetes. */
   private void letTheNodesForm() {
     for (Machine machine : site.machines()) {
       machine.settings().put("pekko.cluster.seed-nodes", List.of());

@@ -14,7 +14,7 @@ import java.util.List;
  */
 record BuiltModule(Path target, Pom pom) {
 
-  private static final String BOM = "publishing/bom";
+  private static final String BOM = "raft-cluster-bridge/publishing/bom";
 
   /** Returns the BOM of a project. */
   static BuiltModule bom(Path project) throws IOException {

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** Finds and runs the programs that the tests need. */
 final class Programs {
 
-  static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
+  static final Path PROJECT = Path.of("..", "..").toAbsolutePath().normalize();
   static final Path JDK = Path.of(System.getProperty("java.home"));
 
   /** The exit status of a program, and both its outputs. */

@@ -6,6 +6,7 @@
     <groupId>org.raftactors</groupId>
     <artifactId>raft-actors-parent</artifactId>
     <version>0.6.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>raft-actors-publishing</artifactId>

@@ -63,7 +63,7 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
             - {name: POD_DOMAIN, value: app-nodes.$(POD_NAMESPACE).svc.cluster.local}
             # Every start of java reads this. Half of the memory is left to RocksDB, buffers and the JVM.
-            # The second line and the next variable repeat deploy/jvm.options and deploy/jvm.env.
+            # The second line and the next variable repeat examples/deploy/jvm.options and examples/deploy/jvm.env.
             - name: JDK_JAVA_OPTIONS
               value: >-
                 -Dconfig.file=/etc/raft/settings/$(POD_NAME).conf -XX:MaxRAMPercentage=50

@@ -39,7 +39,7 @@ spec:
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
             - {name: POD_DOMAIN, value: app-nodes.$(POD_NAMESPACE).svc.cluster.local}
-            # The second line and the next variable repeat deploy/jvm.options and deploy/jvm.env.
+            # The second line and the next variable repeat examples/deploy/jvm.options and examples/deploy/jvm.env.
             - name: JDK_JAVA_OPTIONS
               value: >-
                 -Dconfig.file=/etc/raft/settings/member.conf -XX:MaxRAMPercentage=50
