@@ -184,6 +184,18 @@ class ScriptsIT {
 
   @Test
   @Tag("long")
+  void wallet_endsItsProcess_whenItsApplicationCannotBeMade() throws Exception {
+    var badSetting = Map.of("JAVA_OPTS", "-Draft-actors.state.cache-size=much");
+    String port = "" + FreePorts.findBlock(3);
+
+    Ended node = run(badSetting, "wallet", "--node", "1", "--data-dir", "unused", "--port", port);
+
+    assertThat(node.output()).contains("raft-actors.state.cache-size", "much");
+    assertThat(node.status()).as(node.output()).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("long")
   void wallet_keepsATransfer_throughTheStepsThatItPrints() throws Exception {
     int port = FreePorts.findBlock(9);
     Path output = ROOT.resolve("wallet-cluster.out");

@@ -40,11 +40,16 @@ public final class WalletService {
     int port = config.getInt("http-port");
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "wallet", config);
     RaftNode node = RaftNode.get(system);
-    var application = Wallet.application(system);
-    node.start(application);
-    var service = new WalletService(system, new WalletApi(node.client(application)));
-    node.serve(() -> service.listen(host, port));
-    return system;
+    try {
+      var application = Wallet.application(system);
+      node.start(application);
+      var service = new WalletService(system, new WalletApi(node.client(application)));
+      node.serve(() -> service.listen(host, port));
+      return system;
+    } catch (RuntimeException | Error e) {
+      system.terminate(); // Otherwise its threads would keep the failed process alive.
+      throw e;
+    }
   }
 
   private AutoCloseable listen(String host, int port) {
