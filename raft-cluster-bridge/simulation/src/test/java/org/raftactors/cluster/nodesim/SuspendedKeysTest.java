@@ -193,6 +193,7 @@ class SuspendedKeysTest {
     node.cluster.site.machines().forEach(each -> each.process().process().resume());
     node.cluster.pass(20);
 
+    assertThat(node.cluster.findings("commands-failing")).isEmpty();
     assertThat(suspended()).isEmpty();
     assertThat(node.countOf("shop")).isOne();
   }
@@ -273,10 +274,11 @@ class SuspendedKeysTest {
     node.propose("bank", "pay").resultOrThrow();
     node.cluster.pass(1);
 
+    var system = node.machine.process().system();
     node.machine.stop();
     node.cluster.pass(10);
 
-    assertThat(node.machine.isUp()).isFalse();
+    assertThat(system.whenTerminated().isCompleted()).isTrue();
     assertThat(node.cluster.warnings("hangs in a call")).isEqualTo(heeds ? 0 : 1);
   }
 }
