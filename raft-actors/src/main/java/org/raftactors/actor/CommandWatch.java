@@ -1,7 +1,6 @@
 package org.raftactors.actor;
 
 import java.time.Duration;
-import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RejectCause;
@@ -125,22 +124,25 @@ final class CommandWatch {
     if (command != null) {
       command.abort(new Declined(RejectCause.COMMAND_FAILED), null);
     }
-    if (CoordinatedShutdown.get(system).getShutdownReason().isPresent()) {
-      boolean hangs = command != null || core.machineCondition(now) == MachineCondition.STALLED;
-      long calls = host.progress().returnedCalls();
-      Duration patience = Duration.ofNanos(hangs ? 2 * GRACE : stallTimeout);
-      system
-          .scheduler()
-          .scheduleOnce(
-              TimerLimit.cut(patience), () -> disownUnlessPast(calls), system.executionContext());
+    boolean hangs = command != null || core.machineCondition(now) == MachineCondition.STALLED;
+    if (hangs || Children.areAllStopping(system)) {
+      lookAfter(hangs ? 2 * GRACE : stallTimeout, host.progress().returnedCalls());
     }
   }
 
-  private void disownUnlessPast(long calls) {
-    if (host.progress().returnedCalls() == calls && incarnation.tenancy().isRunning()) {
+  private void lookAfter(long nanos, long calls) {
+    Duration delay = TimerLimit.cut(Duration.ofNanos(nanos));
+    system.scheduler().scheduleOnce(delay, () -> look(calls), system.executionContext());
+  }
+
+  private void look(long calls) {
+    boolean hangs = host.progress().returnedCalls() == calls && incarnation.tenancy().isRunning();
+    if (hangs && Children.areAllStopping(system)) {
       String text = "{} stops without closing its state machine, which hangs in a call";
       incarnation.monitor().failures().warn(text, incarnation.blueprint().label());
       Children.disown(incarnation.parent(), incarnation.host());
+    } else if (hangs) {
+      lookAfter(2 * GRACE, calls);
     }
   }
 }

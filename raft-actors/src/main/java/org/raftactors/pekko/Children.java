@@ -1,7 +1,10 @@
 package org.raftactors.pekko;
 
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.InternalActorRef;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.dispatch.sysmsg.DeathWatchNotification;
 
@@ -17,5 +20,11 @@ public final class Children {
     if (Adapter.toClassic(parent) instanceof InternalActorRef waiting) {
       waiting.sendSystemMessage(new DeathWatchNotification(Adapter.toClassic(child), true, false));
     }
+  }
+
+  /** Tells whether the actor system ends, with or without a coordinated shutdown. */
+  public static boolean areAllStopping(ActorSystem<?> system) {
+    return ((ExtendedActorSystem) system.classicSystem()).isTerminating()
+        || CoordinatedShutdown.get(system).getShutdownReason().isPresent();
   }
 }

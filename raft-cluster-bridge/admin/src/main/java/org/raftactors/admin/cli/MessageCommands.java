@@ -67,7 +67,7 @@ final class MessageCommands {
     String path = "/raft/resume-key?partition=" + partition.value();
     path += "&key=" + URLEncoder.encode(key, UTF_8);
     path += grant.map(time -> "&grant-millis=" + time.toMillis()).orElse("");
-    return post(target, path, "The key is resumed. Its waiting messages follow within a minute.");
+    return post(target, path, "The key is resumed. Its waiting messages are retried every minute.");
   }
 
   @Command(name = "hold-pair")
