@@ -492,11 +492,16 @@ class RebuildableStateTest {
       node.machines.ranges.clear();
       StartLimiter starts = StartLimiter.get(kit.system());
       long read = starts.progress().restoredBytes();
+      long readOfLog = starts.progress().readBytes();
 
       node.start(1);
       node.state(1, 2);
 
       assertThat(starts.progress().restoredBytes()).isIn(0L, read); // a new round begins with 0
+      long total = starts.progress().readBytes();
+      assertThat(List.of(total, total - readOfLog))
+          .as("only the log's own recovery reads the long command")
+          .anyMatch(bytes -> bytes >= 0 && bytes < 2 * 5_000);
       assertThat(node.machines.restores).hasValue(0);
       assertThat(node.machines.ranges).containsEntry(1L, KeyRange.of(KEPT));
       StateSize after = monitor.size(FIRST).orElseThrow();
