@@ -27,6 +27,7 @@ import org.raftactors.cluster.nodesim.resources.HeavySchedules;
 import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.schedule.Storm;
+import org.raftactors.cluster.nodesim.state.Levels;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.planted.Switches;
 import org.raftactors.planted.Switches.Played;
@@ -122,6 +123,9 @@ public final class BugSearch implements Callable<List<String>> {
       return Scarcity.addTo(plain);
     }
     Schedule onDisk = Recording.addTo(plain);
+    if (Recording.isIn(onDisk.shape().settings())) {
+      return Levels.addTo(WithArchive.addTo(onDisk));
+    }
     boolean isChanged =
         onDisk.steps().stream().anyMatch(step -> step.action() == ApplicationFault.CHANGED_APPLY);
     return WithArchive.addTo(

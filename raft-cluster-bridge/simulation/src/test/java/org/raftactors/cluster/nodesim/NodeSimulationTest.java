@@ -12,17 +12,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
+import org.raftactors.cluster.nodesim.faults.FalseAlarm;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.network.SimulatedLinks;
 import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
-import org.raftactors.cluster.nodesim.schedule.Shape;
+import org.raftactors.cluster.nodesim.state.Levels;
 import org.raftactors.cluster.nodesim.state.OnDisk;
 import org.raftactors.cluster.nodesim.state.Recording;
 
@@ -64,6 +66,22 @@ class NodeSimulationTest {
         .containsKeys("archive: point restored", "archive: segment deleted");
   }
 
+  @Test
+  @DisabledIfSystemProperty(named = "nodes.state", matches = ".*")
+  void mostSchedules_recordAndBeginAtTheNewestLevel() {
+    var settings =
+        LongStream.range(0, 1_000)
+            .mapToObj(seed -> draw(seed, WithArchive::addTo).shape().settings())
+            .toList();
+
+    assertThat(settings.stream().filter(Recording::isIn).count()).isGreaterThan(500);
+    assertThat(
+            settings.stream()
+                .filter(each -> each.containsKey(NodeConfiguration.NEWEST_LEVEL))
+                .count())
+        .isGreaterThan(500);
+  }
+
   private static void run(long firstSeed, int schedules) throws IOException {
     var unused = run(firstSeed, schedules, WithArchive::addTo);
   }
@@ -74,7 +92,7 @@ class NodeSimulationTest {
     List<String> failures = new ArrayList<>();
     Path journal = Files.writeString(output("schedules-from-" + firstSeed + ".txt"), "");
     for (long seed = firstSeed; seed < firstSeed + schedules; seed++) {
-      Schedule schedule = chosenSteps(Scarcity.addTo(archive.apply(Recording.addTo(draw(seed)))));
+      Schedule schedule = chosenSteps(draw(seed, archive));
       if (schedule.steps().stream().noneMatch(step -> step.action().name().matches(WITH))
           && STEPS == null) {
         continue;
@@ -102,14 +120,9 @@ class NodeSimulationTest {
     return reached;
   }
 
-  /** A sixth of the clusters begin at the newest level, and the others as upgraded clusters do. */
-  private static Schedule draw(long seed) {
-    Schedule drawn = Run.draw(seed);
-    Shape old = drawn.shape();
-    Map<String, Object> settings = new TreeMap<>(old.settings());
-    settings.put(NodeConfiguration.NEWEST_LEVEL, seed % 6 == 2);
-    Shape shape = new Shape(old.nodes(), old.zones(), old.networkNanos(), settings);
-    return new Schedule(seed, shape, drawn.rounds(), drawn.steps());
+  private static Schedule draw(long seed, UnaryOperator<Schedule> archive) {
+    Schedule drawn = archive.apply(Recording.addTo(Run.draw(seed)));
+    return Levels.addTo(Scarcity.addTo(FalseAlarm.addTo(drawn)));
   }
 
   private static Schedule chosenSteps(Schedule schedule) {

@@ -56,6 +56,9 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Storm;
 import org.raftactors.cluster.nodesim.schedule.Volleys;
 import org.raftactors.cluster.nodesim.state.LeftRows;
+import org.raftactors.cluster.nodesim.state.Packets;
+import org.raftactors.cluster.nodesim.state.Recording;
+import org.raftactors.cluster.nodesim.state.Switch;
 import org.raftactors.cluster.nodesim.tour.Excursion;
 import org.raftactors.cluster.nodesim.tour.Tour;
 import org.raftactors.cluster.system.MappedNode;
@@ -98,6 +101,8 @@ final class Run {
     this.site = new Site(world, schedule.shape(), clusters::observer);
     clusters.begin(site);
     Archives.addTo(site);
+    Switch.addTo(site);
+    Packets.countIn(site);
     judgeProgressAnew();
     Timings.applyTo(site);
     this.applications = new Applications(site);
@@ -186,6 +191,9 @@ final class Run {
 
   private void perform(boolean usesWholeApi) {
     world.trace().add("schedule", schedule.shape().toString());
+    if (Recording.isIn(schedule.shape().settings())) {
+      world.count("recording: schedules");
+    }
     site.addFounders();
     site.machines().forEach(Machine::start);
     if (!schedule.hitsTheFounding()) {

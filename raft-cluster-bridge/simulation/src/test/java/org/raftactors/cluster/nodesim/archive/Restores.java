@@ -138,6 +138,7 @@ final class Restores {
     world.count("archive: cluster restored");
     if (even.contains(lost)) {
       even.add(next);
+      next.chronicle().money().expectEvenRestore();
       next.chronicle().mail().forbidRepairs();
     }
     return Optional.of(judge(lost, point, bytes));

@@ -23,9 +23,10 @@ import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.money.Pair;
 
 /**
- * The operator who sees to the stalled pairs of one cluster, as transfers.md describes. After a
- * restore or a recovery, the operator starts no audit before a node has reported the pairs whose
- * numbers do not fit. Half of the operators read that report only at the end of the run.
+ * The operator who sees to the stalled pairs and suspended keys of one cluster, as the manual
+ * describes. After a restore or a recovery, the operator starts no audit before a node has reported
+ * the pairs whose numbers do not fit. Half of the operators read that report only at the end of the
+ * run.
  */
 final class PairOperator {
 
@@ -34,6 +35,9 @@ final class PairOperator {
 
   private static final Duration ANSWER = Duration.ofSeconds(30);
   private static final String DIFFER = "messages-differ";
+
+  /** Lets a slow command end. */
+  private static final Duration GRANT = Duration.ofSeconds(15);
 
   private final Calls calls;
   private final Payments payments;
@@ -57,6 +61,8 @@ final class PairOperator {
     NodeProcess at = calls.anyNode();
     if (at == null) {
       return;
+    } else if (money.hasBadKeys() && random.nextInt(8) == 0) {
+      calls.watch(resumeKeys(at, random.nextBoolean() ? GRANT : Duration.ZERO));
     } else if (isCareless && random.nextBoolean()) {
       makeAMistake(at);
     } else if (mayAudit() || !isAttentive) {
@@ -87,7 +93,10 @@ final class PairOperator {
                 home.id(), pair.from(), pair.to(), true, 0, 0, 0, next, Optional.empty());
         calls.world.count("money: mistake of the operator");
         int mistake = random.nextInt(12);
-        calls.watch(mistake == 11 ? hold(at, pair, item) : resume(at, item, mistake % 3 == 0));
+        calls.watch(
+            mistake == 11
+                ? hold(at, pair, item)
+                : resume(at, item, mistake % 3 == 0 && !pair.isShortLived()));
       }
     }
   }
@@ -120,6 +129,9 @@ final class PairOperator {
             .filter(id -> item.refused() && id.endsWith(Order.REFUSED));
     if (!item.refused() && !isAlerted) {
       return;
+    } else if (!item.refused() && hasTakenEffect(item)) {
+      calls.world.count("forgetting: operator finds the effect of a waiting message");
+      calls.watch(resume(at, item, true));
     } else if (refused.isEmpty() || (isCareless && random.nextInt(4) == 0)) {
       calls.watch(resume(at, item, false));
     } else if (refused.get().hashCode() % 2 == 0) {
@@ -131,6 +143,12 @@ final class PairOperator {
               .permit(at, item.to(), refused.get())
               .thenCompose(any -> resume(at, item, false)));
     }
+  }
+
+  /** A target that has forgotten its pair cannot tell, so the operator looks into its bookings. */
+  private boolean hasTakenEffect(StalledPair item) {
+    return money.pair(item.from(), item.to()).isShortLived()
+        && item.command().map(Order::parse).filter(money::hasBooked).isPresent();
   }
 
   /** A node that lacks the named application has no codec, so it shows a command's bytes. */
@@ -159,7 +177,7 @@ final class PairOperator {
 
   private CompletableFuture<?> resumeOnce(NodeProcess at, StalledPair item, boolean drops) {
     Pair pair = money.pair(item.from(), item.to());
-    long number = drops ? item.next() : 0;
+    long number = drops ? pair.numberOf(item) : 0;
     String call = drops ? "dropMessage" : "redeliver";
     calls.world.trace().add("operator", call + " " + item + " through " + at.process());
     pair.called(number);
@@ -173,8 +191,39 @@ final class PairOperator {
                 answer.ifPresent(
                     done -> {
                       calls.world.count("money: " + call + " says " + done);
+                      if (done && item.tooOld()) {
+                        calls.world.count(
+                            drops ? "forgetting: too old message dropped" : EndedKeys.CONFIRMED);
+                      }
                       pair.answered(number, done);
                     }));
+  }
+
+  /** Resumes the keys that a node reports as suspended, and gives these keys. */
+  private CompletableFuture<Optional<List<String>>> resumeKeys(NodeProcess at, Duration grant) {
+    return ask(at, "explain", RaftCluster::explain)
+        .thenApply(
+            answer ->
+                answer.map(
+                    explanation ->
+                        explanation.findings().stream()
+                            .filter(finding -> finding.code().equals("key-suspended"))
+                            .map(finding -> resumeKey(at, finding, grant))
+                            .toList()));
+  }
+
+  private String resumeKey(NodeProcess at, Finding finding, Duration grant) {
+    String key = money.badKeyIn(finding).orElse("");
+    if (key.isEmpty()) {
+      calls.world.fail(HealthyKeys.JUDGE, "a key without a bad command is suspended: " + finding);
+    }
+    calls.world.trace().add("operator", "resumeKey " + key + " with " + grant);
+    calls.judge(
+        ask(at, "resumeKey", cluster -> cluster.resumeKey(finding.partitions().get(0), key, grant)),
+        done ->
+            calls.world.count(
+                done.orElse(false) ? HealthyKeys.RESUMED : "suspension: key not resumed"));
+    return key;
   }
 
   /** Returns the codes of a node's findings about messages. */
@@ -232,6 +281,12 @@ final class PairOperator {
 
   private List<String> unrest() {
     NodeProcess at = calls.anyNode();
+    if (at != null && money.hasBadKeys()) {
+      Optional<List<String>> suspended = await(resumeKeys(at, GRANT));
+      if (!suspended.equals(Optional.of(List.of()))) {
+        return List.of("the suspended keys are " + suspended);
+      }
+    }
     Optional<List<StalledPair>> listed =
         at == null ? Optional.empty() : await(listAndRepair(at, true));
     if (at == null || !listed.equals(Optional.of(List.of()))) {

@@ -13,6 +13,7 @@ import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.money.Bank;
+import org.raftactors.cluster.nodesim.money.Flaw;
 import org.raftactors.cluster.nodesim.money.Money;
 import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.money.Order.Kind;
@@ -20,6 +21,7 @@ import org.raftactors.cluster.nodesim.money.Pair;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.Spills;
+import org.raftactors.cluster.nodesim.state.Switch;
 
 /** The clients that deposit money and pay it to other accounts, in one cluster. */
 public final class Payments {
@@ -29,6 +31,7 @@ public final class Payments {
 
   private static final Duration SURGE = Duration.ofMillis(300);
 
+  private final Site site;
   private final Calls calls;
   private final Backups backups;
   private final Money money;
@@ -37,6 +40,7 @@ public final class Payments {
   private final Optional<LateRetries> retries;
   private final Optional<Reminders> reminders;
   private final Optional<ProjectedRows> rows;
+  private final List<String> mainAccounts;
   private final boolean hasSecond;
   private final boolean refusals;
   private final boolean batches;
@@ -44,15 +48,19 @@ public final class Payments {
   private int orders;
 
   Payments(Site site, Calls calls, Backups backups) {
+    this.site = site;
     this.calls = calls;
     this.backups = backups;
     this.money = calls.chronicle.money();
     this.random = calls.world.random("payments of " + calls.chronicle.cluster());
+    this.mainAccounts =
+        Recording.isIn(site.shape().settings()) ? Bank.MAIN_ACCOUNTS : Bank.ACCOUNTS;
     this.hasSecond = SecondLedger.isIn(site.shape().settings());
     this.refusals = (boolean) site.shape().settings().getOrDefault(REFUSALS, random.nextBoolean());
     this.batches =
         site.shape().settings().containsKey(Spills.SETTING)
             || Recording.isIn(site.shape().settings());
+    Recording.quietTime(site.shape().settings()).ifPresent(any -> money.expectForgetting());
     this.operator = new PairOperator(calls, this);
     this.retries =
         Optional.of(site.shape().settings())
@@ -61,6 +69,10 @@ public final class Payments {
     this.reminders = retries.map(any -> new Reminders(calls, this));
     this.rows = retries.map(any -> new ProjectedRows(calls));
     next();
+  }
+
+  Money money() {
+    return money;
   }
 
   void load(boolean on) {
@@ -114,10 +126,12 @@ public final class Payments {
 
   private Order anyOrder() {
     List<String> accounts =
-        hasSecond && random.nextInt(4) == 0 ? Bank.SECOND_ACCOUNTS : Bank.ACCOUNTS;
+        hasSecond && random.nextInt(4) == 0 ? Bank.SECOND_ACCOUNTS : mainAccounts;
     String account = accounts.get(random.nextInt(1, accounts.size()));
     if (random.nextInt(orders < 20 ? 2 : 6) == 0) {
       return new Order(account, Kind.DEPOSIT, newId(), random.nextInt(1, 1_000), "-");
+    } else if (Bank.SHORT_LIVED.contains(account) && random.nextInt(5) < 2) {
+      return new Order(account, Kind.CLOSE, newId(), 0, "-");
     }
     String id = newId() + (refusals && random.nextInt(25) == 0 ? Order.REFUSED : "");
     String to = accounts.get(random.nextInt(accounts.size()));
@@ -125,7 +139,10 @@ public final class Payments {
   }
 
   private Order orAReminder(Order order) {
-    return reminders.map(each -> each.sometimesInsteadOf(order)).orElse(order);
+    Order drawn = reminders.map(each -> each.sometimesInsteadOf(order)).orElse(order);
+    return drawn.equals(order) || !Switch.isPending(site)
+        ? drawn
+        : new Order(order.account(), Kind.DEPOSIT, newId(), 1, "-");
   }
 
   /** Tells whether a pair carries reminders, whose numbers no judge knows before they arrive. */
@@ -157,6 +174,26 @@ public final class Payments {
               }
               return isCommitted;
             });
+  }
+
+  /** Lets a command that moves no money reach an account, and returns it before it can run. */
+  Order sendBy(Flaw.Route route, Caller at, String sender, String account) {
+    Order order =
+        switch (route) {
+          case REQUEST, REQUEST_WITH_ID -> new Order(account, Kind.PERMIT, newId(), 0, "-");
+          case MESSAGE -> new Order(sender, Kind.PAY, newId(), 0, account);
+          case SCHEDULED_COMMAND -> new Order(account, Kind.SCHEDULE, newId(), 0, "now");
+        };
+    if (route == Flaw.Route.REQUEST_WITH_ID) {
+      sendWithId(at, order);
+    } else {
+      calls.watch(send(at, order));
+    }
+    return switch (route) {
+      case REQUEST, REQUEST_WITH_ID -> order;
+      case MESSAGE -> order.credit();
+      case SCHEDULED_COMMAND -> order.reminder();
+    };
   }
 
   /** Sends payments in one atomic batch. In half of the batches, the last command is refused. */
@@ -230,11 +267,21 @@ public final class Payments {
 
   /** Demands that all messages arrive, and that the sum is exact. The cluster must have healed. */
   void finish() {
+    Optional<BadCommand> bad = BadCommand.in(site.shape().settings());
+    if (bad.isPresent()) {
+      operator.finish();
+      new HealthyKeys(calls, this).demandBeside(bad.get(), operator);
+    }
     if (reminders.isPresent()) {
       operator.finish();
       reminders.get().finish();
     }
     retries.ifPresent(each -> each.finish(backups));
+    Optional<Duration> quiet = Recording.quietTime(site.shape().settings());
+    if (quiet.isPresent()) {
+      operator.finish();
+      EndedKeys.demandForgetting(calls, this, backups, quiet.get());
+    }
     int booked;
     Backup atRest;
     do { // A request from the last storm may still be applied.

@@ -36,11 +36,11 @@ final class ProjectedRows extends MovingProjection
   void finish(Books books) {
     finish(
         () ->
-            Bank.ACCOUNTS.stream()
+            Bank.MAIN_ACCOUNTS.stream()
                 .allMatch(
                     key -> {
                       String last = books.lastBooking(key);
-                      return numberOf(values, key + " last")
+                      return numberOf(values, Bank.keyOfBookings(key) + " last")
                           >= (last.isEmpty() ? -1 : Booking.parse(last).number());
                     }));
   }
@@ -70,7 +70,7 @@ final class ProjectedRows extends MovingProjection
 
   @Override
   public void delete(Map<String, String> copy, String key, byte[] name) {
-    if (Bank.has(key)) {
+    if (Bank.has(key) && !Bank.SHORT_LIVED.contains(key)) {
       calls.world.fail("exactly once", this + " deletes a row of the account " + key);
     }
   }

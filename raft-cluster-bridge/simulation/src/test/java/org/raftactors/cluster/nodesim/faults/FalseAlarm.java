@@ -1,10 +1,13 @@
 package org.raftactors.cluster.nodesim.faults;
 
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.network.Endpoint;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
+import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.testkit.actors.Randoms;
 
 /** The faults that make a healthy node look as if it were gone. */
 public enum FalseAlarm implements Action {
@@ -15,6 +18,17 @@ public enum FalseAlarm implements Action {
    * One other member of the Pekko cluster, which may be a client, reports a node as unreachable.
    */
   WRONG_VERDICT;
+
+  /** Adds a false alarm to each storm of a fifth of the schedules. */
+  public static Schedule addTo(Schedule schedule) {
+    RandomGenerator random = new Randoms(schedule.seed()).of("false alarms");
+    int rounds = random.nextInt(5) == 0 ? schedule.rounds() : 0;
+    Schedule added = schedule;
+    for (int round = 0; round < rounds; round++) {
+      added = added.withEarly(random.nextBoolean() ? LINK_RESET : WRONG_VERDICT, round, random);
+    }
+    return added;
+  }
 
   @Override
   public boolean perform(Occasion on) {

@@ -101,9 +101,9 @@ final class Claims {
     refute("outcomes-void", (claims, finding) -> true);
     refute("level-not-raised", (claims, finding) -> claims.isAllWell());
     refuteAt("commands-failing", Claims::hasFailedNoCommand);
-    refuteAt(
+    refute(
         "key-suspended",
-        (claims, at) -> !sets(at, "raft-actors.partition.state-machine-dispatcher"));
+        (claims, finding) -> claims.site.part(Clusters.class).money().badKeyIn(finding).isEmpty());
     refute("unstable-leader", Claims::hasFewerTerms);
     refute("projection-behind", (claims, finding) -> claims.isAllWell());
     refute("overloaded", (claims, finding) -> claims.isAllWell());

@@ -161,8 +161,8 @@ public final class Recoveries {
    * the other keys.
    */
   private List<String> readAccounts(
-      ReplicaData replica, ClusterHistory after, Ledger.Observer ofRecords) throws IOException {
-    DiskLedger others = new DiskLedger(replica.partition(), null, true); // It observes nothing.
+      ReplicaData replica, ClusterHistory after, Ledger.Observer observer) throws IOException {
+    DiskLedger others = new DiskLedger(replica.partition(), observer, false);
     var store =
         new SimulatedStore<>(new Bank(others, after.chronicle().money()::copied), 0).start(() -> 0);
     List<StateMachine<String, String, String>> made = new ArrayList<>();
@@ -175,7 +175,7 @@ public final class Recoveries {
 
           @Override
           public StateMachine<String, String, String> create(ReplicaContext context) {
-            made.add(Redos.forReplay(store, context, ofRecords));
+            made.add(Redos.forReplay(store, context, observer));
             return made.get(0);
           }
         };

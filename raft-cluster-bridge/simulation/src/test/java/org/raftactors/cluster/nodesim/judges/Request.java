@@ -51,6 +51,7 @@ record Request(String what) {
       case "move" ->
           partition(map).filter(each -> on(each, 3) == null && on(each, 5) != null).isPresent();
       case "cancel" -> !isOpen(map, number(1));
+      case "raise-level" -> map.level() >= number(1);
       case "transfer" -> true; // The map does not know the leaders.
       default -> throw new IllegalArgumentException("no rule for the call '" + what + "'");
     };

@@ -13,6 +13,7 @@ import org.raftactors.cluster.nodesim.judges.ClusterHistory;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.money.Booking;
+import org.raftactors.cluster.nodesim.money.Flaws;
 import org.raftactors.cluster.nodesim.money.Money;
 import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.schedule.Site;
@@ -78,6 +79,11 @@ public final class Clusters {
       @Override
       public void mailed(String mailbox, List<String> journal) {
         of(machine).chronicle().mail().noted(machine, mailbox, journal);
+      }
+
+      @Override
+      public Flaws flaws() {
+        return of(machine).chronicle().money().flaws();
       }
 
       /** A timer would be retried only after a minute, for which no calm waits. */

@@ -23,6 +23,7 @@ import org.raftactors.ReplicaContext;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
+import org.raftactors.cluster.nodesim.clients.BadCommand;
 import org.raftactors.testkit.actors.SlicedTask;
 
 /**
@@ -125,9 +126,14 @@ public final class Application {
             return command;
           }
         };
-    return machine.settings().containsKey(CODEC_SETTING)
-        ? new Codecs<>(commands, text, text)
-        : Ledger.CODECS;
+    var codecs =
+        machine.settings().containsKey(CODEC_SETTING)
+            ? new Codecs<>(commands, text, text)
+            : Ledger.CODECS;
+    // A leader can blame the key of a request only if the codec names it.
+    return machine.settings().containsKey(BadCommand.SETTING)
+        ? codecs.withKeys(command -> command.split(" ", 2)[0])
+        : codecs;
   }
 
   /** The clients' streams share the codec, and their judge demands every command. */

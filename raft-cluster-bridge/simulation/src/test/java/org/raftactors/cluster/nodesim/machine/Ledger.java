@@ -23,6 +23,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.cluster.nodesim.mail.Mailroom;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Booking;
+import org.raftactors.cluster.nodesim.money.Flaws;
 import org.raftactors.cluster.nodesim.state.DiskLedger;
 
 /**
@@ -49,6 +50,11 @@ public final class Ledger implements StateMachine<String, String, String> {
 
     /** A command has added the last line to the journal of a mailbox. */
     default void mailed(String mailbox, List<String> journal) {}
+
+    /** Returns the commands that are bad at a recording leader. */
+    default Flaws flaws() {
+      return new Flaws();
+    }
 
     /** Tells whether a recording leader may throw for a command now, and expects that if so. */
     default boolean letsFail(ApplyContext context, String command) {

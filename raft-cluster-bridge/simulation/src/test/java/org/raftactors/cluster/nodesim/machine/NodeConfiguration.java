@@ -15,7 +15,7 @@ public final class NodeConfiguration {
   /** The directory of the node on each simulated machine. */
   public static final String DIRECTORY = "/data/node";
 
-  /** This is off unless a test sets it, so that most runs also cover the rises of the level. */
+  /** Most random schedules set this. It is otherwise off, so that scenarios cover rising levels. */
   public static final String NEWEST_LEVEL = "raft-actors.node.begin-at-newest-level";
 
   private static final Config BASE = base(RaftNode.defaults());

@@ -5,16 +5,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.raftactors.ApplyContext;
 import org.raftactors.PlainCodecs;
 import org.raftactors.cluster.nodesim.money.Order.Kind;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
+import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
 
 /**
  * Adds accounts to the state machine of one replica. The accounts have keys of their own, which the
  * other judges do not see. Each {@link Booking} is a row of its account.
+ *
+ * <p>A <i>short-lived</i> account has no rows at all while it is closed. The judges still need its
+ * bookings in each copy of the state, so these are rows of a <i>twin</i> key. The twin has the same
+ * position as the account, and no split can part them.
  */
 public final class Bank implements DiskMachine<String, String, String> {
 
@@ -26,6 +32,21 @@ public final class Bank implements DiskMachine<String, String, String> {
 
   /** The accounts of the named application. Nobody opens the first account. */
   public static final List<String> SECOND_ACCOUNTS = accounts("m", 4);
+
+  /** These prefixes have the same FNV-1a hash, and keep it with any common suffix. */
+  private static final String SHORT_LIVED_PREFIX = "k$aaq6bah6hidpa";
+
+  private static final String TWIN_PREFIX = "k$ln6g5gwk0992k";
+
+  /**
+   * The accounts of the main application that end and begin again. Only recording runs use them.
+   */
+  public static final List<String> SHORT_LIVED =
+      IntStream.range(0, 3).mapToObj(i -> SHORT_LIVED_PREFIX + i).toList();
+
+  /** The lasting and the short-lived accounts of the main application. */
+  public static final List<String> MAIN_ACCOUNTS =
+      Stream.concat(ACCOUNTS.stream(), SHORT_LIVED.stream()).toList();
 
   static final String BOOKING = "booking ";
 
@@ -62,9 +83,14 @@ public final class Bank implements DiskMachine<String, String, String> {
     return keyOrCommand.startsWith("$", 1);
   }
 
-  /** Returns the accounts that an account can pay. */
+  /** Returns the lasting accounts that an account can pay. */
   public static List<String> accountsBeside(String account) {
-    return ACCOUNTS.contains(account) ? ACCOUNTS : SECOND_ACCOUNTS;
+    return MAIN_ACCOUNTS.contains(account) ? ACCOUNTS : SECOND_ACCOUNTS;
+  }
+
+  /** Returns the key that has the bookings of an account. */
+  public static String keyOfBookings(String account) {
+    return account.replace(SHORT_LIVED_PREFIX, TWIN_PREFIX);
   }
 
   @Override
@@ -75,8 +101,8 @@ public final class Bank implements DiskMachine<String, String, String> {
       ofEntry.clear();
     }
     Order order = Order.parse(command);
-    Rows rows = state.of(order.account());
-    Booking booking = book(context, order, rows);
+    Rows rows = state.of(keyOfBookings(order.account()));
+    Booking booking = book(context, order, state.of(order.account()), rows);
     rows.put(BOOKING + (100_000 + booking.number()), PlainCodecs.TEXT, rules.encode(booking));
     rows.put(LAST, PlainCodecs.TEXT, rules.encode(booking));
     if ((order.kind() == Kind.CREDIT || order.kind() == Kind.DEPOSIT)
@@ -90,18 +116,20 @@ public final class Bank implements DiskMachine<String, String, String> {
     return rules.encode(booking);
   }
 
-  private Booking book(ApplyContext context, Order order, Rows rows) {
-    Optional<Booking> last = rows.get(LAST, PlainCodecs.TEXT).map(Booking::parse);
+  private Booking book(ApplyContext context, Order order, Rows rows, Rows bookings) {
+    Optional<Booking> last = bookings.get(LAST, PlainCodecs.TEXT).map(Booking::parse);
     long balance = last.map(Booking::balance).orElse(0L);
     long millis = context.timestamp().toEpochMilli();
     String sender = context.sender().orElse("");
     Order message = null;
     if (order.kind() == Kind.PERMIT) {
-      rows.put(order.other(), PlainCodecs.TEXT, "");
+      bookings.put(order.other(), PlainCodecs.TEXT, "");
+    } else if (order.kind() == Kind.CLOSE) {
+      rows.deleteRange(RowRange.all());
     } else if (order.kind() == Kind.PAY) {
       if (order.cents() <= Math.min(balance, rules.limit())) {
         balance -= order.cents();
-        message = new Order(order.other(), Kind.CREDIT, order.id(), order.cents(), "-");
+        message = order.credit();
       }
     } else if (order.kind() == Kind.CREDIT && rows.get(OPEN, PlainCodecs.TEXT).isEmpty()) {
       // A restored account can get a credit again, and its second refund is another message.
@@ -129,16 +157,16 @@ public final class Bank implements DiskMachine<String, String, String> {
   /** Touches a key of another partition if there is one, and sends too large a message. */
   private static void refuseUnlessPermitted(Order order, DiskState state) {
     Rows rows = state.of(order.account());
-    if (rows.get(order.id(), PlainCodecs.TEXT).isEmpty()) {
+    if (state.of(keyOfBookings(order.account())).get(order.id(), PlainCodecs.TEXT).isEmpty()) {
       accountsBeside(order.account()).forEach(state::of);
-      rows.send(order.account(), "-".repeat(64 << 10));
+      rows.send(order.account(), order.account() + " ".repeat(64 << 10));
     }
   }
 
   @Override
   public String query(String query, DiskState state) {
     return has(query)
-        ? state.of(query).get(LAST, PlainCodecs.TEXT).orElse("")
+        ? state.of(keyOfBookings(query)).get(LAST, PlainCodecs.TEXT).orElse("")
         : others.query(query, state);
   }
 }

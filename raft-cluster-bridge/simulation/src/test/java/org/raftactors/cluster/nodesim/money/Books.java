@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.raftactors.SnapshotView;
@@ -21,7 +22,9 @@ import org.raftactors.cluster.nodesim.state.DiskLedger;
  */
 public final class Books {
 
-  private static final int SEED_FLAG = 21;
+  private static final int VERSION_AT = 8;
+  private static final int FIRST_VERSION_WITH_FLOOR = 4;
+  private static final int SEED_FLAG_WITHOUT_FLOOR = 21;
   private static final int FIRST_SECTION_OF_IDS = 5;
   private static final int SECTION_OF_SCHEDULED = 9;
 
@@ -37,13 +40,28 @@ public final class Books {
     Mark received = Mark.NONE;
     boolean isStalled;
 
+    /** The log time at which the target has retired its mark, or found it alone. */
+    OptionalLong retiredAt = OptionalLong.empty();
+
+    /** Tells whether the target's mark is retired, and the sender has forgotten or begun again. */
+    boolean isMarkOutlived() {
+      return retiredAt.isPresent()
+          && (sent.number == 0 || (settled() == 0 && waiting.get(0).millis > received.millis));
+    }
+
+    /** Tells whether the target keeps a mark that it has not begun to forget. */
+    boolean hasLiveMark() {
+      return received.number > 0 && retiredAt.isEmpty();
+    }
+
     long settled() {
       return sent.number - waiting.size();
     }
 
     /** The target's last message must be the sender's last, or come just before a waiting one. */
     boolean fit() {
-      return (received.number == sent.number && received.hash == sent.hash)
+      return isMarkOutlived()
+          || (received.number == sent.number && received.hash == sent.hash)
           || waiting.stream()
               .anyMatch(
                   each -> each.number == received.number + 1 && each.previous == received.hash);
@@ -74,7 +92,9 @@ public final class Books {
     if (in.getInt(0) != DiskLedger.SNAPSHOT_BEGINNING) {
       return;
     }
-    in.position(SEED_FLAG + 1 + (in.get(SEED_FLAG) == 0 ? 0 : 16) + Integer.BYTES);
+    int seedFlag =
+        SEED_FLAG_WITHOUT_FLOOR + (in.get(VERSION_AT) >= FIRST_VERSION_WITH_FLOOR ? Long.BYTES : 0);
+    in.position(seedFlag + 1 + (in.get(seedFlag) == 0 ? 0 : 16) + Integer.BYTES);
     int section = 0;
     String key = "";
     for (int tag = in.get(); tag != 0; tag = in.get()) {
@@ -90,7 +110,8 @@ public final class Books {
   private void addRow(int section, String key, ByteBuffer name, ByteBuffer value) {
     if (section == 0) {
       if (Bank.has(key) && text(name).startsWith(Bank.BOOKING)) {
-        bookings.computeIfAbsent(key, any -> new ArrayList<>()).add(Booking.parse(text(value)));
+        Booking booking = Booking.parse(text(value));
+        bookings.computeIfAbsent(booking.account(), any -> new ArrayList<>()).add(booking);
       }
       return;
     } else if (section >= FIRST_SECTION_OF_IDS) {
@@ -107,13 +128,18 @@ public final class Books {
             value.getLong(),
             value.getLong(),
             value.getLong(),
-            text(value).strip());
+            section == 1 ? text(value).strip() : "");
     String pair = section == 3 ? Money.nameOf(other, key) : Money.nameOf(key, other);
     Numbers numbers = pairs.computeIfAbsent(pair, any -> new Numbers());
     switch (section) {
       case 1 -> numbers.waiting.add(mark);
       case 2 -> numbers.sent = mark;
-      case 3 -> numbers.received = mark;
+      case 3 -> {
+        numbers.received = mark;
+        if (value.hasRemaining()) {
+          numbers.retiredAt = OptionalLong.of(value.getLong(value.position() + 1));
+        }
+      }
       default -> numbers.isStalled = true;
     }
   }
@@ -143,6 +169,14 @@ public final class Books {
   /** Returns the names of the pairs whose numbers do not fit. */
   public List<String> misfits() {
     return pairs.keySet().stream().filter(name -> !pairs.get(name).fit()).toList();
+  }
+
+  /** Returns the pairs of short-lived accounts, except those with times after some log time. */
+  public List<String> shortLivedPairsUpTo(long millis) {
+    return pairs.keySet().stream()
+        .filter(Pair::isShortLived)
+        .filter(name -> pairs.get(name).retiredAt.orElse(pairs.get(name).received.millis) <= millis)
+        .toList();
   }
 
   /** Tells whether any request id is stored as a row. */

@@ -4,9 +4,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.raftactors.ApplyContext;
+import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.nodesim.process.World;
 
@@ -28,15 +31,21 @@ public final class Money {
   private final String cluster;
   private final RequestIds ids;
   private final Agenda agenda;
+  private final Flaws flaws = new Flaws();
   private final Map<String, List<Booking>> bookings = new TreeMap<>();
   private final Map<String, Pair> pairs = new TreeMap<>();
   private final Set<String> applied = new HashSet<>();
   private final Set<String> rejected = new HashSet<>();
+  private final Set<String> badKeys = new TreeSet<>();
   private final Set<String> places = new HashSet<>();
   private final Set<String> copied = new HashSet<>();
 
   /** The money of the first state with its due messages, and of all deposits since. */
   private long cents;
+
+  private boolean forgets;
+  private boolean isRestoredEvenly;
+  private boolean doubtsOldMessages;
 
   public Money(World world, String cluster) {
     this.world = world;
@@ -49,6 +58,30 @@ public final class Money {
     return agenda;
   }
 
+  public Flaws flaws() {
+    return flaws;
+  }
+
+  /** Gives a command a flaw. The messages to its account may stall from now on. */
+  public void spoil(Order order, Flaw flaw) {
+    flaws.add(order, flaw);
+    addBadKey(order.account());
+  }
+
+  private void addBadKey(String account) {
+    badKeys.add(account);
+    Bank.MAIN_ACCOUNTS.forEach(from -> pair(from, account).held());
+  }
+
+  public boolean hasBadKeys() {
+    return !badKeys.isEmpty();
+  }
+
+  /** Returns the key that a finding names, if it has had a bad command here or before a restore. */
+  public Optional<String> badKeyIn(Finding finding) {
+    return badKeys.stream().filter(finding.text()::contains).findAny();
+  }
+
   public RequestIds ids() {
     return ids;
   }
@@ -57,19 +90,31 @@ public final class Money {
     return from + ">" + to;
   }
 
+  /** Notes that pairs can be forgotten within this run. */
+  public void expectForgetting() {
+    forgets = true;
+  }
+
+  /** Notes that the first state will be a point in time of a cluster that has lost nothing. */
+  public void expectEvenRestore() {
+    isRestoredEvenly = true;
+  }
+
   /** Sets the first state, which a restore or a recovery has taken from another cluster. */
   public void beginWith(Books books, Money parent) {
+    doubtsOldMessages = forgets && !isRestoredEvenly;
     books.bookings.forEach((account, all) -> bookings.put(account, new ArrayList<>(all)));
     bookings.values().forEach(all -> all.forEach(each -> applied.add(each.command())));
     books.pairs.forEach(
         (name, numbers) -> {
-          pairs.put(name, new Pair(world, name, numbers, applied));
+          pairs.put(name, new Pair(world, name, numbers, applied, doubtsOldMessages));
           world.count("money: inherited pair " + (numbers.fit() ? "fits" : "does not fit"));
         });
     cents = books.cents() + pairs.values().stream().mapToLong(Pair::centsAway).sum();
     parent.demandDueMessagesIn(books);
     ids.beginWith(books, parent.ids);
     agenda.beginWith(books);
+    parent.badKeys.forEach(this::addBadKey);
   }
 
   /** A sender must never lose a message without the command that sent it. */
@@ -159,6 +204,10 @@ public final class Money {
     }
   }
 
+  public boolean hasBooked(Order order) {
+    return applied.contains(order.toString());
+  }
+
   /** Returns the number of all bookings. */
   public int booked() {
     return applied.size();
@@ -166,7 +215,8 @@ public final class Money {
 
   public Pair pair(String from, String to) {
     return pairs.computeIfAbsent(
-        nameOf(from, to), name -> new Pair(world, name, new Books.Numbers(), Set.of()));
+        nameOf(from, to),
+        name -> new Pair(world, name, new Books.Numbers(), Set.of(), doubtsOldMessages));
   }
 
   public List<Pair> pairs() {
@@ -202,6 +252,7 @@ public final class Money {
     } else if (!books.bookings.equals(bookings)) {
       world.fail(JUDGE, "the accounts have " + books.bookings + " instead of " + bookings);
     }
+    pairs.values().forEach(pair -> pair.demandMarkIn(books));
     agenda.demandExact(books);
     world.count(EXACT);
   }

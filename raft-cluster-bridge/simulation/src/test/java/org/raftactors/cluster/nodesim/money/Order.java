@@ -29,6 +29,8 @@ public record Order(String account, Kind kind, String id, long cents, String oth
     SCHEDULE,
     /** Cancels a reminder. */
     CANCEL,
+    /** Deletes all rows of a short-lived account. Its money stays in its bookings. */
+    CLOSE,
     /** A scheduled command, which moves no money. */
     REMINDER,
     /** A message that adds money, or sends a refund if the account is not open. */
@@ -48,8 +50,13 @@ public record Order(String account, Kind kind, String id, long cents, String oth
     return kind == Kind.RETRY ? other : id;
   }
 
+  /** Returns the message that this payment sends. */
+  public Order credit() {
+    return new Order(other, Kind.CREDIT, id, cents, "-");
+  }
+
   /** Returns the command that this order schedules. */
-  Order reminder() {
+  public Order reminder() {
     return new Order(account, Kind.REMINDER, id, 0, other);
   }
 

@@ -16,6 +16,9 @@ import org.raftactors.core.post.Letter;
 /**
  * Judges the messages from one account to another in one cluster. Each message must arrive once and
  * in its order, unless the operator drops it.
+ *
+ * <p>The numbers of this judge never begin again. So they differ from those of the product once a
+ * pair with a short-lived account has been forgotten.
  */
 public final class Pair {
 
@@ -35,31 +38,72 @@ public final class Pair {
   /** The reused number whose drop the first state has noted, or 0. */
   private final long notedDrop;
 
+  private final Map<String, Long> numbers = new HashMap<>();
+
+  /** Tells whether a first message can look as if the target had received and forgotten it. */
+  private final boolean mayBeTooOld;
+
   private long sent;
   private boolean mayStall;
   private boolean isTouched;
   private long repairedAt = Long.MAX_VALUE;
 
-  /** Begins with stored numbers, and with the commands that the target has already applied. */
-  Pair(World world, String name, Books.Numbers first, Set<String> applied) {
+  /**
+   * Begins with stored numbers, and with the commands that the target has already applied.
+   *
+   * @param doubtsOldMessages whether the cluster forgets pairs, and has begun with an uneven state
+   */
+  Pair(
+      World world,
+      String name,
+      Books.Numbers first,
+      Set<String> applied,
+      boolean doubtsOldMessages) {
     this.world = world;
     this.name = name;
     this.first = first;
     this.sent = first.sent.number();
+    this.mayBeTooOld = doubtsOldMessages && (isShortLived(name) || !first.hasLiveMark());
     this.mayStall = first.isStalled || !first.fit();
     Books.Mark mark = first.received;
     this.notedDrop = new Letter("", "", mark.number(), 0, mark.previous(), mark.hash()).notedDrop();
     drops.put(notedDrop, 1);
     for (Books.Mark each : first.waiting) {
-      if (first.fit()
-          ? each.number() > first.received.number()
-          : !applied.contains(each.command())) {
+      boolean isNew = each.number() > first.received.number() || first.isMarkOutlived();
+      boolean isApplied = applied.contains(each.command());
+      if (first.fit() ? isNew && !(isApplied && mayBeTooOld) : !isApplied) {
         owe(new Message(each.number(), each.millis(), Order.parse(each.command())));
       }
     }
   }
 
+  static boolean isShortLived(String name) {
+    return Bank.SHORT_LIVED.stream().anyMatch(name::contains);
+  }
+
+  /** Tells whether one of the accounts can end, after which the product's numbers begin again. */
+  public boolean isShortLived() {
+    return isShortLived(name);
+  }
+
+  /** Returns this judge's number of a listed message, or -1 if the message was never due. */
+  public long numberOf(StalledPair item) {
+    return isShortLived()
+        ? numbers.getOrDefault(item.command().orElse("").strip(), -1L)
+        : item.next();
+  }
+
+  /** Judges a state at rest. Two lasting accounts need their marks for the audit. */
+  void demandMarkIn(Books books) {
+    if (!isShortLived()
+        && !arrived.isEmpty()
+        && !books.pairs.getOrDefault(name, new Books.Numbers()).hasLiveMark()) {
+      fail("is being forgotten, although both accounts have rows");
+    }
+  }
+
   private void owe(Message message) {
+    numbers.put(message.order.toString(), message.number);
     due.add(message);
     mayStall |= message.order.id().endsWith(Order.REFUSED);
   }
@@ -141,7 +185,7 @@ public final class Pair {
 
   /** Tells whether the pair has had any cause to wait for the operator. */
   public boolean mayStall() {
-    return mayStall;
+    return mayStall || mayBeTooOld;
   }
 
   /** Tells whether the numbers do not fit, and nobody has tried to repair them. */
@@ -171,7 +215,7 @@ public final class Pair {
       return; // The answer may speak of a drop in the cluster that the first state comes from.
     } else if (number > 0 && number == notedDrop) {
       return;
-    } else if (!mayStall) {
+    } else if (!mayStall()) {
       fail("has accepted a repair, although it has never had a cause to stall");
     } else if (number > sent || arrived.contains(number)) {
       fail("has dropped message " + number + ", which was not waiting");
@@ -187,7 +231,12 @@ public final class Pair {
 
   /** Judges an item of a list that the operator has asked for at some time. */
   void listed(StalledPair item, long askedAt) {
-    if (item.refused() ? !mayStall : (first.fit() || repairedAt < askedAt)) {
+    if (mayBeTooOld
+        && !item.refused()
+        && (item.tooOld() || (isShortLived() && !first.hasLiveMark()))) {
+      // The sender may be older than the forgetting at its target, which no mark can show.
+      mayStall = true;
+    } else if (item.refused() ? !mayStall : (first.fit() || repairedAt < askedAt)) {
       fail("is listed without a cause as " + item);
     } else if (awaitsRepair()
         && (item.refused()

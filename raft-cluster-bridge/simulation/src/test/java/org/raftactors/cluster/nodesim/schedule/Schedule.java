@@ -3,7 +3,9 @@ package org.raftactors.cluster.nodesim.schedule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.raftactors.testkit.actors.Randoms;
 
@@ -63,6 +65,25 @@ public record Schedule(long seed, Shape shape, int rounds, List<Step> steps) {
   /** Tells whether the first storm hits the founding of the cluster, as in a third of the runs. */
   public boolean hitsTheFounding() {
     return new Randoms(seed).of("founding").nextInt(3) == 0;
+  }
+
+  /** Returns this schedule with further settings for all nodes. */
+  public Schedule with(Map<String, Object> further) {
+    Map<String, Object> settings = new TreeMap<>(shape.settings());
+    settings.putAll(further);
+    return new Schedule(
+        seed,
+        new Shape(shape.nodes(), shape.zones(), shape.networkNanos(), settings),
+        rounds,
+        steps);
+  }
+
+  /** Adds a step that begins in the first half of a storm, and lasts until that storm ends. */
+  public Schedule withEarly(Action action, int round, RandomGenerator random) {
+    Duration at = Duration.ofMillis(random.nextLong(STORM.toMillis() / 2));
+    List<Step> all = new ArrayList<>(steps);
+    all.add(new Step(all.size(), round, at, action, Trigger.NONE, STORM, 0));
+    return new Schedule(seed, shape, rounds, List.copyOf(all));
   }
 
   /** Returns this schedule with only the steps of these numbers. */

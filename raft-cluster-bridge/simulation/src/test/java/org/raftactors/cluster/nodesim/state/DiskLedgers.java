@@ -2,6 +2,7 @@ package org.raftactors.cluster.nodesim.state;
 
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -28,15 +29,14 @@ public record DiskLedgers(
     implements StateMachineFactory<String, String, String> {
 
   private StateMachineFactory<String, String, String> real(PartitionId partition) {
-    return real(partition, null, new OpenBatches(machine));
+    return real(partition, null, new OpenBatches(machine), new AtomicBoolean());
   }
 
   private StateMachineFactory<String, String, String> real(
-      PartitionId partition, @Nullable ReplicaSpec replica, OpenBatches batches) {
-    if (Recording.isIn(machine.settings())) {
-      return StateStore.get(system.get())
-          .recording(new Opaque(Optional.of(Build.of(machine).code(partition))));
-    }
+      PartitionId partition,
+      @Nullable ReplicaSpec replica,
+      OpenBatches batches,
+      AtomicBoolean isBare) {
     boolean changed = system.get().settings().config().hasPath(DiskLedger.CHANGED);
     var ledger = batches.around(new DiskLedger(partition, observer, changed));
     if (machine.settings().containsKey(Application.SETTING)) {
@@ -45,7 +45,33 @@ public record DiskLedgers(
     if (machine.settings().containsKey(Bank.SETTING)) {
       ledger = new Bank(ledger, (at, booking) -> observer.booked(partition, at, booking));
     }
-    return StateStore.get(system.get()).factory(new Opaque(Optional.of(ledger)));
+    boolean hasBuilds = Recording.isIn(machine.settings());
+    if (hasBuilds) {
+      var build = Build.of(machine).code(partition);
+      ledger = Switch.isIn(machine.settings()) ? new Switching(isBare, ledger, build) : build;
+    }
+    StateStore store = StateStore.get(system.get());
+    Opaque code = new Opaque(Optional.of(ledger));
+    return hasBuilds && !Switch.usesFactory(system.get())
+        ? store.recording(code)
+        : store.factory(code);
+  }
+
+  /** Keeps the deterministic code for bare commands, which every replica runs. */
+  private record Switching(
+      AtomicBoolean isBare,
+      DiskMachine<String, String, String> bare,
+      DiskMachine<String, String, String> recorded)
+      implements DiskMachine<String, String, String> {
+    @Override
+    public String apply(ApplyContext context, String command, DiskState state) {
+      return (isBare.get() ? bare : recorded).apply(context, command, state);
+    }
+
+    @Override
+    public String query(String query, DiskState state) {
+      return recorded.query(query, state);
+    }
   }
 
   /** The store would otherwise follow the observer, and warn of each field of the simulation. */
@@ -74,11 +100,12 @@ public record DiskLedgers(
     machine.discarded().remove(partition);
     OpenBatches batches = new OpenBatches(machine);
     Redos redos = new Redos(partition, observer);
+    AtomicBoolean isBare = new AtomicBoolean();
     StateMachine<String, String, String> made =
-        real(partition, replica.spec(), batches)
+        real(partition, replica.spec(), batches, isBare)
             .create(Recording.isIn(machine.settings()) ? redos.around(replica) : replica);
     var life = machine.state().crashes().created(replica.spec(), made.durableIndex());
-    Watched watched = new Watched(this, partition, made, life, batches);
+    Watched watched = new Watched(this, partition, made, life, batches, isBare);
     redos.follow(
         made,
         (context, key) -> {
@@ -91,11 +118,13 @@ public record DiskLedgers(
   @Override
   public Optional<StateMachine<String, String, String>> createTemporary(
       ReplicaContext survivor, PartitionId source) {
-    return real(source)
+    AtomicBoolean isBare = new AtomicBoolean();
+    return real(source, null, new OpenBatches(machine), isBare)
         .createTemporary(survivor, source)
         .map(
             made ->
-                new Watched(this, source, made, new CrashTable.Life(), new OpenBatches(machine)));
+                new Watched(
+                    this, source, made, new CrashTable.Life(), new OpenBatches(machine), isBare));
   }
 
   @Override
@@ -114,6 +143,7 @@ public record DiskLedgers(
     private final CrashTable.Life life;
     private final OpenBatches batches;
     private final Spills spills;
+    private final AtomicBoolean isBare;
     private boolean splits;
     private boolean merges;
     private boolean writes;
@@ -123,7 +153,9 @@ public record DiskLedgers(
         PartitionId partition,
         StateMachine<String, String, String> real,
         CrashTable.Life life,
-        OpenBatches batches) {
+        OpenBatches batches,
+        AtomicBoolean isBare) {
+      this.isBare = isBare;
       this.batches = batches;
       this.spills = new Spills(factory.machine);
       this.disk = factory.machine.state();
@@ -135,7 +167,12 @@ public record DiskLedgers(
 
     @Override
     public String apply(ApplyContext context, String command) {
-      return real.apply(beforeCommand(context), command);
+      isBare.set(true);
+      try {
+        return real.apply(beforeCommand(context), command);
+      } finally {
+        isBare.set(false);
+      }
     }
 
     ApplyContext beforeCommand(ApplyContext context) {

@@ -1,8 +1,12 @@
 package org.raftactors.cluster.nodesim.state;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.raftactors.cluster.nodesim.clients.BadCommand;
 import org.raftactors.cluster.nodesim.clients.Flows;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
@@ -20,7 +24,18 @@ public final class Recording {
 
   private static final String LIFE_OF_IDS = "raft-actors.node.client.exactly-once.id-time-to-live";
 
+  /** The quiet time between two steps by which a pair is forgotten. */
+  public static final String FORGET_AFTER = "raft-actors.background-work.forget-pairs-after";
+
+  private static final List<String> QUIET_TIMES = List.of("400ms", "1s", "1s", "2s", "2s", "6s");
+
   private Recording() {}
+
+  /** Returns the quiet time, if it is so short that pairs are forgotten within a run. */
+  public static Optional<Duration> quietTime(Map<String, Object> settings) {
+    return Optional.ofNullable(settings.get(FORGET_AFTER))
+        .map(any -> NodeConfiguration.with(settings).getDuration(FORGET_AFTER));
+  }
 
   public static boolean isIn(Map<String, Object> settings) {
     return settings.containsKey(SETTING);
@@ -31,17 +46,19 @@ public final class Recording {
     return "recording".equals(System.getProperty("nodes.state"));
   }
 
-  /** Like {@link OnDisk#addTo}, but a fifth of the schedules on the heap record instead. */
+  /** Like {@link OnDisk#addTo}, but five of eight schedules record instead. */
   public static Schedule addTo(Schedule schedule) {
-    Schedule other = OnDisk.addTo(schedule);
+
     boolean records =
         System.getProperty("nodes.state") == null
-            && !other.shape().settings().containsKey(StateDisk.SETTING)
-            && new Randoms(schedule.seed()).of("recording").nextInt(5) == 0;
-    return records ? of(schedule) : other;
+            && new Randoms(schedule.seed()).of("recording").nextInt(8) < 5;
+    return records ? of(schedule) : OnDisk.addTo(schedule);
   }
 
-  /** Returns the schedule with recorded transfers. In a third of the schedules, ids expire. */
+  /**
+   * Returns the schedule with recorded transfers. A fifth of the schedules begin with {@code
+   * factory}, and ids expire in a third of the others. Half of all have bad commands.
+   */
   public static Schedule of(Schedule schedule) {
     // Spills need real threads, which make a run slow.
     boolean maySpill = new Randoms(schedule.seed()).of("spills").nextInt(5) == 0;
@@ -50,15 +67,22 @@ public final class Recording {
     Map<String, Object> settings = new TreeMap<>(shape.settings());
     settings.put(SETTING, true);
     settings.remove(OpenBatches.SETTING); // The ballast would fill the logs.
-    if (new Randoms(schedule.seed()).of("life of ids").nextInt(3) == 0) {
+    RandomGenerator random = new Randoms(schedule.seed()).of("variants of recording");
+    settings.put(FORGET_AFTER, QUIET_TIMES.get(random.nextInt(QUIET_TIMES.size())));
+    if (random.nextInt(5) == 0) {
+      settings.put(Switch.SETTING, true);
+      transfers = transfers.withEarly(Upgrade.SWITCH_TO_RECORDING, random.nextInt(2), random);
+    } else if (new Randoms(schedule.seed()).of("life of ids").nextInt(3) == 0) {
       settings.put(LIFE_OF_IDS, "1m");
       settings.put(Flows.SETTING, false); // A consumer may resume its queue minutes later.
     }
-    return new Schedule(
-        schedule.seed(),
-        new Shape(shape.nodes(), shape.zones(), shape.networkNanos(), settings),
-        schedule.rounds(),
-        transfers.steps());
+    Schedule recorded =
+        new Schedule(
+            schedule.seed(),
+            new Shape(shape.nodes(), shape.zones(), shape.networkNanos(), settings),
+            schedule.rounds(),
+            transfers.steps());
+    return random.nextBoolean() ? BadCommand.addTo(recorded) : recorded;
   }
 
   /** Tells whether request ids expire within a run. */

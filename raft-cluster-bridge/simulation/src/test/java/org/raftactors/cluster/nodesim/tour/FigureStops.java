@@ -30,6 +30,7 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.mail.WithOutbox;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
+import org.raftactors.cluster.nodesim.state.Levels;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
@@ -52,8 +53,9 @@ record FigureStops(Visit visit, Writes writes, Roles roles) {
     int level = at.node().cluster().level();
     visit.expectEqual("the cluster's level", level, at.state().map().level());
     var settings = NodeConfiguration.with(visit.site().shape().settings());
-    if (level == Feature.NEWEST_LEVEL && settings.getBoolean(NodeConfiguration.NEWEST_LEVEL)) {
-      return; // The cluster has begun at that level.
+    if (level == Feature.NEWEST_LEVEL
+        && (settings.getBoolean(NodeConfiguration.NEWEST_LEVEL) || roles.sets(Levels.RAISED))) {
+      return; // The cluster has begun at that level, or its operator has asked for it.
     }
     visit.expect(
         isNeeded || !Feature.LOG_ARCHIVE.isIn(level),

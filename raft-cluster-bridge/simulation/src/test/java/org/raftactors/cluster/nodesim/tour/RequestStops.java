@@ -316,7 +316,10 @@ record RequestStops(Visit visit, Writes writes) {
     RaftClient<String, String, String> client = visit.get(at, () -> at.client(key));
     String command = writes.never(key, "its call was wrong").command();
     Class<?> wrong = IllegalArgumentException.class;
-    visit.expectFailure("no key", wrong, at, () -> client.propose(command));
+    if (!(at instanceof NodeProcess node
+        && node.application().codecs().keyOfCommand(command).isPresent())) {
+      visit.expectFailure("no key", wrong, at, () -> client.propose(command));
+    }
     visit.expectFailure("no time", wrong, at, () -> client.propose(key, command, Duration.ZERO));
     visit.expectFailure("no life", wrong, at, () -> client.prepare(key, command, Duration.ZERO));
     long most = at.system().settings().config().getBytes("raft-actors.partition.max-entry-bytes");

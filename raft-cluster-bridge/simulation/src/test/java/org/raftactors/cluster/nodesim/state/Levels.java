@@ -1,0 +1,34 @@
+package org.raftactors.cluster.nodesim.state;
+
+import java.util.Map;
+import java.util.random.RandomGenerator;
+import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
+import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.testkit.actors.Randoms;
+
+/** Draws the format level of a schedule's cluster. */
+public final class Levels {
+
+  /** The operator tries to raise the level in each storm if the settings have this path. */
+  public static final String RAISED = "simulation.raised-level";
+
+  private Levels() {}
+
+  /**
+   * Lets two thirds of the clusters begin at the newest level. The others begin as upgraded
+   * clusters do, and the operator raises the level in half of them.
+   */
+  public static Schedule addTo(Schedule schedule) {
+    RandomGenerator random = new Randoms(schedule.seed()).of("format level");
+    if (random.nextInt(3) > 0) {
+      return schedule.with(Map.of(NodeConfiguration.NEWEST_LEVEL, true));
+    } else if (random.nextBoolean()) {
+      return schedule;
+    }
+    Schedule raised = schedule.with(Map.of(RAISED, true));
+    for (int round = 0; round < schedule.rounds(); round++) {
+      raised = raised.withEarly(Upgrade.RAISE_LEVEL, round, random);
+    }
+    return raised;
+  }
+}

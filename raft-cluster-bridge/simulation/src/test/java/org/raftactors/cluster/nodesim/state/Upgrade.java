@@ -1,0 +1,32 @@
+package org.raftactors.cluster.nodesim.state;
+
+import java.util.List;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.operator.Calls;
+import org.raftactors.cluster.nodesim.schedule.Action;
+import org.raftactors.cluster.nodesim.schedule.Occasion;
+import org.raftactors.format.Feature;
+
+/** The steps by which an operator brings an older cluster to what a new cluster begins with. */
+public enum Upgrade implements Action {
+  /** Must come in the first half of a storm, because its restarts take the second half. */
+  SWITCH_TO_RECORDING,
+  RAISE_LEVEL;
+
+  @Override
+  public boolean perform(Occasion on) {
+    List<Machine> serving = on.site().serving();
+    if (this == SWITCH_TO_RECORDING) {
+      on.site().part(Switch.class).begin(on.random());
+    } else if (serving.isEmpty()) {
+      return false;
+    } else {
+      var unused =
+          Calls.send(
+              on.oneOf(serving),
+              "raise-level " + Feature.NEWEST_LEVEL,
+              cluster -> cluster.raiseLevel(Feature.NEWEST_LEVEL));
+    }
+    return true;
+  }
+}
