@@ -2,6 +2,7 @@ package org.raftactors.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -91,6 +92,7 @@ class CodecMistakesTest {
           case "put" -> rows.put("row", ORDER, bad);
           case "send" -> rows.send(bad);
           case "schedule" -> rows.schedule("later", Instant.EPOCH, bad);
+          case "ask" -> rows.send(new Order("asked", "return changed"));
           case "misaddress" -> rows.send("other", new Order(order.key(), "none"));
           case "unwritable" -> {
             return new Order("", "", "", new Object());
@@ -183,6 +185,21 @@ class CodecMistakesTest {
         .asString()
         .contains(Order.class.getName())
         .doesNotContain("secret");
+  }
+
+  @Test
+  void badResultOfAMessage_stallsItsPair() {
+    try (TestCluster own = startNode("")) {
+      var operator = own.node(own.nodes().get(0)).cluster();
+      own.await(clientOf(own).propose(new Order("k", "ask"))).resultOrThrow();
+
+      await().atMost(PATIENCE).until(() -> own.await(operator.stalledPairs()).size() == 1);
+      assertThat(
+              own.await(clientOf(own).read("asked", ReadLevel.LINEARIZABLE))
+                  .resultOrThrow()
+                  .extra())
+          .isEqualTo(0);
+    }
   }
 
   @Test

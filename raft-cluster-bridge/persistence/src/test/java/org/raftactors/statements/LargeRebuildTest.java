@@ -64,7 +64,7 @@ class LargeRebuildTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx256m",
                 "-XX:+ExitOnOutOfMemoryError",
-                "-XX:TieredStopAtLevel=1",
+                "-XX:TieredStopAtLevel=" + (ROWS > 1_000_000 ? 4 : 1),
                 "-Djava.io.tmpdir=" + directory,
                 "-Drebuild.rows=" + ROWS,
                 "-cp",
