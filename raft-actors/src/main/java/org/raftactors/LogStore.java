@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.raftactors.actor.log.EndOfJournal;
+import org.raftactors.actor.log.JournalWriter;
 import org.raftactors.pekko.PluginDeletion;
 
 /**
@@ -174,7 +174,8 @@ public interface LogStore {
    */
   default CompletionStage<Done> destroy(
       ActorSystem<?> system, PartitionSettings settings, String persistenceId) {
-    return EndOfJournal.write(system, settings, persistenceId, tags(true, false))
+    return new JournalWriter(system, settings, persistenceId, tags(true, false))
+        .end()
         .thenComposeAsync(
             last -> delete(system, settings, persistenceId, last - 1, Long.MAX_VALUE),
             system.executionContext());

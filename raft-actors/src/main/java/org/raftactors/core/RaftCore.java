@@ -74,39 +74,6 @@ public final class RaftCore {
   }
 
   /**
-   * A replica that has just recovered, with its state machine; it begins as a follower.
-   *
-   * @param settings the numbers
-   * @param self this replica
-   * @param durable state of the log in the journal, with a time that is not before that of the
-   *     state machine
-   * @param log the same log, with a tail in memory; owned by the core from now on
-   * @param stateMachineIndex up to where the state machine has applied already; below the base
-   *     index if the state there is lost: then this replica does not lead, and asks the leader for
-   *     a snapshot
-   * @param random draws election timeouts
-   * @param now monotonic nanoseconds, at least 0
-   */
-  public RaftCore(
-      CoreSettings settings,
-      ReplicaId self,
-      DurableState durable,
-      RaftLog log,
-      long stateMachineIndex,
-      RandomGenerator random,
-      long now) {
-    this(settings, self, durable, log, random, now);
-    RaftStateChecker.checkStart(log, stateMachineIndex);
-    boolean hasState = stateMachineIndex >= log.terms().baseIndex();
-    replica.machineStarted(
-        hasState ? log.positionAt(stateMachineIndex) : new LogPosition(stateMachineIndex, 0), 0);
-    if (hasState) {
-      state.timeIsKnown();
-    }
-    checker.check();
-  }
-
-  /**
    * A message from another replica.
    *
    * @param from its sender

@@ -47,17 +47,6 @@ final class RaftStateChecker {
                 + log.configurations().latestIndex());
   }
 
-  /** A state machine has applied nothing but what is in the log, or before it. */
-  static void checkStart(RaftLog log, long stateMachineIndex) {
-    Invariant.check(
-        stateMachineIndex >= 0 && stateMachineIndex <= log.lastIndex(),
-        () ->
-            "the state machine has applied up to "
-                + stateMachineIndex
-                + " but the log ends at "
-                + log.lastIndex());
-  }
-
   void check() {
     termIsMonotonicAndVoteIsGivenOnce();
     leaderIsAppendOnly();

@@ -393,7 +393,7 @@ final class Replica {
     long index = position.index();
     boolean withoutState = index < state.log.terms().baseIndex();
     Invariant.check(
-        state.machine.isStarting() && (withoutState || state.log.contains(position)),
+        state.machine.isStarting() && index >= 0 && (withoutState || state.log.contains(position)),
         () ->
             "a state machine at "
                 + position

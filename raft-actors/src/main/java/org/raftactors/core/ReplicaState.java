@@ -361,10 +361,6 @@ final class ReplicaState {
     clock.saw(millis, now);
   }
 
-  void timeIsKnown() {
-    timeLost = false;
-  }
-
   /** The state machine has applied entries up to a time; 0 if it does not know which. */
   void appliedBefore(long millis) {
     timeLost &= millis <= clock.millis();

@@ -33,7 +33,7 @@ class PartitionMembersTest {
           pekko.actor.serialize-messages = on
           pekko.actor.no-serialization-verification-needed-class-prefix =
             ["org.apache.pekko.", "org.raftactors.actor.", "org.raftactors.snapshot.",
-             "org.raftactors.actor.log.EndOfJournal"]
+             "org.raftactors.actor.log.JournalWriter"]
           """);
 
   private static final String SNAPSHOTS =

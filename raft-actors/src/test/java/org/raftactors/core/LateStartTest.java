@@ -43,7 +43,7 @@ class LateStartTest {
       DurableState.initial(BASE)
           .after(new Written(new HardState(1, LEADER), BASE, LogPosition.ZERO, List.of(), 0), 1);
   private final RaftCore core =
-      new RaftCore(SETTINGS, SELF, durable, RaftLog.empty(BASE), 0, new SplittableRandom(1), NOW);
+      Cores.started(SETTINGS, SELF, durable, RaftLog.empty(BASE), 0, new SplittableRandom(1), NOW);
 
   private boolean grantsPreVote(long now) {
     core.receive(OTHER, new PreVoteRequest(2, LogPosition.ZERO), now);

@@ -56,7 +56,7 @@ class LeaderProbeTest {
             LogPosition.ZERO,
             Configuration.ofVoters(List.of(LEADER, new ReplicaId(2), new ReplicaId(3))));
     core =
-        new RaftCore(
+        Cores.started(
             settings,
             self,
             DurableState.initial(base),

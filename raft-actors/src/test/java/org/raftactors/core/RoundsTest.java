@@ -42,7 +42,7 @@ class RoundsTest {
 
   private final RaftLog log = RaftLog.empty(BASE);
   private final RaftCore core =
-      new RaftCore(SETTINGS, SELF, DurableState.initial(BASE), log, 0, new SplittableRandom(1), 0);
+      Cores.started(SETTINGS, SELF, DurableState.initial(BASE), log, 0, new SplittableRandom(1), 0);
   private final List<Round> rounds = new ArrayList<>();
   private final List<Refusal> refusals = new ArrayList<>();
   private long now;

@@ -60,7 +60,7 @@ class TailLimitTest {
 
   @Test
   void appliedEntries_takeLittleOfASmallShare() {
-    RaftCore core = new RaftCore(SETTINGS, SELF, fill(), log, 100, new SplittableRandom(1), 0);
+    RaftCore core = Cores.started(SETTINGS, SELF, fill(), log, 100, new SplittableRandom(1), 0);
 
     core.limitTail(100 * APPEND);
     assertThat(log.bytesInMemory()).isBetween(APPEND / 2L, (long) APPEND);

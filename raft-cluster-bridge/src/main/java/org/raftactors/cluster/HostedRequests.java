@@ -74,14 +74,14 @@ final class HostedRequests<C, R> {
     this.engine = engine;
     this.host = host;
     this.clock = engine.process().shared(HybridClock.class, HybridClock::new);
-    this.gate = host.gate();
+    this.gate = host.gates().forSessions();
     this.codecs = codecs;
     this.check = check;
 
     this.typeOf = command -> "";
     this.scope = HostedScope.BY_KEY;
     this.withTickets = engine.sender(gate, false);
-    this.withIds = engine.sender(host.gateForOwners(), false);
+    this.withIds = engine.sender(host.gates().forOwners(), false);
     this.inOrder = engine.sender(gate, true).renewing();
   }
 
@@ -190,7 +190,7 @@ final class HostedRequests<C, R> {
     if (host.map().allows(Feature.ID_RENEWAL)) {
       return true;
     }
-    host.askForLevel(Feature.ID_RENEWAL.level());
+    host.gates().askForLevel(Feature.ID_RENEWAL.level());
     return false;
   }
 

@@ -11,7 +11,7 @@ import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.client.ClientHost;
-import org.raftactors.cluster.client.once.HostedGate;
+import org.raftactors.cluster.client.Gates;
 import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.state.ApplicationCheck;
@@ -84,8 +84,9 @@ final class NodeHost implements ClientHost {
   }
 
   @Override
-  public HostedGate gate() {
-    return node.releases().gate();
+  public Gates gates() {
+    var gate = node.releases().gate();
+    return new Gates(gate, gate.forOwners(), gate::askFor);
   }
 
   @Override
@@ -96,16 +97,6 @@ final class NodeHost implements ClientHost {
   @Override
   public List<String> clusterIds() {
     return Stream.concat(node.earlierClusters().stream(), Stream.of(node.clusterId())).toList();
-  }
-
-  @Override
-  public boolean askForLevel(int level) {
-    return node.releases().gate().askFor(level);
-  }
-
-  @Override
-  public HostedGate gateForOwners() {
-    return node.releases().gate().forOwners();
   }
 
   /**

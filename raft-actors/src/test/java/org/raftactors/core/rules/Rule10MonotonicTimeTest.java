@@ -9,6 +9,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.CoreSettings;
+import org.raftactors.core.Cores;
 import org.raftactors.core.Effect;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
@@ -68,7 +69,7 @@ class Rule10MonotonicTimeTest {
 
   private static RaftCore core(RandomGenerator random, long now, List<ReplicaId> voters) {
     SnapshotBase base = SnapshotBase.initial(Configuration.ofVoters(voters));
-    return new RaftCore(
+    return Cores.started(
         SETTINGS,
         new ReplicaId(1),
         DurableState.initial(base),

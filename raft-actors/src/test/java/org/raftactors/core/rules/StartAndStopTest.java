@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.CoreSettings;
+import org.raftactors.core.Cores;
 import org.raftactors.core.Effect;
 import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
@@ -83,7 +84,7 @@ class StartAndStopTest {
 
   private static RaftCore core(SnapshotBase durable, RaftLog log, long stateMachineIndex) {
     DurableState state = DurableState.initial(durable).after(event(durable), 1);
-    return new RaftCore(SETTINGS, R1, state, log, stateMachineIndex, new SplittableRandom(1), 0);
+    return Cores.started(SETTINGS, R1, state, log, stateMachineIndex, new SplittableRandom(1), 0);
   }
 
   private List<Effect> effects(RaftCore core) {
@@ -104,11 +105,14 @@ class StartAndStopTest {
 
   @Test
   void start_isRefused_whenTheStateMachineIsAheadOfTheLog() {
-    for (long index : new long[] {-1, 4}) {
-      assertThatThrownBy(() -> core(ALONE, log(ALONE), index))
-          .isInstanceOf(InvariantViolation.class)
-          .hasMessageContainingAll("has applied up to " + index, "the log ends at 3");
-    }
+    DurableState state = DurableState.initial(ALONE).after(event(ALONE), 1);
+    RaftCore core = new RaftCore(SETTINGS, R1, state, log(ALONE), new SplittableRandom(1), 0);
+    assertThatThrownBy(() -> core.machineStarted(new LogPosition(4, 1), 0, 0))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContainingAll("a state machine at 4/1", "a log that ends at 3/1");
+    assertThatThrownBy(() -> core(ALONE, log(ALONE), -1))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContainingAll("a state machine at -1/0", "a log that ends at 3/1");
     assertThat(core(ALONE, log(ALONE), 3).appliedIndex()).isEqualTo(3);
   }
 

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.raftactors.core.Cores;
 import org.raftactors.core.Effect;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Role;
@@ -215,7 +216,7 @@ class PowerCutTest {
   void replicaWithoutMembers_showsItsLog_whenACautiousReplicaAsks() {
     SnapshotBase base = new SnapshotBase(LogPosition.ZERO, Configuration.ofVoters(List.of()));
     RaftCore core =
-        new RaftCore(
+        Cores.started(
             new ScriptSettings().build(),
             R3,
             DurableState.initial(base),

@@ -12,6 +12,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.CoreSettings;
 import org.raftactors.core.CoreStatus;
+import org.raftactors.core.Cores;
 import org.raftactors.core.Effect;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.RaftCore;
@@ -193,7 +194,7 @@ final class ScriptReplica {
     core =
         machineLater
             ? new RaftCore(settings, id, disk.state(), log, random, cluster.now())
-            : new RaftCore(settings, id, disk.state(), log, applied, random, cluster.now());
+            : Cores.started(settings, id, disk.state(), log, applied, random, cluster.now());
     if (!trustsDisk) {
       core.distrustEnd();
     }

@@ -212,23 +212,15 @@ public final class ApplicationRoutes implements Routes, ClientHost {
   }
 
   @Override
-  public HostedGate gate() {
-    return new Gate(this, process.gate());
+  public Gates gates() {
+    Gates gates = process.gates();
+    return new Gates(
+        new Gate(this, gates.forSessions()), new Gate(this, gates.forOwners()), gates.levels());
   }
 
   @Override
   public Optional<String> restoredCluster() {
     return process.restoredCluster();
-  }
-
-  @Override
-  public boolean askForLevel(int level) {
-    return process.askForLevel(level);
-  }
-
-  @Override
-  public HostedGate gateForOwners() {
-    return new Gate(this, process.gateForOwners());
   }
 
   @Override

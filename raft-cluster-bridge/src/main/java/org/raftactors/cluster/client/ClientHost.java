@@ -7,7 +7,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
-import org.raftactors.cluster.client.once.HostedGate;
 import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.system.ClusterMap;
 
@@ -37,16 +36,8 @@ public interface ClientHost {
   /** Returns the error for an id that no partition of {@link #map} has. */
   IllegalArgumentException noSuchPartition(PartitionId partition);
 
-  /** Returns the gate for sessions, tickets and typed commands. */
-  HostedGate gate();
-
-  /** Returns the gate for request ids and timers. */
-  HostedGate gateForOwners();
-
-  /** Takes a step towards a format level, and returns false if waiting for it is of no use. */
-  default boolean askForLevel(int level) {
-    return false;
-  }
+  /** Returns the gates for requests that need a format level. */
+  Gates gates();
 
   /** Returns the id of the cluster if it is known to come from a restore or a recovery. */
   default Optional<String> restoredCluster() {

@@ -38,7 +38,7 @@ public final class LevelRequest {
   private void look() {
     if (host.map().level() >= level) {
       result.complete(true);
-    } else if (!host.askForLevel(level)) {
+    } else if (!host.gates().askForLevel(level)) {
       result.complete(false);
     } else if (process.nanoTime() - began < within.toNanos()) {
       later.execute(this::look);

@@ -21,6 +21,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaLookup;
 import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.client.ClientHost;
+import org.raftactors.cluster.client.Gates;
 import org.raftactors.cluster.client.once.HostedGate;
 import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.system.ClusterMap;
@@ -270,13 +271,8 @@ public final class GroupDirectory implements Routes, ClientHost {
   }
 
   @Override
-  public HostedGate gate() {
-    return OPEN;
-  }
-
-  @Override
-  public HostedGate gateForOwners() {
-    return OPEN;
+  public Gates gates() {
+    return new Gates(OPEN, OPEN, level -> false);
   }
 
   @Override

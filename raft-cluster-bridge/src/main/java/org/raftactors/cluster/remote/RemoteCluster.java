@@ -22,7 +22,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.client.ClientEngine;
-import org.raftactors.cluster.client.once.HostedGate;
+import org.raftactors.cluster.client.Gates;
 import org.raftactors.cluster.client.routing.BatchReplies;
 import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.remote.Prober.Signal;
@@ -114,12 +114,8 @@ public final class RemoteCluster {
     return routes;
   }
 
-  public HostedGate gate() {
-    return gate;
-  }
-
-  public HostedGate gateForOwners() {
-    return gateForOwners;
+  public Gates gates() {
+    return new Gates(gate, gateForOwners, this::askFor);
   }
 
   /** Completes with the reason after the clients have stopped because of another cluster. */

@@ -11,7 +11,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
 import org.raftactors.cluster.client.ClientHost;
-import org.raftactors.cluster.client.once.HostedGate;
+import org.raftactors.cluster.client.Gates;
 import org.raftactors.cluster.client.routing.Routes;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
@@ -146,8 +146,8 @@ public final class RemoteHost implements ClientHost, Routes {
   }
 
   @Override
-  public HostedGate gate() {
-    return cluster.gate();
+  public Gates gates() {
+    return cluster.gates();
   }
 
   @Override
@@ -158,16 +158,6 @@ public final class RemoteHost implements ClientHost, Routes {
   @Override
   public List<String> clusterIds() {
     return routes.clusterIds;
-  }
-
-  @Override
-  public boolean askForLevel(int level) {
-    return cluster.askFor(level);
-  }
-
-  @Override
-  public HostedGate gateForOwners() {
-    return cluster.gateForOwners();
   }
 
   @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.CoreSettings;
+import org.raftactors.core.Cores;
 import org.raftactors.core.Effect;
 import org.raftactors.core.Proposal;
 import org.raftactors.core.RaftCore;
@@ -72,7 +73,7 @@ final class FakeReplica implements ReplicaView {
             0,
             0,
             WriteMark.NONE);
-    return new RaftCore(SETTINGS, id, state, log, 0, new SplittableRandom(1), now);
+    return Cores.started(SETTINGS, id, state, log, 0, new SplittableRandom(1), now);
   }
 
   /** Everything is forgotten, but nobody is told. */
