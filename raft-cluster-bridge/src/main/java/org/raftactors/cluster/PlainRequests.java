@@ -3,7 +3,6 @@ package org.raftactors.cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -35,18 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 final class PlainRequests<C, Q, R> {
   private static final Logger LOG = LoggerFactory.getLogger(PlainRequests.class);
-
-  /** The commands of the replicated journal recognise their own retries. */
-  private static final String JOURNAL_PACKAGE = "org.raftactors.journal.";
-
-  /** The journal sends these by itself. It uses only the public API, so it cannot say so. */
-  private static final Set<String> JOURNAL_UPKEEP =
-      Set.of(
-          JOURNAL_PACKAGE + "machine.Query$Poll",
-          JOURNAL_PACKAGE + "machine.Query$FindLeftovers",
-          JOURNAL_PACKAGE + "machine.Command$Advance",
-          JOURNAL_PACKAGE + "machine.Command$Sweep",
-          JOURNAL_PACKAGE + "machine.Command$NoteRestore");
 
   private final AtomicBoolean warnsOfRetries;
   private final ClientHost host;
@@ -119,7 +106,7 @@ final class PlainRequests<C, Q, R> {
   CompletionStage<ProposalResult<R>> propose(String key, C command, Duration within) {
     RequestKeys.checkCommand(codecs, command, key, List.of());
     if (warnsOfRetries.get() && warnsOfRetries.getAndSet(false)) {
-      warnOfRetries(command.getClass().getName());
+      warnOfRetries(command);
     }
     KeySpace space = host.keys();
     long position = named != null ? 0 : space.position(key);
@@ -139,17 +126,16 @@ final class PlainRequests<C, Q, R> {
   }
 
   private ClientEngine engineFor(@Nullable Object request) {
-    boolean isUpkeep = request != null && JOURNAL_UPKEEP.contains(request.getClass().getName());
-    return isUpkeep ? engine.internal() : engine;
+    return request instanceof BackgroundRequest ? engine.internal() : engine;
   }
 
-  private static void warnOfRetries(String type) {
-    if (!type.startsWith(JOURNAL_PACKAGE)) {
+  private static void warnOfRetries(Object command) {
+    if (!(command instanceof IdempotentCommand)) {
       LOG.warn(
           "a command of the type {} is proposed without a request id, so a retry applies it twice."
               + " Use RaftClient.proposeOnce, unless that does no harm. A client says this once if"
               + " raft-actors.determinism.mode is strict",
-          type);
+          command.getClass().getName());
     }
   }
 

@@ -241,6 +241,6 @@ public final class RaftLeaders {
     return PartitionViews.find(state.map(), partition)
             .filter(found -> found.application().equals(application))
             .isPresent()
-        && replica.path().parent().name().equals(Addresses.NODE);
+        && Addresses.isChildOfNode(replica);
   }
 }

@@ -48,9 +48,14 @@ final class RefusedStart {
 
   private static final String GRACE = NodeSettings.PATH + ".exit-grace";
 
-  private static final String THREAD = "raft-node-exit";
-
   private static final AtomicInteger NODES = new AtomicInteger();
+
+  /** Ends the process. Such threads do not wait for each other. */
+  private static final class ExitThread extends Thread {
+    ExitThread(Runnable exit) {
+      super(exit, "raft-node-exit");
+    }
+  }
 
   private RefusedStart() {}
 
@@ -78,7 +83,7 @@ final class RefusedStart {
           passing ? system.settings().config().getInt(PASSING_CODE) : how.getInt("exit-code");
       int made = NODES.get();
       // Not a daemon: else the process could end before it, with 0.
-      new Thread(() -> exit(system, code, made), THREAD).start();
+      new ExitThread(() -> exit(system, code, made)).start();
     }
     var unused = shutdown.runAll(new RaftNode.NotStarted(reason, passing));
   }
@@ -157,9 +162,10 @@ final class RefusedStart {
   /** Names the threads that would keep the process alive without this class. */
   private static List<String> applicationThreads() {
     return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> !thread.isDaemon())
+        .filter(thread -> !thread.isDaemon() && !(thread instanceof ExitThread))
         .map(Thread::getName)
-        .filter(name -> !name.equals(THREAD) && !name.equals("DestroyJavaVM"))
+        // The launcher waits in this thread after main has returned. Only its name tells it apart.
+        .filter(name -> !name.equals("DestroyJavaVM"))
         .sorted()
         .toList();
   }

@@ -35,7 +35,7 @@ record AgreementRules(Survey survey, Findings findings) {
     findings
         .warning(Code.IDS_EXPIRE_EARLY, text)
         .at(leader)
-        .remedy(
+        .report(
             "Give every process that proposes the same value, including clients without a"
                 + " replica.");
   }
@@ -48,7 +48,7 @@ record AgreementRules(Survey survey, Findings findings) {
               .toList();
       findings
           .warning(Code.SETTINGS_DIFFER, path + " is " + String.join(", and ", values))
-          .remedy("Give all nodes the same value, and restart the changed nodes one at a time.");
+          .report("Give all nodes the same value, and restart the changed nodes one at a time.");
     }
   }
 }

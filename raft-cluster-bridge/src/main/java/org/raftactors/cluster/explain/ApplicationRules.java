@@ -51,7 +51,7 @@ record ApplicationRules(Survey survey, Optional<PartitionId> only, Findings find
               Code.APPLICATION_WAITS,
               "The named application '%s' has only %d of its %d partitions, and serves no requests"
                   .formatted(name, application.partitions().size(), application.count()))
-          .remedy(
+          .report(
               "It was removed while its backup was taken. Start the nodes without it, and "
                   + removal
                   + ".");
@@ -66,7 +66,7 @@ record ApplicationRules(Survey survey, Optional<PartitionId> only, Findings find
                 "%s was started without the named application '%s', so it runs none of its replicas"
                     .formatted(node.id(), name))
             .at(node.id())
-            .remedy(
+            .report(
                 "Restart the node with the application in RaftNode.start. If the application is no"
                     + " longer needed, start all nodes without it, and "
                     + removal
@@ -80,7 +80,7 @@ record ApplicationRules(Survey survey, Optional<PartitionId> only, Findings find
             .at(node.id())
             .figure("asked", count)
             .figure("partitions", application.count())
-            .remedy(
+            .report(
                 "Correct the number in NamedApplication.of. It cannot change after the creation.");
       }
     }
@@ -107,7 +107,7 @@ record ApplicationRules(Survey survey, Optional<PartitionId> only, Findings find
         .warning(
             Code.APPLICATION_WAITS,
             "The named application '%s' has not been created, because %s".formatted(name, obstacle))
-        .remedy(
+        .report(
             "Start every node with this release, and with the application and the same number of"
                 + " partitions. Replace a node that is gone for good.");
   }

@@ -31,24 +31,24 @@ record ArchiveRules(Findings findings) {
       gap = gap.isEmpty() ? view.gap() : gap;
       if (!view.unreadable().isEmpty()) {
         String text = node.node() + " cannot read the log archive: " + view.unreadable();
-        findings.warning(Code.LOG_ARCHIVE_UNREADABLE, text).at(node.node()).remedy(GIVE_ACCESS);
+        findings.warning(Code.LOG_ARCHIVE_UNREADABLE, text).at(node.node()).report(GIVE_ACCESS);
       }
       if (node.backupFailure().isPresent()) {
         String text =
             "The periodic backups of %s keep failing: %s"
                 .formatted(node.node(), node.backupFailure().get());
-        findings.warning(Code.BACKUPS_FAIL, text).at(node.node()).remedy(LET_BACK_UP);
+        findings.warning(Code.BACKUPS_FAIL, text).at(node.node()).report(LET_BACK_UP);
       }
     }
     if (!behind.isEmpty()) {
       findings
           .warning(Code.LOG_ARCHIVE_BEHIND, "The log archive is behind: " + behind)
-          .remedy(CATCH_UP);
+          .report(CATCH_UP);
     }
     if (!gap.isEmpty()) {
       findings
           .warning(Code.LOG_ARCHIVE_GAP, "The log archive has a gap: " + gap)
-          .remedy(SEE_PERIODS);
+          .report(SEE_PERIODS);
     }
   }
 }

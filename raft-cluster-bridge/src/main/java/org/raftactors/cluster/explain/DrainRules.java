@@ -27,7 +27,7 @@ record DrainRules(Survey survey, Explanation.Node node, List<Group> groups, Find
       findings
           .info(Code.NODE_DRAINED, node.id() + " is drained, " + state)
           .at(node.id())
-          .remedy((node.leaders() == 0 ? "" : "Wait. ") + undrain);
+          .report((node.leaders() == 0 ? "" : "Wait. ") + undrain);
       return;
     }
     Group first = kept.get(0);
@@ -45,7 +45,7 @@ record DrainRules(Survey survey, Explanation.Node node, List<Group> groups, Find
                         ? first.id() + " has no other voter" + staying
                         : Words.all(causes)))
         .at(node.id())
-        .remedy(waysOut(first) + " " + undrain);
+        .report(waysOut(first) + " " + undrain);
   }
 
   private boolean isKept(Group group) {

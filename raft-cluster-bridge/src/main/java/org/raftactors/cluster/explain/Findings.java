@@ -29,7 +29,7 @@ final class Findings {
   /** The words of a finding that another finding quotes. */
   record Problem(String text, String remedy) {}
 
-  /** A finding that is being worded; {@link #remedy} adds it. */
+  /** A finding that is being worded; {@link #report} adds it. */
   final class Draft {
     private final Code code;
     private final Severity severity;
@@ -67,7 +67,8 @@ final class Findings {
       return this;
     }
 
-    void remedy(String remedy) {
+    /** Adds the finding with its remedy, or merges it into an equal finding. */
+    void report(String remedy) {
       Key key = new Key(code, severity, node, partitions.isEmpty() ? text : cause, remedy);
       Draft first = drafts.putIfAbsent(key, this);
       if (first != null) {

@@ -18,15 +18,15 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               Severity.INFO,
               Code.OLDER_RELEASE,
               "runs an older release, which tells nothing of its disk, network and events")
-          .remedy("Finish the upgrade.");
+          .report("Finish the upgrade.");
     } else if (answer.kind() == NodeAnswer.Kind.NOT_STARTED) {
       warning(
               Code.NODE_STARTING,
               "has a process, but the application has not called RaftNode.start")
-          .remedy("If this lasts, read the application's log.");
+          .report("If this lasts, read the application's log.");
     } else if (answer.kind() == NodeAnswer.Kind.BUSY) {
       warning(Code.NODE_BUSY, "can be reached, but has not told its state in time")
-          .remedy(
+          .report(
               "Ask again. If this lasts, check its processor load and garbage collection, and take"
                   + " a thread dump.");
     } else if (answer.kind() == NodeAnswer.Kind.TOLD) {
@@ -37,7 +37,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
       for (String doubt :
           answer.facts().settings().flatMap(SettingFacts::doubts).orElse(List.of())) {
         warning(Code.SETTING_DOUBTFUL, "has a doubtful setting: " + doubt)
-            .remedy("Unless you mean it, correct the setting and restart the node.");
+            .report("Unless you mean it, correct the setting and restart the node.");
       }
       answer.facts().formation().ifPresent(this::formation);
       clock(answer.clockAheadMillis());
@@ -56,10 +56,10 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
     String reason = life.reason().isEmpty() ? "" : ": " + life.reason();
     if (life.stopped()) {
       warning(Code.NODE_STOPPED, "has stopped, while its process still runs" + reason)
-          .remedy("Remove the cause, which its log names, and restart the process.");
+          .report("Remove the cause, which its log names, and restart the process.");
     } else if (!life.started()) {
       warning(Code.NODE_STARTING, "has not started its replicas" + reason)
-          .remedy(
+          .report(
               (reason.isEmpty() ? "" : "Provide what it waits for. ")
                   + "A node starts its replicas once it has room on its disk, hears the nodes that"
                   + " it needs, and has the map of the cluster.");
@@ -68,7 +68,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               Code.NODE_SUSPENDED,
               "stood still, and takes no part until a majority has confirmed that its data is"
                   + " current")
-          .remedy(
+          .report(
               "Let it reach a majority. Look for long garbage collections, swapping or a suspended"
                   + " machine.");
     }
@@ -79,7 +79,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
                   + Words.count(life.overloaded(), "time")
                   + " in the last half minute")
           .figure("rejected", life.overloaded())
-          .remedy(
+          .report(
               "See first to slow disks and state machines. Otherwise send fewer requests at once,"
                   + " or add nodes.");
     }
@@ -94,7 +94,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
                   + " goes by an older map of the cluster than others, so nodes and replicas may be"
                   + " missing here")
           .at(survey.self())
-          .remedy("Ask again, or ask another node.");
+          .report("Ask again, or ask another node.");
     }
   }
 
@@ -106,7 +106,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               "has seen, since its start, replicas that computed different states: "
                   + life.writesDiffer().get())
           .figure("differences", life.stateDifferences())
-          .remedy(
+          .report(
               "Keep the files, and look at the command in that entry. The state machine is not"
                   + " deterministic, or the nodes run different versions of it. The"
                   + " cluster replaces an outvoted replica after raft-actors.node.repair-after."
@@ -120,7 +120,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               Code.STATES_DIFFER,
               "has seen, since its start, replicas that applied different log entries")
           .figure("differences", life.stateDifferences())
-          .remedy(
+          .report(
               "Keep the files, and the log, which names the replica. This is a bug of Raft Actors,"
                   + " or damage that no other check has found.");
     }
@@ -132,7 +132,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
                   + Words.count(life.refusedEntries(), "command")
                   + " that touched a key of another partition")
           .figure("refused", life.refusedEntries())
-          .remedy(
+          .report(
               "Correct the application, so that a command touches only the key that it is proposed"
                   + " with. The node's log names the entries. Nobody else is told if the command"
                   + " of a timer is refused.");
@@ -149,20 +149,20 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
       each.partitions().forEach(draft::in);
       draft
           .figure("failed", each.count())
-          .remedy(
+          .report(
               "Deploy a fix. The commands had no effect. The node's log has the stack trace,"
                   + " and also the key if the logger org.raftactors.payloads is at TRACE.");
     }
     if (facts.voidEntries() > 0) {
       warning(Code.OUTCOMES_VOID, "has ignored, since its start, outcomes that a leader recorded")
           .figure("entries", facts.voidEntries())
-          .remedy("No data is lost. Please report this bug of Raft Actors with the node's log.");
+          .report("No data is lost. Please report this bug of Raft Actors with the node's log.");
     }
     if (facts.obstacle().isPresent()) {
       String text = "Recording leaders reject writes, because " + facts.obstacle().get();
       findings
           .of(Severity.CRITICAL, Code.LEVEL_NOT_RAISED, text)
-          .remedy("Run this release on those nodes. The level then rises by itself.");
+          .report("Run this release on those nodes. The level then rises by itself.");
     }
   }
 
@@ -179,14 +179,14 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
                           ? "its replicas store no more writes"
                           : "its leaders take no writes"));
       disk.freeBytes().ifPresent(free -> full.figure("freeBytes", free));
-      full.remedy(
+      full.report(
           "The node gives up its older logs and snapshots by itself. If this lasts for minutes,"
               + " enlarge the disk or delete other files, never those of the node, until an eighth"
               + " more than min-free-disk is free. No restart is needed.");
     }
     if (!disk.failure().isEmpty() && !disk.full()) { // A full disk closes the store, too.
       warning(Code.DISK_FAILING, "cannot use its store: " + disk.failure())
-          .remedy(
+          .report(
               "Check the disk, its mount and the kernel's log. The store keeps trying to open.");
     }
     if (disk.slow()) {
@@ -205,14 +205,14 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
           .figure("meanSyncMicros", disk.meanSyncMicros())
           .figure("maxSyncMicros", disk.maxSyncMicros())
           .figure("currentSyncMicros", disk.currentSyncMicros())
-          .remedy(
+          .report(
               "Check the disk, its limits and its other users. Meanwhile the command `drain "
                   + node.id()
                   + "` keeps leaders off it.");
     }
     if (!disk.damage().isEmpty()) {
       warning(Code.DATA_DAMAGED, "has damaged data: " + disk.damage())
-          .remedy(
+          .report(
               "Check the disk, and replace the node if it is faulty. POST /raft/scrub looks for"
                   + " more damage.");
     }
@@ -227,15 +227,15 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               Code.CERTIFICATE,
               "has a problem with TLS: " + problem);
       tls.validMillis().ifPresent(left -> draft.figure("validMillis", left));
-      draft.remedy("Put valid files in place. The node takes them without a restart.");
+      draft.report("Put valid files in place. The node takes them without a restart.");
     }
     for (String refusal : tls.refusals()) {
       warning(Code.CONNECTION_REFUSED, "saw a connection refused " + refusal)
-          .remedy(remedyOfRefusal(refusal));
+          .report(remedyOfRefusal(refusal));
     }
     if (!tls.plainText().isEmpty()) {
       warning(Code.PLAIN_TEXT, "listens beyond loopback without TLS: " + Words.all(tls.plainText()))
-          .remedy("Switch TLS on, or declare plain text in raft-actors.security.");
+          .report("Switch TLS on, or declare plain text in raft-actors.security.");
     }
   }
 
@@ -266,7 +266,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               Code.TWO_PEKKO_CLUSTERS,
               "is in another Pekko cluster than %s, so singletons and shards may run twice"
                   .formatted(Words.all(formation.apart().stream().map(NodeId::value).toList())))
-          .remedy(
+          .report(
               "If the application forms the Pekko cluster, check its seed nodes or its discovery."
                   + " Restart the members of the smaller Pekko cluster, one node at a time."
                   + " They need members of the larger cluster as their seed nodes."
@@ -278,11 +278,11 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               Code.OWN_PEKKO_CLUSTER,
               "forms a Pekko cluster with the other nodes and ignores a later join, although "
                   + Words.all(formation.signs()))
-          .remedy(HostCluster.REMEDY);
+          .report(HostCluster.REMEDY);
     }
     if (formation.clientWithNodeRole().isPresent()) {
       String text = "The client " + formation.clientWithNodeRole().get() + HostCluster.WRONG_ROLE;
-      findings.warning(Code.CLIENT_HAS_NODE_ROLE, text).remedy(HostCluster.REMOVE_ROLE);
+      findings.warning(Code.CLIENT_HAS_NODE_ROLE, text).report(HostCluster.REMOVE_ROLE);
     }
   }
 
@@ -303,7 +303,7 @@ record HostRules(Survey survey, Explanation.Node node, Findings findings) {
               "has a clock that is about %s %s other nodes"
                   .formatted(Words.time(Math.abs(offset)), offset > 0 ? "ahead of" : "behind"))
           .figure("aheadMillis", offset)
-          .remedy(
+          .report(
               "Check its time service. Safety does not depend on clocks, but timestamps and"
                   + " certificates do.");
     }

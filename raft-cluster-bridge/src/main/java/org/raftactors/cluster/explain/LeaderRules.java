@@ -87,7 +87,7 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
                         : ""))
         .figure("voters", able.voters())
         .figure("votersAble", able.count())
-        .remedy(
+        .report(
             upgrading
                 ? "Finish the upgrade."
                 : group.awaitsAFix()
@@ -119,7 +119,7 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
             Code.VOTERS_CUT_OFF,
             "its voters on %s run, but none exchanges messages with a majority"
                 .formatted(Words.all(nodes)))
-        .remedy("Repair the network between these nodes, in both directions.");
+        .report("Repair the network between these nodes, in both directions.");
   }
 
   /** Returns the voters whose logs a cautious voter must see before it votes, and cannot see. */
@@ -147,7 +147,7 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
             "%s may have lost its last acknowledged write in a power cut, so it votes only once it has seen the logs of all other voters, but %s"
                 .formatted(node, Words.all(causes)))
         .at(node)
-        .remedy(
+        .report(
             "Bring back %s. If that is impossible, stop %s, delete the file named here and start it again; that write may be lost then. %s"
                 .formatted(
                     Words.all(missing.stream().map(Member::node).toList()),
@@ -175,19 +175,19 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
               group.outage(),
               Code.ELECTING,
               "a majority can vote, but none of them can lead" + causes)
-          .remedy("Repair the state machines, as their own findings describe.");
+          .report("Repair the state machines, as their own findings describe.");
     } else if (leaderlessMillis() < LONG_ELECTION_MILLIS) {
       noLeader(
               Severity.WARNING,
               Code.ELECTING,
               "a majority can vote, and an election is under way" + causes)
-          .remedy("Ask again in a few seconds.");
+          .report("Ask again in a few seconds.");
     } else {
       noLeader(
               group.outage(),
               Code.ELECTING,
               "a majority can vote, but its elections keep failing" + causes)
-          .remedy(
+          .report(
               (delays.isEmpty() ? "Read" : "Remove the causes in parentheses first. Then read")
                   + " the partition's events, and look for slow disks, pauses and round trips near"
                   + " raft-actors.partition.election-timeout-min.");
@@ -224,7 +224,7 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
                       Words.all(obstacles)))
           .in(group.id())
           .cause(obstacles)
-          .remedy(
+          .report(
               stores
                   ? "Stop no other node until that is repaired."
                   : "Repair these nodes, and stop no other node.");
@@ -246,7 +246,7 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
                   .formatted(group.id(), terms, Words.time(ReplicaFacts.RECENTLY.toMillis())))
           .in(group.id())
           .figure("terms", terms)
-          .remedy(
+          .report(
               "Read the partition's events, which say why each leader stepped down. Unless nodes"
                   + " were restarted, look for pauses, slow disks and lost packets.");
     }

@@ -66,7 +66,7 @@ record MembershipRules(
                     Words.count(left, "replica"),
                     standstill.map(cause -> ". It cannot finish: " + cause.text()).orElse("")))
         .figure("replicas", left)
-        .remedy(
+        .report(
             "%s To keep the node instead, use the command `stay %s`."
                 .formatted(standstill.map(Problem::remedy).orElse(advice), node.id()));
   }
@@ -116,7 +116,7 @@ record MembershipRules(
                 Code.NODE_LEAVING,
                 "is to be replaced by %s, but cannot begin to leave: %s"
                     .formatted(successor.id(), refused.text()))
-            .remedy("Remove that cause; then the replacement goes on by itself.");
+            .report("Remove that cause; then the replacement goes on by itself.");
       }
     }
   }

@@ -19,7 +19,7 @@ record MessageRules(NodeId node, Findings findings) {
               Code.MESSAGES_CYCLE,
               "Messages seem to go round among " + Words.count(pairs, "pair") + " of keys")
           .figure("pairs", pairs)
-          .remedy(
+          .report(
               "List the pairs with the command `stalled-pairs`. If the cycle is not intended, stop"
                   + " it with `hold-pair`, which loses no message. A key that is its own target may"
                   + " keep scheduling a command for a time that has already come.");
@@ -35,7 +35,7 @@ record MessageRules(NodeId node, Findings findings) {
               "A DiskMachine has an Outbox in the field "
                   + field
                   + ", whose messages a restart loses")
-          .remedy("Remove the outbox and its relay, and send commands with Rows.send.");
+          .report("Remove the outbox and its relay, and send commands with Rows.send.");
     }
     if (facts.misfitPairs() > 0) {
       findings
@@ -45,7 +45,7 @@ record MessageRules(NodeId node, Findings findings) {
               "The numbers of %s of keys do not fit, so messages or the commands that sent them are lost"
                   .formatted(Words.count(facts.misfitPairs(), "pair")))
           .figure("pairs", facts.misfitPairs())
-          .remedy(
+          .report(
               LIST
                   + "If there was neither a restore nor a recovery, a changed state machine has"
                   + " applied old commands differently, so see to that first. Correct both keys"
@@ -59,7 +59,7 @@ record MessageRules(NodeId node, Findings findings) {
               Code.MESSAGES_UNAUDITED,
               node + " has not finished its audit of the messages between keys")
           .at(node)
-          .remedy("Wait. The audit needs an answer from every partition.");
+          .report("Wait. The audit needs an answer from every partition.");
     }
     backlog(facts);
     scheduled(facts.scheduledDelayMillis());
@@ -82,7 +82,7 @@ record MessageRules(NodeId node, Findings findings) {
         .at(node)
         .in(facts.partition())
         .figure("keysInPartition", facts.keys())
-        .remedy(remedy.formatted(facts.partition().value(), key));
+        .report(remedy.formatted(facts.partition().value(), key));
   }
 
   private void scheduled(long delayMillis) {
@@ -94,7 +94,7 @@ record MessageRules(NodeId node, Findings findings) {
                   .formatted(Words.time(delayMillis), node))
           .at(node)
           .figure("delayMillis", delayMillis)
-          .remedy(
+          .report(
               "The command `stalled-pairs` names its key, and `rows KEY` shows the key's commands."
                   + " If the key's pair is refused or held, repair that. Otherwise its partition"
                   + " cannot write, or has more due commands than it can run, which a split"
@@ -111,7 +111,7 @@ record MessageRules(NodeId node, Findings findings) {
                   .formatted(node, Words.count(facts.stalledPairs(), "pair")))
           .at(node)
           .figure("pairs", facts.stalledPairs())
-          .remedy(
+          .report(
               LIST
                   + "If the pair is held or its target has refused a message, remove the cause and"
                   + " run `redeliver`, or run `drop-message`. If the numbers differ, correct both"
@@ -132,7 +132,7 @@ record MessageRules(NodeId node, Findings findings) {
           .at(node)
           .figure("messages", facts.waiting())
           .figure("oldestMillis", facts.oldestMillis())
-          .remedy(
+          .report(
               "They are delivered as soon as the partitions of both keys can write, unless their"
                   + " pair is stalled. See to any findings about partitions, replicas and pairs."
                   + " If there are none, `stalled-pairs` names some keys with the cause `late`."

@@ -27,7 +27,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
               "%s hears %s, but gets no answer from it at %s: messages from %s to %s are lost"
                   .formatted(survey.self(), node, answer.address(), survey.self(), node))
           .at(node)
-          .remedy(REPAIR);
+          .report(REPAIR);
     } else if (answer.kind() == NodeAnswer.Kind.OTHER_NODE) {
       otherNode(answer);
     } else if (answer.kind() == NodeAnswer.Kind.OTHER_CLUSTER) {
@@ -38,7 +38,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
                   .formatted(
                       node, answer.address(), answer.facts().node(), answer.facts().cluster()))
           .at(node)
-          .remedy(TWO_CLUSTERS + " " + absentRemedy());
+          .report(TWO_CLUSTERS + " " + absentRemedy());
     } else if (answer.kind() == NodeAnswer.Kind.SILENT) {
       silent(answer);
     }
@@ -64,7 +64,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
             "%s is not at %s: another node, %s, answers there"
                 .formatted(node, answer.address(), answer.facts().node()))
         .at(node)
-        .remedy(absentRemedy());
+        .report(absentRemedy());
   }
 
   /** Until the cluster exists, the settings are the only source of addresses. */
@@ -93,7 +93,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
                 "%s hears another cluster at %s: %s"
                     .formatted(node, other.address(), other.reason()))
             .at(node)
-            .remedy(TWO_CLUSTERS);
+            .report(TWO_CLUSTERS);
       }
     } else if (other.joiner().orElseGet(() -> EarlierPhrases.asksToJoin(other))) {
       findings
@@ -102,7 +102,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
               "%s does not take in the node %s at %s: %s"
                   .formatted(node, other.node(), other.address(), other.reason()))
           .at(node)
-          .remedy("Remove that cause. If the new node has ended meanwhile, start it again.");
+          .report("Remove that cause. If the new node has ended meanwhile, start it again.");
     } else if (survey.facts(node).peers().stream()
         .noneMatch(peer -> peer.node().value().equals(other.node()) && isRejected(peer))) {
       findings
@@ -111,7 +111,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
               "%s hears a node %s at %s, but ignores it: %s"
                   .formatted(node, other.node(), other.address(), other.reason()))
           .at(node)
-          .remedy(
+          .report(
               "Stop the process at that address, or start it with its own data and settings. To"
                   + " add it to this cluster, give it a new id, an empty data directory and"
                   + " raft-actors.node.join = on.");
@@ -145,7 +145,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
                   .formatted(node, Words.all(witnesses), survey.self(), Words.time(silence)))
           .at(node)
           .figure("silenceMillis", silence)
-          .remedy(REPAIR);
+          .report(REPAIR);
       return;
     }
     boolean alone =
@@ -169,7 +169,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
                         : ""))
         .at(node)
         .figure("silenceMillis", silence)
-        .remedy(
+        .report(
             "Start it; if it ends again, its log says why. If it runs, check the network, and that"
                 + " its own settings name this address. If it has moved, its"
                 + " raft-actors.node.initial-nodes must name a node at its present address. If its"
@@ -196,7 +196,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
     findings
         .warning(Code.NODE_REJECTED, "%s was not let in: %s".formatted(node, peer.objection()))
         .at(node)
-        .remedy(
+        .report(
             "Start it with its own data and settings. If its data is lost, start a node with a"
                 + " new id that replaces it.");
   }
@@ -216,7 +216,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
                       heardBack ? ", while those in the other direction arrive" : ""))
           .at(other)
           .figure("silenceMillis", peer.silenceMillis())
-          .remedy(REPAIR);
+          .report(REPAIR);
     } else if (survey.isLost(node, other) && node.compareTo(other) < 0) {
       findings
           .warning(
@@ -224,7 +224,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
               "%s and %s both run, but have not heard each other for %s"
                   .formatted(node, other, Words.time(peer.silenceMillis())))
           .figure("silenceMillis", peer.silenceMillis())
-          .remedy(REPAIR);
+          .report(REPAIR);
     }
   }
 }

@@ -61,14 +61,14 @@ record PlacementRules(
               "The move of a replica of %s %s waits: %s".formatted(group.id(), way, cause))
           .in(group.id())
           .cause(List.of(way, cause))
-          .remedy(
+          .report(
               "Remove that cause; then the move goes on by itself." + hindrance.get().waysOut());
     } else {
       findings
           .info(Code.MOVING, "A replica of %s moves %s".formatted(group.id(), way))
           .in(group.id())
           .cause(way)
-          .remedy("Wait. A new replica gets all data before an old one is given up.");
+          .report("Wait. A new replica gets all data before an old one is given up.");
     }
   }
 
@@ -110,7 +110,7 @@ record PlacementRules(
           .cause(List.of(wanted, staying))
           .figure("voters", staying)
           .figure("votersWanted", wanted)
-          .remedy(
+          .report(
               staying == 0
                   ? "Start or add a node."
                   : "Start or add a node, or lower the number with the command %s."

@@ -25,7 +25,7 @@ final class ProjectionRules {
                 Code.PROJECTION_BEHIND,
                 text.formatted(each.name(), each.process(), state, each.reason()))
             .figure("delayMillis", each.millis())
-            .remedy(
+            .report(
                 "Read the log of that process, and look at the key with the command `rows`. To see"
                     + " the exception's message, set the logger org.raftactors.payloads to TRACE.");
       }

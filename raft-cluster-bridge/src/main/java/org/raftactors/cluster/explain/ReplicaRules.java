@@ -20,13 +20,13 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
     if (status.state() == PartitionStatus.State.FAILED) {
       found(severity(), Code.REPLICA_FAILED, "has stopped, and keeps its files: " + status.detail())
           .cause(facts.failure())
-          .remedy(FailureRemedies.of(facts.failure(), leaderGoesOn()));
+          .report(FailureRemedies.of(facts.failure(), leaderGoesOn()));
     } else if (status.state() == PartitionStatus.State.RESTARTING) {
       found(
               Severity.WARNING,
               Code.REPLICA_RESTARTING,
               "has crashed and starts again: " + status.detail())
-          .remedy("If this repeats, check the node's disk and read its log.");
+          .report("If this repeats, check the node's disk and read its log.");
     } else if (!status.deferred()) {
       machine(facts);
       setbacks(member.setbacks());
@@ -65,7 +65,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
                   .formatted(Words.time(millis), leader.node()))
           .cause(leader.node())
           .figure("leaderlessMillis", millis)
-          .remedy(
+          .report(
               "Check the network from the leader to this node, including the port of the"
                   + " replication link, and read the logs of both nodes.");
     }
@@ -95,7 +95,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
               Code.TIMERS_UNREADABLE,
               "leaves due timers pending, because their commands are unreadable or have failed")
           .figure("timers", setbacks.unreadableTimers())
-          .remedy(
+          .report(
               "Deploy code that reads and applies these commands, and the timers fire; or"
                   + " cancel the timers. The node's log has the exception.");
     }
@@ -107,7 +107,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
                         Severity.WARNING,
                         Code.SNAPSHOTS_FAIL,
                         "cannot take a snapshot, so its log grows: " + reason)
-                    .remedy(
+                    .report(
                         "Remove that cause, which is in the state machine's snapshot, in its view"
                             + " or on the disk of the snapshots. The replica retries by itself."));
   }
@@ -136,7 +136,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
             || (group.isSystem() && answer.kind() == NodeAnswer.Kind.OLDER_RELEASE);
     if (answer.runs() && !expected) {
       found(Severity.WARNING, Code.REPLICA_SILENT, "does not answer, although its node does")
-          .remedy(
+          .report(
               "If this lasts, check the node's processor load, read its log and take a thread"
                   + " dump.");
     }
@@ -150,25 +150,25 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
         || facts.failure() == FailureCode.EARLIER_CALL_HANGS) {
       found(severity(), Code.STATE_MACHINE_HUNG, unable)
           .figure("appliedIndex", status.appliedIndex())
-          .remedy(
+          .report(
               "Take a thread dump, which shows where the application hangs; then restart the"
                   + " node.");
     } else if (facts.machineIs(MachineCondition.BLOCKED)) {
       found(severity(), Code.STATE_MACHINE_BLOCKED, unable)
-          .remedy(
+          .report(
               "Deploy a version of the application on this node that can apply the entry: a newer"
                   + " version, or a version that still reads an old form of the command."
                   + FailureRemedies.FIND_THE_COMMAND);
     } else if (facts.machineIs(MachineCondition.MISSING)) {
-      found(severity(), Code.STATE_MISSING, unable).remedy(wayToTheState());
+      found(severity(), Code.STATE_MISSING, unable).report(wayToTheState());
     } else if (facts.failure() == FailureCode.STORAGE_RETRIED) {
       found(severity(), Code.REPLICA_RESTARTING, unable)
-          .remedy(
+          .report(
               "Remove the cause that the message names, such as a disk without room for the"
                   + " restored state. The replica retries by itself, and votes meanwhile.");
     } else if (facts.failure() == FailureCode.DISPUTED) {
       found(Severity.WARNING, Code.REPLICA_STARTING, "does not serve: " + status.detail())
-          .remedy(
+          .report(
               "Start the other voters, so that a majority can decide which replica stops. Without"
                   + " them, this replica waits for about 15 seconds, and then serves although it"
                   + " differs.");
@@ -177,7 +177,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
               group.leads(member) ? Severity.WARNING : Severity.INFO,
               Code.REPLICA_STARTING,
               "does not serve yet: " + status.detail())
-          .remedy(
+          .report(
               survey
                   .brokenDisk(member.node())
                   .map(why -> "Repair the disk first: " + why + ".")
@@ -207,13 +207,13 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
                   + figures)
           .cause(group.leads(member))
           .figure("unappliedEntries", backlog)
-          .remedy(
+          .report(
               "Profile the state machine's apply, query and snapshot, which must not block, and"
                   + " check the node's processor load.");
     } else {
       found(Severity.INFO, Code.REPLICA_STARTING, "applies its log after a start: " + figures)
           .figure("unappliedEntries", backlog)
-          .remedy("Wait. More frequent snapshots shorten a start.");
+          .report("Wait. More frequent snapshots shorten a start.");
     }
   }
 }

@@ -32,7 +32,7 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
         .in(groups.get(0).id())
         .cause(plan.id())
         .figure("plan", plan.id())
-        .remedy(
+        .report(
             (obstacle.isPresent() ? "Remove that cause; then it goes on by itself." : "Wait.")
                 + wayOut(obstacle));
   }

@@ -9,7 +9,7 @@ record StateStoreRules(NodeId node, Findings findings) {
     switch (store.condition()) {
       case "FULL" ->
           found(Code.STATE_STORE_FULL, "has no room for its rows", store)
-              .remedy(
+              .report(
                   "Enlarge the disk or delete other files. Of the node's files, delete only the"
                       + " folder \"damaged\" in "
                       + store.directory()
@@ -17,12 +17,12 @@ record StateStoreRules(NodeId node, Findings findings) {
                       + " needed.");
       case "DAMAGED" ->
           found(Code.STATE_STORE_DAMAGED, "is rebuilding its rows after damage", store)
-              .remedy(
+              .report(
                   "Wait until its replicas have rebuilt their rows from their snapshots and logs."
                       + " Check the disk, and replace the node if the damage returns.");
       default ->
           found(Code.STATE_STORE_FAILING, "cannot use its rows", store)
-              .remedy(
+              .report(
                   "Check the disk, the permissions of "
                       + store.directory()
                       + " and the limit of open files. The state store keeps trying to open.");

@@ -64,7 +64,7 @@ record SteeringRules(Survey survey, List<Group> groups, Findings findings) {
         .figure("peerSyncMicros", slow.peerSyncMicros())
         .figure("recoveryMillis", slow.recoveryMillis())
         .figure("leaders", led)
-        .remedy(
+        .report(
             "Check the disk, its limits and its other users. The node leads again after its syncs"
                 + " have been fast for %s. The disk is measured only while the node has writes."
                     .formatted(Words.time(slow.recoveryMillis())));
@@ -77,7 +77,7 @@ record SteeringRules(Survey survey, List<Group> groups, Findings findings) {
             .toList();
     findings
         .warning(Code.PREFERRED_ZONE_DIFFERS, SETTING + " is " + String.join(", and ", values))
-        .remedy(
+        .report(
             "Give all nodes the same value. Until then, balancing prefers the zone that most nodes"
                 + " name.");
   }
@@ -111,7 +111,7 @@ record SteeringRules(Survey survey, List<Group> groups, Findings findings) {
                     zones.isEmpty()
                         ? "No node has a zone"
                         : "The nodes are in " + Words.some(zones)))
-        .remedy("Correct that setting, or raft-actors.node.zone.");
+        .report("Correct that setting, or raft-actors.node.zone.");
   }
 
   private void evenVoters(Group group, int voters) {
@@ -120,6 +120,6 @@ record SteeringRules(Survey survey, List<Group> groups, Findings findings) {
         .in(group.id())
         .cause(voters)
         .figure("voters", voters)
-        .remedy(EvenVoters.remedy(group.mapped(), voters));
+        .report(EvenVoters.remedy(group.mapped(), voters));
   }
 }

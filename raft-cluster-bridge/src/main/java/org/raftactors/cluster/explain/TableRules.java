@@ -17,7 +17,7 @@ record TableRules(NodeId node, Findings findings) {
               tables,
               "has used %s of its %s for request ids, tickets, timers and sessions, so its partitions refuse new ones"
                   .formatted(Words.size(tables.usedBytes()), Words.size(tables.budgetBytes())))
-          .remedy(
+          .report(
               "Restart the node with a larger heap or a larger "
                   + TableBudget.SETTING
                   + ", or add nodes. Otherwise keep fewer: shorten id-time-to-live, use sessions"
@@ -29,7 +29,7 @@ record TableRules(NodeId node, Findings findings) {
               tables,
               "has a partition that is at its limit of request ids, tickets, timers or sessions,"
                   + " and refuses new ones")
-          .remedy(
+          .report(
               "Split the partition that rejects with the cause table-full. Otherwise keep fewer:"
                   + " shorten id-time-to-live, close unused sessions, decide open tickets, and"
                   + " cancel timers. With StateStore.recording, the ids of commands do not count.");

@@ -22,7 +22,7 @@ final class WaitRules {
         .of(advice.severity(), advice.code(), wait.text())
         .in(wait.partition())
         .cause(wait.cause())
-        .remedy(advice.remedy());
+        .report(advice.remedy());
   }
 
   private static Advice advice(Obstacle obstacle, Group group) {

@@ -49,7 +49,7 @@ record WriteRules(Survey survey, Group group, Findings findings) {
                 .formatted(group.id(), what, leader.node()))
         .in(group.id())
         .at(leader.node())
-        .remedy(
+        .report(
             "Make room on that disk"
                 + (disk.full() ? "" : ", or let a node with room join and this node leave")
                 + (group.isSystem() ? "." : ". Commands that delete data are rejected, too.")
@@ -88,7 +88,7 @@ record WriteRules(Survey survey, Group group, Findings findings) {
         .cause(causes)
         .figure("uncommittedEntries", entries)
         .figure("waitMillis", waited)
-        .remedy(
+        .report(
             "Repair the nodes named here. Waiting writes may still be committed: do not take them"
                 + " as failed.");
   }
@@ -118,7 +118,7 @@ record WriteRules(Survey survey, Group group, Findings findings) {
         .at(member.node())
         .cause(delay)
         .figure("entriesBehind", entries)
-        .remedy(
+        .report(
             delay.isPresent()
                 ? "Remove that cause; then the replica catches up by itself."
                 : "Wait. If the gap does not shrink, check the network and the load of this node,"

@@ -19,17 +19,18 @@ public final class HostRule {
   private HostRule() {}
 
   /** The rule that a host breaks, naming it; empty if it breaks none. */
-  static String broken(String host) {
+  static Optional<String> broken(String host) {
     if (isAddressable(host)) {
-      return "";
+      return Optional.empty();
     }
     if (host.indexOf(':') >= 0 && !host.startsWith("[") && isAddressable("[" + host + "]")) {
-      return "an IPv6 address is written in brackets: [" + host + "]";
+      return Optional.of("an IPv6 address is written in brackets: [" + host + "]");
     }
-    return "'"
-        + host
-        + "' is no host that remoting can reach: a host name consists of letters, digits, hyphens"
-        + " and dots, without underscores, and its last part begins with a letter";
+    return Optional.of(
+        "'"
+            + host
+            + "' is no host that remoting can reach: a host name consists of letters, digits,"
+            + " hyphens and dots, without underscores, and its last part begins with a letter");
   }
 
   public static boolean isAddressable(String host) {

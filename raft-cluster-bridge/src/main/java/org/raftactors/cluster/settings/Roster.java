@@ -87,9 +87,9 @@ public final class Roster {
       throw broken(key, entry, "the port must be from 1 to 65535");
     }
     String host = entry.substring(at + 1, colon);
-    String rule = alone ? "" : HostRule.broken(host);
-    if (!rule.isEmpty()) {
-      throw broken(key, entry, rule);
+    Optional<String> rule = alone ? Optional.empty() : HostRule.broken(host);
+    if (rule.isPresent()) {
+      throw broken(key, entry, rule.get());
     }
     try {
       return new RosterNode(new NodeId(entry.substring(0, at)), host, port);

@@ -83,12 +83,10 @@ public final class Connection implements Extension {
     return Adapter.toTyped(system.classicSystem()).registerExtension(Id.INSTANCE);
   }
 
-  /** Gives the actor system. */
   public ActorSystem<?> system() {
     return system;
   }
 
-  /** Gives the settings. */
   public JournalSettings settings() {
     return settings;
   }

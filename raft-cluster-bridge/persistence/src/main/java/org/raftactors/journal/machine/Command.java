@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.UUID;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.Codec;
+import org.raftactors.cluster.BackgroundRequest;
+import org.raftactors.cluster.IdempotentCommand;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.format.Feature;
 
@@ -15,7 +17,7 @@ import org.raftactors.format.Feature;
  * <p>Its bytes are the version, the number of its kind, and the components of its record in their
  * order, as {@link Out} writes them.
  */
-public sealed interface Command {
+public sealed interface Command extends IdempotentCommand {
 
   /** The format level that the cluster must have before a command of kind 8 to 12 is sent. */
   int LEVEL_OF_SWEEPS = Feature.JOURNAL_SWEEPS.level();
@@ -164,7 +166,7 @@ public sealed interface Command {
   }
 
   /** Raises the clock of the slice's partition, so that queries can pass a quiet partition. */
-  record Advance(int slice, long stamp) implements Command {
+  record Advance(int slice, long stamp) implements Command, BackgroundRequest {
     @Override
     public void writeTo(Out out) {
       out.number(7).number(slice).number(stamp);
@@ -199,7 +201,7 @@ public sealed interface Command {
    * nothing that an entity or a query sees. The answer is {@code Done}, or {@code More} if rows may
    * be left.
    */
-  record Sweep(String id, int limit) implements OfEntity {
+  record Sweep(String id, int limit) implements OfEntity, BackgroundRequest {
 
     /** The limit that the plugins and the sweeper send. */
     public static final StepBound STEP = new StepBound("events in a sweep", 1000, 1);
@@ -259,7 +261,7 @@ public sealed interface Command {
   }
 
   /** See {@link Gaps}. The answer is a {@code Clock} with all slices of the partition. */
-  record NoteRestore(int slice, String cluster) implements Command {
+  record NoteRestore(int slice, String cluster) implements Command, BackgroundRequest {
     @Override
     public void writeTo(Out out) {
       out.number(13).number(slice).text(cluster);

@@ -3,6 +3,7 @@ package org.raftactors.journal.machine;
 import java.util.BitSet;
 import java.util.UUID;
 import org.raftactors.Codec;
+import org.raftactors.cluster.BackgroundRequest;
 
 /** A query of the journal. An answer ends early once it has about a mebibyte. */
 public sealed interface Query {
@@ -114,7 +115,7 @@ public sealed interface Query {
   }
 
   /** Asks for the {@code Clock}, and for the slices that have a change with a later stamp. */
-  record Poll(BitSet slices, long afterStamp) implements OfSlices {
+  record Poll(BitSet slices, long afterStamp) implements OfSlices, BackgroundRequest {
     @Override
     public void writeTo(Out out) {
       out.number(5).slices(slices).number(afterStamp);
@@ -159,7 +160,7 @@ public sealed interface Query {
   }
 
   /** Asks for the first {@code Leftovers}. Release 0.3.0 rejects this query as unreadable. */
-  record FindLeftovers(BitSet slices) implements OfSlices {
+  record FindLeftovers(BitSet slices) implements OfSlices, BackgroundRequest {
     @Override
     public void writeTo(Out out) {
       out.number(7).slices(slices);

@@ -43,23 +43,36 @@ final class EntityMove {
   private final Set<Written> skipped = new HashSet<>();
   private @Nullable String missing;
 
-  // An entity saves a snapshot after its events, and deletes events after that snapshot. So in this
-  // order of reads, the snapshot covers the deleted events, and the highest number covers it.
-  private EntityMove(Route route, Tally tally, String id) {
+  private EntityMove(Route route, Tally tally, String id, Heads heads) {
     this.source = route.source();
     this.target = route.target();
     this.route = route;
     this.tally = tally;
     this.id = id;
-    this.before = target.head(id);
+    this.before = heads.before();
+    this.found = heads.found();
+    this.start = heads.start();
+    this.snapshot = heads.snapshot();
+    this.highest = heads.highest();
+  }
+
+  /** What both sides hold when the move begins. */
+  private record Heads(
+      Head before, Head found, long start, @Nullable SelectedSnapshot snapshot, long highest) {}
+
+  // An entity saves a snapshot after its events, and deletes events after that snapshot. So in this
+  // order of reads, the snapshot covers the deleted events, and the highest number covers it.
+  private static Heads readHeads(Route route, String id) {
+    Side source = route.source();
+    Head before = route.target().head(id);
     long from =
         route.skipsEventsBeforeSnapshot().test(id)
             ? numberAfter(source.newestSnapshot(id).orElse(null))
             : 1;
-    this.found = source.head(id, from);
-    this.start = found.first() > 0 ? found.first() : Math.max(from, found.highest() + 1);
-    this.snapshot = snapshotOf(source, id, found);
-    this.highest = recoveredNumber(source.highest(id), snapshot);
+    Head found = source.head(id, from);
+    long start = found.first() > 0 ? found.first() : Math.max(from, found.highest() + 1);
+    SelectedSnapshot snapshot = snapshotOf(source, id, found);
+    return new Heads(before, found, start, snapshot, recoveredNumber(source.highest(id), snapshot));
   }
 
   /**
@@ -68,7 +81,7 @@ final class EntityMove {
    * @param mayBeAState true if the id is also listed as that of a durable state
    */
   static Optional<Problem> run(Route route, Tally tally, String id, boolean mayBeAState) {
-    EntityMove move = new EntityMove(route, tally, id);
+    EntityMove move = new EntityMove(route, tally, id, readHeads(route, id));
     move.skipFilteredEvents();
     move.requireOneHistory();
     if (move.wouldLoseEarlierCopy()) {
