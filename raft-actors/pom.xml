@@ -100,7 +100,7 @@
           <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
-      <!-- The harness of planted bugs, for the tests of other modules. The jar has its own folder, so that no script or image takes it. -->
+      <!-- Fixtures and the harness of planted bugs, for the tests of other modules. The jar has its own folder, so that no script or image takes it. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -114,7 +114,9 @@
               <skip>false</skip>
               <outputDirectory>${project.build.directory}/test-helpers</outputDirectory>
               <includes>
+                <include>org/raftactors/fixtures/**</include>
                 <include>org/raftactors/planted/**</include>
+                <include>org/raftactors/security/TestCa*</include>
               </includes>
             </configuration>
           </execution>

@@ -111,6 +111,7 @@ public final class TestCa {
     }
   }
 
+  private final Instant start;
   private final X500Name name;
   private final KeyPair keys = keys("EC");
   private final String intermediates;
@@ -123,7 +124,17 @@ public final class TestCa {
     this(null);
   }
 
+  /** Returns a root whose certificates are valid by the real clock. */
+  public static TestCa validNow() throws Exception {
+    return new TestCa(null, Instant.now().minus(Duration.ofHours(1)));
+  }
+
   TestCa(@Nullable TestCa parent) throws Exception {
+    this(parent, START);
+  }
+
+  private TestCa(@Nullable TestCa parent, Instant start) throws Exception {
+    this.start = start;
     name = new X500Name(parent == null ? "CN=root" : "CN=intermediate");
     TestCa issuer = parent == null ? this : parent;
     var signed =
@@ -147,6 +158,18 @@ public final class TestCa {
   /** A node whose certificate is valid for ten days. */
   public Node node(Path parent, String id) throws Exception {
     return new Node(parent, id, issue(id, 10), this);
+  }
+
+  /** Writes a node's files below a directory, and returns the settings that name them. */
+  public String settingsFor(Path parent, String id) throws Exception {
+    Issued issued = issue(id, 30);
+    Path files = Files.createTempDirectory(Files.createDirectories(parent), "tls");
+    String key = pem(new JcaPKCS8Generator(issued.keys().getPrivate(), null));
+    return "raft-actors.security.tls { certificate = \"%s\", key = \"%s\", ca = \"%s\" }"
+        .formatted(
+            Files.writeString(files.resolve("certificate.pem"), issued.chain()),
+            Files.writeString(files.resolve("key.pem"), key),
+            Files.writeString(files.resolve("ca.pem"), certificate));
   }
 
   /** Gives a node a new certificate of this CA. */
@@ -176,9 +199,9 @@ public final class TestCa {
   /** A list that is overdue. */
   String revoke(BigInteger... revoked) throws Exception {
     X509v2CRLBuilder list =
-        new X509v2CRLBuilder(name, Date.from(START)).setNextUpdate(Date.from(START));
+        new X509v2CRLBuilder(name, Date.from(start)).setNextUpdate(Date.from(start));
     for (BigInteger each : revoked) {
-      list.addCRLEntry(each, Date.from(START), CRLReason.keyCompromise);
+      list.addCRLEntry(each, Date.from(start), CRLReason.keyCompromise);
     }
     return pem(list.build(signer()));
   }
@@ -187,8 +210,8 @@ public final class TestCa {
     return new JcaX509v3CertificateBuilder(
         name,
         BigInteger.valueOf(++serials),
-        Date.from(START),
-        Date.from(START.plus(Duration.ofDays(days))),
+        Date.from(start),
+        Date.from(start.plus(Duration.ofDays(days))),
         subject,
         pair.getPublic());
   }

@@ -36,6 +36,7 @@ class DeterminismTest {
           "testkit", // the simulators themselves
           "cluster.testkit",
           "planted", // test code from a jar, which ArchUnit takes for main code
+          "fixtures", // likewise
           "persistence", // a model replaces the store
           "state.storage.Folders", // a sorted map replaces RocksDB and its files
           "state.storage.RocksStorage",

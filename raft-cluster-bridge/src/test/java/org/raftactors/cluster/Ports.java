@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Rosters on ports of this machine that nobody uses: below the range from which systems take the
@@ -28,21 +30,20 @@ public final class Ports {
 
   /** Node ids with free ports. */
   public static List<String> roster(String... ids) {
-    List<Integer> ports = new ArrayList<>();
-    for (int attempt = 0; attempt < FOR_EACH_JVM && ports.size() < ids.length; attempt++) {
+    return Stream.of(ids)
+        .map(id -> id + "@127.0.0.1:" + free())
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  /** Returns the next free port. */
+  public static int free() {
+    for (int attempt = 0; attempt < FOR_EACH_JVM; attempt++) {
       int port = FROM + NEXT.getAndIncrement() % FOR_EACH_JVM;
       if (isFree(port)) {
-        ports.add(port);
+        return port;
       }
     }
-    if (ports.size() < ids.length) {
-      throw new IllegalStateException("too few free ports from " + FROM);
-    }
-    List<String> roster = new ArrayList<>();
-    for (int i = 0; i < ids.length; i++) {
-      roster.add(ids[i] + "@127.0.0.1:" + ports.get(i));
-    }
-    return roster;
+    throw new IllegalStateException("too few free ports from " + FROM);
   }
 
   private static boolean isFree(int port) {

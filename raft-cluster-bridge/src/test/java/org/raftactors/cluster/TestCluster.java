@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -28,6 +27,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.core.Role;
+import org.raftactors.fixtures.Await;
 import org.raftactors.format.Feature;
 
 /** Nodes in one JVM, each with an actor system, remoting and a store of its own. */
@@ -325,7 +325,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   public static <T> T done(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(LONG.toSeconds() + 30, TimeUnit.SECONDS).join();
+    return Await.done(stage);
   }
 
   @Override

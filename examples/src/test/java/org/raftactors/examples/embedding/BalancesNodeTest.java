@@ -2,6 +2,7 @@ package org.raftactors.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.examples.process.Await.get;
 
 import com.typesafe.config.Config;
 import java.nio.file.Path;
@@ -78,9 +79,5 @@ class BalancesNodeTest {
       system.terminate();
       get(system.getWhenTerminated());
     }
-  }
-
-  private static <T> T get(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 }

@@ -1,13 +1,13 @@
 package org.raftactors.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.examples.process.Await.get;
 
 import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -74,9 +74,5 @@ class CountersTest {
     assertThat(node.cluster().level()).isZero();
     system.terminate();
     get(system.getWhenTerminated());
-  }
-
-  private static <T> T get(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 }

@@ -3,6 +3,7 @@ package org.raftactors.examples.embedding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.examples.process.Await.get;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,8 +12,6 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -122,9 +121,5 @@ class StoredCountersTest {
   void storageFailure_isThrown_whenTheDatabaseCannotBeOpened() {
     assertThatThrownBy(() -> new StoredCounters.Factory(databases.resolve("missing")).create(FIRST))
         .isInstanceOf(StorageFailure.class);
-  }
-
-  private static <T> T get(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(LONG.toSeconds(), TimeUnit.SECONDS);
   }
 }

@@ -1,12 +1,11 @@
 package org.raftactors.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.examples.process.Await.get;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -68,9 +67,5 @@ class TicketOfficeTest {
         .withFallback(ConfigFactory.parseResources("tickets.conf"))
         .withFallback(ConfigFactory.defaultReference())
         .resolve();
-  }
-
-  private static <T> T get(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 }

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.examples.process.FreePorts;
 
 /** The program as a process of its own: its last words, and the traces that it leaves. */
 class KvNodeTest {
@@ -62,12 +63,6 @@ class KvNodeTest {
     return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = anyPort()) {
-      return socket.getLocalPort();
-    }
-  }
-
   private static boolean isReady(int httpPort) throws IOException, InterruptedException {
     URI ready = URI.create("http://127.0.0.1:" + httpPort + "/health/ready");
     return HttpClient.newHttpClient()
@@ -79,7 +74,7 @@ class KvNodeTest {
   @Test
   void portInUse_isReportedInOneSentence() throws Exception {
     try (ServerSocket taken = anyPort()) {
-      int port = freePort();
+      int port = FreePorts.find(1).get(0);
       assertThat(exitOf(start(taken.getLocalPort(), port))).isEqualTo(1);
       assertThat(log().lines())
           .singleElement()
@@ -94,8 +89,8 @@ class KvNodeTest {
   @Test
   @Tag("long")
   void orderlyStop_leavesNoNativeLibraryBehind() throws Exception {
-    int port = freePort();
-    int httpPort = freePort();
+    int port = FreePorts.find(1).get(0);
+    int httpPort = FreePorts.find(1).get(0);
     Process node = start(port, httpPort);
     try {
       await()

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -19,6 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Started;
+import org.raftactors.examples.process.Await;
 import org.raftactors.examples.process.FreePorts;
 
 /** Nodes of the service in this JVM, configured by their command lines, and without HTTP. */
@@ -69,7 +69,7 @@ final class KvNodes implements AutoCloseable {
   }
 
   static <T> T done(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().copy().orTimeout(2, TimeUnit.MINUTES).join();
+    return Await.done(stage);
   }
 
   Path directory(int node) {

@@ -2,6 +2,7 @@ package org.raftactors.examples.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.examples.process.Await.get;
 
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -16,8 +17,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
@@ -73,10 +72,6 @@ class OperatorRoutesTest {
   static void stop() throws Exception {
     system.terminate();
     get(system.getWhenTerminated());
-  }
-
-  private static <T> T get(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(LONG.toSeconds(), TimeUnit.SECONDS);
   }
 
   private static HttpResponse<String> send(String method, String path, String body)

@@ -1,6 +1,7 @@
 package org.raftactors.examples.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.examples.process.Await.get;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,8 +15,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -98,7 +97,7 @@ class MonitoredClusterTest {
     released.complete(false);
     systems.forEach(ActorSystem::terminate);
     for (ActorSystem<Void> system : systems) {
-      join(system.getWhenTerminated());
+      get(system.getWhenTerminated());
     }
   }
 
@@ -149,7 +148,7 @@ class MonitoredClusterTest {
               "monitored",
               config.load(Map.of("raft-actors.partition.apply-stall-timeout", "2s")));
       systems.add(system);
-      var server = join(Http.get(system).newServerAt(HOST, 0).bind(AdminRoutes.metrics(system)));
+      var server = get(Http.get(system).newServerAt(HOST, 0).bind(AdminRoutes.metrics(system)));
       targets.add(HOST + ":" + server.localAddress().getPort());
       if (i == 0) {
         assertThat(scrape()).as("before the start").contains("raft_leaders{node=\"n1\"} 0");
@@ -164,16 +163,16 @@ class MonitoredClusterTest {
     for (int i = 0; i < WRITES; i++) {
       await(
           () ->
-              assertThat(join(client.propose("key", "value")))
+              assertThat(get(client.propose("key", "value")))
                   .isInstanceOf(ProposalResult.Committed.class));
     }
-    join(client.propose("key", "x".repeat(4 << 20)));
+    get(client.propose("key", "x".repeat(4 << 20)));
     RaftNode node = RaftNode.get(systems.get(0));
     PartitionId partition = node.partitionFor("key");
     awaitSeries(
         prometheus,
         "count(raft_applied_index{partition='%d'} > %d) == 3".formatted(partition.value(), WRITES));
-    join(node.takeSnapshot(partition, CEILING));
+    get(node.takeSnapshot(partition, CEILING));
     for (String truth :
         List.of(
             "sum(raft_state{state='leader'}) == 3 and sum(raft_state{state='follower'}) == 6",
@@ -256,12 +255,12 @@ class MonitoredClusterTest {
     awaitSeries(prometheus, "(" + alerts.get("RaftReplicaFailed") + ") == 1");
     await(
         () -> {
-          join(client.propose("key", "missed"));
+          get(client.propose("key", "missed"));
           assertThat(prometheus.query("raft_replication_lag_entries{follower='n3'} > 0"))
               .isNotEmpty();
         });
 
-    join(RaftNode.get(systems.get(1)).stop());
+    get(RaftNode.get(systems.get(1)).stop());
     awaitSeries(prometheus, "(" + alerts.get("RaftNoLeader") + ")");
     awaitSeries(prometheus, "absent(raft_state{node='n2'}) and on (node) raft_leaders == 0");
   }
@@ -310,9 +309,5 @@ class MonitoredClusterTest {
 
   private static String read(String file) throws IOException {
     return Files.readString(Prometheus.FILES.resolve(file));
-  }
-
-  private static <T> T join(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(CEILING.toSeconds(), TimeUnit.SECONDS);
   }
 }

@@ -11,12 +11,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.raftactors.examples.process.Await;
 
 /** The actor systems of one test, none of which may end the JVM. */
 final class Systems implements AutoCloseable {
@@ -71,11 +71,7 @@ final class Systems implements AutoCloseable {
   }
 
   static <T> T join(CompletionStage<T> stage) {
-    return stage
-        .toCompletableFuture()
-        .copy()
-        .orTimeout(CEILING.toSeconds(), TimeUnit.SECONDS)
-        .join();
+    return Await.done(stage);
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.raftactors.cluster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.fixtures.Await.done;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -54,6 +55,7 @@ import org.raftactors.cluster.system.PlainMaps;
 import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 
 /** The client against replicas that do what the test wants. */
 @ParameterizedClass(name = "linger of {0} ms")
@@ -226,10 +228,6 @@ class ClientEngineTest {
     } catch (InterruptedException e) {
       throw new IllegalStateException(e);
     }
-  }
-
-  private static <T> T done(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
   }
 
   private static byte[] bytes(String text) {
@@ -468,6 +466,6 @@ class ClientEngineTest {
                 }
               }));
     }
-    threads.forEach(ClientEngineTest::done);
+    threads.forEach(Await::done);
   }
 }

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
@@ -44,6 +43,7 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.ReplicaRefs;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.core.Role;
+import org.raftactors.fixtures.Await;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.process.ProcessEnvironment;
@@ -235,6 +235,6 @@ public final class TestNode {
   }
 
   static <T> T await(CompletableFuture<T> future) {
-    return future.orTimeout(60, TimeUnit.SECONDS).join();
+    return Await.done(future);
   }
 }

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.raftactors.cluster.Ports;
 
 /** A PostgreSQL server from Debian's packages, on the loopback interface in a temporary folder. */
 public final class Postgres implements AutoCloseable {
@@ -47,9 +46,7 @@ public final class Postgres implements AutoCloseable {
       Files.setOwner(home, users.lookupPrincipalByName(USER));
       Files.setOwner(home.resolve("password"), users.lookupPrincipalByName(USER));
     }
-    try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = probe.getLocalPort();
-    }
+    port = Ports.free();
   }
 
   /**
