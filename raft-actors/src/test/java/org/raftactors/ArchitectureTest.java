@@ -24,6 +24,7 @@ import java.util.UUID;
 class ArchitectureTest {
 
   private static final String ACTOR = "org.raftactors.actor";
+  private static final String MACHINE = ACTOR + ".machine";
   private static final String CORE = "org.raftactors.core..";
   private static final String TESTKIT = "org.raftactors.testkit..";
   private static final String SIMULATION = "org.raftactors.testkit.simulation..";
@@ -131,7 +132,7 @@ class ArchitectureTest {
           .layer("shared")
           .definedBy(ACTOR + ".shared")
           .layer("machine")
-          .definedBy(ACTOR + ".machine")
+          .definedBy(MACHINE + "..")
           .whereLayer("intake")
           .mayOnlyAccessLayers("shared", "machine")
           .whereLayer("log")
@@ -141,6 +142,33 @@ class ArchitectureTest {
           .whereLayer("shared")
           .mayOnlyAccessLayers("machine")
           .whereLayer("machine")
+          .mayNotAccessAnyLayer();
+
+  @ArchTest
+  static final ArchRule theJobsAroundTheStateMachineHaveAnOrder =
+      layeredArchitecture()
+          .consideringOnlyDependenciesInLayers()
+          .layer("host")
+          .definedBy(MACHINE + ".host")
+          .layer("evaluating")
+          .definedBy(MACHINE + ".evaluating")
+          .layer("applying")
+          .definedBy(MACHINE + ".applying")
+          .layer("starting")
+          .definedBy(MACHINE + ".starting")
+          .layer("answering")
+          .definedBy(MACHINE + ".answering")
+          .layer("common")
+          .definedBy(MACHINE)
+          .whereLayer("evaluating")
+          .mayOnlyAccessLayers("applying", "starting", "answering", "common")
+          .whereLayer("applying")
+          .mayOnlyAccessLayers("starting", "answering", "common")
+          .whereLayer("starting")
+          .mayOnlyAccessLayers("common")
+          .whereLayer("answering")
+          .mayOnlyAccessLayers("common")
+          .whereLayer("common")
           .mayNotAccessAnyLayer();
 
   /** Only the actor and the simulator drive the core. */

@@ -4,7 +4,7 @@ import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
-import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.host.Incarnation;
 import org.raftactors.core.FirstCampaign;
 import org.raftactors.core.LateStart;
 import org.raftactors.core.RaftCore;

@@ -14,7 +14,7 @@ import org.raftactors.Leadership;
 import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
-import org.raftactors.actor.machine.Incarnation;
+import org.raftactors.actor.machine.host.Incarnation;
 import org.raftactors.core.Effect;
 import org.raftactors.core.Role;
 

@@ -12,7 +12,7 @@ import org.raftactors.ReplicaLookup;
 import org.raftactors.Reshape;
 import org.raftactors.StartReplica;
 import org.raftactors.TakeSnapshot;
-import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.answering.CoreAnswers;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.codec.SnapshotMessage;
 import org.raftactors.core.membership.ReplicaId;

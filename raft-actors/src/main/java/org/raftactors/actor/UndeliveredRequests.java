@@ -9,7 +9,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.RejectCause;
-import org.raftactors.actor.machine.CoreAnswers;
+import org.raftactors.actor.machine.answering.CoreAnswers;
 
 /**
  * Refuses the requests that came to this actor system for a replica that has stopped for good, or

@@ -27,9 +27,6 @@ public record MessagePart(
     byte[] bytes)
     implements RaftPartition.Command {
 
-  /** The largest command, query or result that travels in parts. */
-  public static final int MAX_PAYLOAD_BYTES = 16 << 20;
-
   /** Bytes of a message besides its payload, generously. */
   public static final int ENVELOPE_BYTES = 4096;
 
@@ -37,7 +34,7 @@ public record MessagePart(
 
   /** Checks that the part lies within a message of a possible size. */
   public MessagePart {
-    if (total > MAX_PAYLOAD_BYTES + ENVELOPE_BYTES
+    if (total > PayloadLimit.MAX_BYTES + ENVELOPE_BYTES
         || offset < 0
         || bytes.length == 0
         || (long) offset + bytes.length > total) {

@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import org.raftactors.codec.MessagePart;
+import org.raftactors.codec.PayloadLimit;
 import org.raftactors.security.Security;
 import org.raftactors.settings.SettingsReader;
 import org.slf4j.Logger;
@@ -35,7 +35,7 @@ record LinkSettings(
   private static final Logger logger = LoggerFactory.getLogger(LinkSettings.class);
 
   /** A message holds a single entry of up to 16 MiB, or else fits a frame of remoting. */
-  static final int LEAST_FRAME_LIMIT = MessagePart.MAX_PAYLOAD_BYTES + (1 << 20);
+  static final int LEAST_FRAME_LIMIT = PayloadLimit.MAX_BYTES + (1 << 20);
 
   private static final String PATH = "raft-actors.replication-link";
   private static final String ARTERY = "pekko.remote.artery";

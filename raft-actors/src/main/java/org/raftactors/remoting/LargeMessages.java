@@ -25,6 +25,7 @@ import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.RaftPartition;
 import org.raftactors.codec.MessagePart;
+import org.raftactors.codec.PayloadLimit;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.memory.HeapShare;
 import org.raftactors.memory.HeapUse;
@@ -73,7 +74,7 @@ public final class LargeMessages implements Extension {
 
   /** The largest payload with the fields that a page of the log or an outcome puts around it. */
   private static final int MAX_WRAPPED_BYTES =
-      MessagePart.MAX_PAYLOAD_BYTES + MessagePart.ENVELOPE_BYTES / 2;
+      PayloadLimit.MAX_BYTES + MessagePart.ENVELOPE_BYTES / 2;
 
   /** Remoting's own bound of 3,072 messages in a queue is enough for smaller answers. */
   private static final int COUNTED_FROM_BYTES = 4 << 10;
@@ -139,7 +140,7 @@ public final class LargeMessages implements Extension {
 
   /** {@return the size of the largest result that can reach another actor system} */
   public long maxResultBytes() {
-    return Math.max(MessagePart.MAX_PAYLOAD_BYTES, Math.max(frameRoom, largeFrameRoom));
+    return Math.max(PayloadLimit.MAX_BYTES, Math.max(frameRoom, largeFrameRoom));
   }
 
   /**

@@ -18,14 +18,14 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.actor.machine.BatchBudget;
-import org.raftactors.actor.machine.EntryApplier;
-import org.raftactors.actor.machine.EntryContext;
 import org.raftactors.actor.machine.MachineTraits;
+import org.raftactors.actor.machine.applying.BatchBudget;
+import org.raftactors.actor.machine.applying.EntryApplier;
+import org.raftactors.actor.machine.applying.EntryContext;
 import org.raftactors.apply.AppliedDigest;
 import org.raftactors.apply.HostedState;
 import org.raftactors.apply.WriteDigest;
-import org.raftactors.codec.MessagePart;
+import org.raftactors.codec.PayloadLimit;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Recorded;
@@ -368,9 +368,7 @@ public final class Replay<C, Q, R> implements Closeable {
     protected byte @Nullable [] encode(R result, long bytesBefore, LogEntry entry) {
       try {
         byte[] bytes = results == null ? null : results.encode(result);
-        return bytes == null || bytesBefore + bytes.length > MessagePart.MAX_PAYLOAD_BYTES
-            ? null
-            : bytes;
+        return bytes == null || bytesBefore + bytes.length > PayloadLimit.MAX_BYTES ? null : bytes;
       } catch (Throwable e) {
         ApplicationFailures.rethrowIfFatal(e);
         return null;

@@ -4,7 +4,7 @@ import com.typesafe.config.Config;
 import java.time.Duration;
 import org.raftactors.PartitionSettings;
 import org.raftactors.SnapshotSettings;
-import org.raftactors.codec.MessagePart;
+import org.raftactors.codec.PayloadLimit;
 import org.raftactors.core.CoreSettings;
 import org.raftactors.core.SavedSnapshot;
 import org.raftactors.core.log.LogEntry;
@@ -139,8 +139,7 @@ public final class PartitionSection {
     CoreSettings core = settings.core();
     in.check(
         core.maxEntryBytes()
-            <= Math.max(
-                MessagePart.MAX_PAYLOAD_BYTES, core.maxAppendBytes() - LogEntry.OVERHEAD_BYTES),
+            <= Math.max(PayloadLimit.MAX_BYTES, core.maxAppendBytes() - LogEntry.OVERHEAD_BYTES),
         "max-entry-bytes",
         "at most 16 MiB, or 32 bytes less than max-append-bytes");
     in.check(

@@ -29,7 +29,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
-import org.raftactors.actor.machine.BatchContext;
+import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.codec.StoredEvents;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;

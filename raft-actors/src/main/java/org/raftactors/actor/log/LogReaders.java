@@ -15,7 +15,7 @@ import org.raftactors.RangeChange;
 import org.raftactors.ReadLog;
 import org.raftactors.actor.machine.ReplicaBlueprint;
 import org.raftactors.actor.machine.ShellMessage;
-import org.raftactors.actor.machine.UnansweredRequests;
+import org.raftactors.actor.machine.answering.UnansweredRequests;
 import org.raftactors.archive.CopyLog;
 import org.raftactors.archive.WriteGate;
 import org.raftactors.core.log.LogEntry;

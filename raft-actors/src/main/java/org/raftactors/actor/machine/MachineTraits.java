@@ -21,7 +21,7 @@ public record MachineTraits(
     boolean rebuildable,
     boolean completesResults) {
 
-  static MachineTraits of(StateMachine<?, ?, ?> machine) {
+  public static MachineTraits of(StateMachine<?, ?, ?> machine) {
     return new MachineTraits(
         machine.supportsAtomicBatches(),
         machine.isDivisible()

@@ -34,7 +34,7 @@ public sealed interface ShellMessage extends RaftPartition.Command {
    * @param index of the last entry of the batch
    * @param bytes of its entries
    */
-  record Applied(long index, long bytes) implements ShellMessage {}
+  public record Applied(long index, long bytes) implements ShellMessage {}
 
   /**
    * From the state machine's host: it met a committed entry that this version of the application
@@ -46,7 +46,7 @@ public sealed interface ShellMessage extends RaftPartition.Command {
    * @param index of the entry
    * @param why it cannot be applied, in words
    */
-  record MachineBlocked(long index, String why) implements ShellMessage {}
+  public record MachineBlocked(long index, String why) implements ShellMessage {}
 
   /**
    * From the state machine's host: it is blocked in the same way at a merge, without the source's
@@ -56,12 +56,12 @@ public sealed interface ShellMessage extends RaftPartition.Command {
    * @param source the state that it needs
    * @param why it is not here, in words
    */
-  record SourceMissing(long index, MergeSource source, String why) implements ShellMessage {}
+  public record SourceMissing(long index, MergeSource source, String why) implements ShellMessage {}
 
   /**
-   * From the state machine's host: that state has come. It waits for {@link HostMessage.Resume}.
+   * From the state machine's host: that state has come. It waits for {@code HostMessage.Resume}.
    */
-  enum SourceFound implements ShellMessage {
+  public enum SourceFound implements ShellMessage {
     INSTANCE
   }
 
@@ -85,7 +85,7 @@ public sealed interface ShellMessage extends RaftPartition.Command {
    * @param index up to where all was applied
    * @param digest of that
    */
-  record Digested(long index, long digest) implements ShellMessage {}
+  public record Digested(long index, long digest) implements ShellMessage {}
 
   /**
    * From the state machine's host: the digests of what the commands have written.
@@ -96,14 +96,15 @@ public sealed interface ShellMessage extends RaftPartition.Command {
    * @param due true if the replicas are to compare their digests now
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Wrote(long origin, long index, long[] values, boolean due) implements ShellMessage {}
+  public record Wrote(long origin, long index, long[] values, boolean due)
+      implements ShellMessage {}
 
   /**
-   * From the state machine's host: it goes on although its {@link ReplayCheck} has failed.
+   * From the state machine's host: it goes on although its {@code ReplayCheck} has failed.
    *
    * @param description the rest of a sentence about the replica
    */
-  record ReplayDiffers(String description) implements ShellMessage {}
+  public record ReplayDiffers(String description) implements ShellMessage {}
 
   /** From the timer of the {@code WriteComparison}: the other replicas have had time to answer. */
   enum ComparisonEnded implements ShellMessage {
@@ -116,7 +117,7 @@ public sealed interface ShellMessage extends RaftPartition.Command {
   }
 
   /** From the state machine's host, once: the state has sent or received messages between keys. */
-  enum UsesMessages implements ShellMessage {
+  public enum UsesMessages implements ShellMessage {
     INSTANCE
   }
 
@@ -168,7 +169,8 @@ public sealed interface ShellMessage extends RaftPartition.Command {
    * @param log the same with a tail of entries
    * @param isEmpty true if the journal has never had an event
    */
-  record Recovered(DurableState durable, RaftLog log, boolean isEmpty) implements ShellMessage {}
+  public record Recovered(DurableState durable, RaftLog log, boolean isEmpty)
+      implements ShellMessage {}
 
   /** The journal was read to its end, which says that the replica has left its partition. */
   enum Removed implements ShellMessage {
@@ -180,7 +182,7 @@ public sealed interface ShellMessage extends RaftPartition.Command {
    *
    * @param cause failure that ends the replica, too
    */
-  record MachineGone(Throwable cause) implements ShellMessage {}
+  public record MachineGone(Throwable cause) implements ShellMessage {}
 
   /** To the parent: the replica has recovered, and its state machine is there. */
   enum Running implements ShellMessage {
@@ -221,17 +223,17 @@ public sealed interface ShellMessage extends RaftPartition.Command {
   /**
    * From the state machine's host: a commit is ready for the log.
    *
-   * @param number of the {@link HostMessage.Complete}
+   * @param number of the {@code HostMessage.Complete}
    * @param decision with the command of its ticket, if that is open
    */
-  record Completed(long number, HostedEntry.Decide decision) implements ShellMessage {}
+  public record Completed(long number, HostedEntry.Decide decision) implements ShellMessage {}
 
   /**
    * From the state machine's host: timers to be fired.
    *
    * @param timers their entries, perhaps none
    */
-  record Due(List<HostedEntry> timers) implements ShellMessage {}
+  public record Due(List<HostedEntry> timers) implements ShellMessage {}
 
   /** Time to look at the next timer in the log. One that comes for nothing is harmless. */
   enum TimerTick implements ShellMessage {
@@ -241,10 +243,10 @@ public sealed interface ShellMessage extends RaftPartition.Command {
   /**
    * From the state machine's host: the requests that the table knows.
    *
-   * @param number of the {@link HostMessage.FindKnown}
+   * @param number of the {@code HostMessage.FindKnown}
    * @param known true for each request that the table knows
    */
-  record Known(long number, List<Boolean> known) implements ShellMessage {}
+  public record Known(long number, List<Boolean> known) implements ShellMessage {}
 
   /** Something in the table of a quiet partition may have expired. */
   enum QuietTick implements ShellMessage {
@@ -252,5 +254,5 @@ public sealed interface ShellMessage extends RaftPartition.Command {
   }
 
   /** The payloads of the first entries of a round; none if the state machine must not evaluate. */
-  record Evaluated(Round round, List<Payload> records) implements ShellMessage {}
+  public record Evaluated(Round round, List<Payload> records) implements ShellMessage {}
 }

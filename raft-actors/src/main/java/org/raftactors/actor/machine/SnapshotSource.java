@@ -24,7 +24,7 @@ import org.raftactors.snapshot.SnapshotTaker;
  * Summary of what the host has applied, for the label of the next snapshot, and to tell whether
  * that is due. Owned by the host; all of it is made again from the snapshot and the log.
  */
-final class SnapshotSource {
+public final class SnapshotSource {
 
   /**
    * Starting point of a state machine.
@@ -34,10 +34,10 @@ final class SnapshotSource {
    * @param digest of what is applied
    * @param sizeBytes of the snapshot that it was restored from, 0 without one
    */
-  record Origin(
+  public record Origin(
       Configuration configuration, long timestampMillis, AppliedDigest digest, long sizeBytes) {
 
-    static Origin of(SnapshotInfo snapshot) {
+    public static Origin of(SnapshotInfo snapshot) {
       SnapshotHeader header = snapshot.header();
       return new Origin(
           header.base().configuration(),
@@ -46,15 +46,15 @@ final class SnapshotSource {
           snapshot.sizeBytes());
     }
 
-    boolean isSnapshot() {
+    public boolean isSnapshot() {
       return sizeBytes > 0;
     }
 
-    Origin with(AppliedDigest other) {
+    public Origin with(AppliedDigest other) {
       return new Origin(configuration, timestampMillis, other, sizeBytes);
     }
 
-    Origin notBefore(long millis) {
+    public Origin notBefore(long millis) {
       return new Origin(configuration, Math.max(timestampMillis, millis), digest, sizeBytes);
     }
   }
@@ -66,9 +66,9 @@ final class SnapshotSource {
    * @param entries applied after that snapshot
    * @param bytes of these entries, as the log's sparse index estimates them
    */
-  record Unsaved(@Nullable SnapshotInfo newest, long entries, long bytes) {
+  public record Unsaved(@Nullable SnapshotInfo newest, long entries, long bytes) {
 
-    static Unsaved of(@Nullable SnapshotInfo newest, long applied, DurableState log) {
+    public static Unsaved of(@Nullable SnapshotInfo newest, long applied, DurableState log) {
       long saved = newest == null ? 0 : newest.position().index();
       if (applied <= saved) {
         return new Unsaved(newest, 0, 0);
@@ -137,7 +137,7 @@ final class SnapshotSource {
   /** The taker has a timer for the entries that no snapshot includes. It begins with one. */
   private boolean timed = true;
 
-  SnapshotSource(ReplicaSpec spec, Origin origin, LongSupplier wallClockMillis) {
+  public SnapshotSource(ReplicaSpec spec, Origin origin, LongSupplier wallClockMillis) {
     this.spec = spec;
     this.wallClock = wallClockMillis;
     this.startMillis = wallClockMillis.getAsLong();
@@ -150,19 +150,19 @@ final class SnapshotSource {
   }
 
   /** The state is rebuildable, and may be far too large to be written for a few entries. */
-  void sparePeriodicSnapshots() {
+  public void sparePeriodicSnapshots() {
     rebuildable = true;
   }
 
   /** The state includes entries that no snapshot includes, and none is older than this time. */
-  void unsavedSince(long millis) {
+  public void unsavedSince(long millis) {
     oldestMillis = Math.min(oldestMillis, millis);
   }
 
   /**
    * The state machine has begun from storage of its own, ahead of a snapshot of that generation.
    */
-  void beganAheadOf(long generation, @Nullable Unsaved unsaved) {
+  public void beganAheadOf(long generation, @Nullable Unsaved unsaved) {
     savedGeneration = generation;
     sizeKnown = unsaved != null;
     if (unsaved != null) {
@@ -175,11 +175,11 @@ final class SnapshotSource {
     }
   }
 
-  Fence fence() {
+  public Fence fence() {
     return configuration.fence();
   }
 
-  boolean changesFence(LogEntry next) {
+  public boolean changesFence(LogEntry next) {
     return next.kind() == EntryKind.CONFIGURATION && !next.configuration().fence().equals(fence());
   }
 
@@ -188,22 +188,22 @@ final class SnapshotSource {
   }
 
   /** Returns null while no snapshot tells the size. */
-  @Nullable StateSize size(boolean divisible) {
+  public @Nullable StateSize size(boolean divisible) {
     return sizeKnown && !isReshaped() ? new StateSize(lastSizeBytes, bytes, divisible) : null;
   }
 
   /** Begins or ends a time in which the host makes no view. The taker is told anew after it. */
-  void hold(boolean holds) {
+  public void hold(boolean holds) {
     told &= held == holds;
     held = holds;
   }
 
   /** Makes a snapshot due. No view may be open. */
-  void demand() {
+  public void demand() {
     demanded = true;
   }
 
-  void attach(ActorRef<SnapshotTaker.Command> newTaker, SnapshotPolicy newPolicy) {
+  public void attach(ActorRef<SnapshotTaker.Command> newTaker, SnapshotPolicy newPolicy) {
     taker = newTaker;
     policy = newPolicy;
     told = false;
@@ -211,7 +211,7 @@ final class SnapshotSource {
   }
 
   /** Another state has taken the place of the present one. */
-  void restored(SnapshotInfo snapshot) {
+  public void restored(SnapshotInfo snapshot) {
     Origin origin = Origin.of(snapshot);
     configuration = origin.configuration();
     timestampMillis = origin.timestampMillis();
@@ -232,7 +232,7 @@ final class SnapshotSource {
   }
 
   /** Counts an entry; false if its bytes are not what the proposer encoded. */
-  boolean add(LogEntry entry) {
+  public boolean add(LogEntry entry) {
     unsavedSince(entry.timestampMillis());
     entries++;
     bytes += entry.sizeBytes();
@@ -244,12 +244,12 @@ final class SnapshotSource {
   }
 
   /** Counts the time that applying some entries has taken. */
-  void took(long nanos) {
+  public void took(long nanos) {
     applyNanos += nanos;
   }
 
   /** Of all that is applied; empty if storage of its own has not kept the digest. */
-  OptionalLong digest() {
+  public OptionalLong digest() {
     return digest.value();
   }
 
@@ -261,7 +261,7 @@ final class SnapshotSource {
    * Tells whether the taker gets a view without insisting. It insists for a request, once it has
    * found no snapshot at the applied position. So only its timer can be in vain.
    */
-  boolean wantsView() {
+  public boolean wantsView() {
     if (!rebuildable || policy == null || told || isReshaped()) {
       return hasNews();
     }
@@ -271,7 +271,7 @@ final class SnapshotSource {
   }
 
   /** The taker was told that nothing is new: its timer may have run out. */
-  void foundUnchanged() {
+  public void foundUnchanged() {
     timed = false;
     if (rebuildable) {
       tellIfDue(); // the entries that were not worth a snapshot need another timer
@@ -279,7 +279,7 @@ final class SnapshotSource {
   }
 
   /** Tells it once; the taker tries until it has one. */
-  void tellIfDue() {
+  public void tellIfDue() {
     if (taker != null && oldestMillis < startMillis) {
       startMillis = RESUMED;
       timed = true;
@@ -305,7 +305,7 @@ final class SnapshotSource {
   }
 
   /** The label of a view that was made just now. */
-  SnapshotHeader label(LogPosition position) {
+  public SnapshotHeader label(LogPosition position) {
     entriesInView = entries;
     bytesInView = bytes;
     applyNanosInView = applyNanos;
@@ -319,7 +319,7 @@ final class SnapshotSource {
   /**
    * The view that was made last is durable now. If it had failed, its entries would still count.
    */
-  void saved(long sizeBytes) {
+  public void saved(long sizeBytes) {
     lastSizeBytes = sizeBytes;
     savedMillis = millisInView;
     savedGeneration = Math.max(savedGeneration, generationInView);

@@ -104,7 +104,7 @@ public final class StartLimiter implements Extension {
      *
      * @return completed on any thread when it may restore and apply; never if the start ends before
      */
-    CompletionStage<@Nullable Void> machineTurn() {
+    public CompletionStage<@Nullable Void> machineTurn() {
       change(
           () -> {
             if (!ended) {
@@ -115,7 +115,7 @@ public final class StartLimiter implements Extension {
     }
 
     /** Gives the turn of the state machine back. It must be asked for again. */
-    void pause() {
+    public void pause() {
       change(
           () -> {
             if (!ended) {
@@ -126,7 +126,7 @@ public final class StartLimiter implements Extension {
     }
 
     /** A part of a snapshot was read. */
-    void restored(long bytes) {
+    public void restored(long bytes) {
       synchronized (StartLimiter.this) {
         moved = true;
         restoredBytes += bytes;

@@ -17,7 +17,7 @@ public final class StateDiverged extends RuntimeException {
   }
 
   /** Makes the failure of a start that has found a stored verdict. */
-  StateDiverged(Outvoted stored) {
+  public StateDiverged(Outvoted stored) {
     super(
         "before this start, it has %s. %s"
             .formatted(

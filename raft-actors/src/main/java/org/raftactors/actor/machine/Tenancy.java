@@ -133,12 +133,12 @@ public final class Tenancy {
   }
 
   /** The incarnation has ended, or is about to. */
-  boolean isLeft() {
+  public boolean isLeft() {
     return left;
   }
 
   /** The storage of the state machine has failed, so its instances must be closed. */
-  void storageFailed(StorageFailure cause) {
+  public void storageFailed(StorageFailure cause) {
     Consumer<StorageFailure> handler;
     synchronized (this) {
       if (left || failure != null) {
@@ -153,12 +153,12 @@ public final class Tenancy {
   }
 
   /** Tells whether a restore should be given up. */
-  boolean isLeftOrFailed() {
+  public boolean isLeftOrFailed() {
     return left || failure != null;
   }
 
   /** Throws the failure of storage that was reported after the last attempt began, if any. */
-  void checkStorage() {
+  public void checkStorage() {
     StorageFailure reported = failure;
     if (reported != null) {
       throw reported;
@@ -170,7 +170,7 @@ public final class Tenancy {
    *
    * @throws StorageFailure if one was thrown or reported meanwhile; no instance is open then
    */
-  <T> T attempt(Supplier<T> work) {
+  public <T> T attempt(Supplier<T> work) {
     return start(
         () -> {
           failure = null;
@@ -199,7 +199,7 @@ public final class Tenancy {
    * @param handler is told once at most, on any thread
    * @throws StorageFailure if one was reported after the last attempt
    */
-  synchronized void restartBy(Consumer<StorageFailure> handler) {
+  public synchronized void restartBy(Consumer<StorageFailure> handler) {
     checkStorage();
     restart = handler;
   }
@@ -225,7 +225,7 @@ public final class Tenancy {
    *
    * @throws IllegalStateException if the incarnation has ended
    */
-  <T> T start(Supplier<T> work) {
+  public <T> T start(Supplier<T> work) {
     return within(Use.STARTING, work);
   }
 
@@ -246,7 +246,7 @@ public final class Tenancy {
   }
 
   /** Closes the present state machine, if any. Only within a use. */
-  void clear() {
+  public void clear() {
     close(takeMachine());
     if (left) {
       throw ended();
@@ -254,7 +254,7 @@ public final class Tenancy {
   }
 
   /** Closes the present state machine, if any, and makes the next. Only within a use. */
-  <M extends StateMachine<?, ?, ?>> M next(Supplier<M> factory) {
+  public <M extends StateMachine<?, ?, ?>> M next(Supplier<M> factory) {
     clear();
     M made = factory.get();
     instances.opened(made, label);
@@ -265,32 +265,32 @@ public final class Tenancy {
   }
 
   /** Notes the table of results of the state machine that is being made. */
-  void keepResultsIn(ResultStore store) {
+  public void keepResultsIn(ResultStore store) {
     results = store;
   }
 
   /** Returns the table of results of the present state machine, to be called only within a use. */
-  @Nullable ResultStore results() {
+  public @Nullable ResultStore results() {
     return results;
   }
 
   /** Returns the memory for the results that the replica keeps for retries. */
-  ResultMemory resultMemory() {
+  public ResultMemory resultMemory() {
     return resultMemory;
   }
 
   /** Notes the post of the state machine that is being made. */
-  void attach(Post letters) {
+  public void attach(Post letters) {
     post = letters;
   }
 
   /** Returns the post of the present state machine, to be called only within a use. */
-  @Nullable Post post() {
+  public @Nullable Post post() {
     return post;
   }
 
   /** Takes an instance that another replica has made as its first. Only within a use. */
-  synchronized void inherit(StateMachine<?, ?, ?> first) {
+  public synchronized void inherit(StateMachine<?, ?, ?> first) {
     machine = first;
   }
 
@@ -299,19 +299,19 @@ public final class Tenancy {
    *
    * @throws StateMachineFailure if that instance is in use
    */
-  synchronized void admit(StateMachine<?, ?, ?> guest) {
+  public synchronized void admit(StateMachine<?, ?, ?> guest) {
     instances.opened(guest, label);
     guests.add(guest);
   }
 
   /** Hands such an instance on. {@return its closing, which is the caller's duty now} */
   @SuppressWarnings("ReferenceEquality") // state machines may be equal by their content
-  synchronized Runnable release(StateMachine<?, ?, ?> guest) {
+  public synchronized Runnable release(StateMachine<?, ?, ?> guest) {
     return guests.removeIf(each -> each == guest) ? () -> close(guest) : () -> {};
   }
 
   /** Closes such an instance, unless that was done. */
-  void dismiss(StateMachine<?, ?, ?> guest) {
+  public void dismiss(StateMachine<?, ?, ?> guest) {
     release(guest).run();
   }
 
@@ -348,7 +348,7 @@ public final class Tenancy {
    *
    * @throws IllegalStateException if the one before is still open
    */
-  SnapshotView view(StateMachine<?, ?, ?> of) {
+  public SnapshotView view(StateMachine<?, ?, ?> of) {
     synchronized (this) {
       if (view != null) {
         throw new IllegalStateException("the view before is still being written");
@@ -374,7 +374,7 @@ public final class Tenancy {
   }
 
   /** Ends the writing of a view. {@return completed on any thread, when none is open} */
-  CompletionStage<@Nullable Void> withoutView() {
+  public CompletionStage<@Nullable Void> withoutView() {
     TrackedView present;
     synchronized (this) {
       present = view;

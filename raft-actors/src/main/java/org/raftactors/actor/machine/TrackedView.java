@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * A view of the application's state that can be revoked, and tells when it is closed. A failure to
  * close it is logged and harms nothing.
  */
-final class TrackedView implements SnapshotView {
+public final class TrackedView implements SnapshotView {
 
   private static final Logger logger = LoggerFactory.getLogger(TrackedView.class);
 
@@ -34,7 +34,7 @@ final class TrackedView implements SnapshotView {
   private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
   private volatile boolean revoked;
 
-  TrackedView(
+  public TrackedView(
       String label,
       SnapshotView view,
       Runnable whenClosed,

@@ -1,14 +1,14 @@
 /**
- * Recovers and runs the state machine of a replica: it applies committed entries, answers reads and
- * proposals, and takes views for snapshots.
+ * Holds what the jobs around a replica's state machine share, such as {@code ReplicaBlueprint} and
+ * {@code Tenancy}.
  *
- * <p>This code runs on the thread of the state machine's actor, {@code StateMachineHost}, which
- * takes the state machine over from {@code StateMachineRecovery}. That actor receives {@code
- * HostMessage}s from the replica's actor in {@code org.raftactors.actor}, and reports to it with
- * {@code ShellMessage}s. It answers clients directly.
+ * <p>Each job has a subpackage. In the order {@code host}, {@code evaluating}, {@code applying},
+ * {@code starting} and {@code answering}, each may use only later ones and this package. None names
+ * a class of {@code org.raftactors.actor}.
  *
- * <p>This package never names a class of {@code org.raftactors.actor}. It therefore also holds what
- * both threads use, such as the messages, {@code ReplicaBlueprint} and {@code UnansweredRequests}.
+ * <p>The state machine's actor, {@code StateMachineHost}, takes the state machine over from {@code
+ * StateMachineRecovery}. It receives {@code HostMessage}s from the replica's actor, and reports to
+ * it with {@code ShellMessage}s. It answers clients directly.
  */
 @InternalApi
 @NullMarked

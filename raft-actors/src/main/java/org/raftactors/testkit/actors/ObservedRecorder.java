@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
-import org.raftactors.actor.machine.BatchContext;
+import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.post.Changes;
 import org.raftactors.post.Post;
 import org.raftactors.post.Recorder;

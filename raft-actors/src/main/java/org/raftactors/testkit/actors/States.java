@@ -15,7 +15,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.Token;
-import org.raftactors.actor.machine.EntryContext;
+import org.raftactors.actor.machine.applying.EntryContext;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;

@@ -16,6 +16,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
+import org.raftactors.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.apply.AppliedDigest;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;

@@ -14,9 +14,9 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
-import org.raftactors.actor.machine.BatchContext;
 import org.raftactors.actor.machine.FinalResults;
-import org.raftactors.actor.machine.WriteBehind;
+import org.raftactors.actor.machine.applying.BatchContext;
+import org.raftactors.actor.machine.applying.WriteBehind;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.storage.Reader;
 

@@ -19,7 +19,7 @@ import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
 import org.raftactors.RejectCause;
 import org.raftactors.ReplicaContext;
-import org.raftactors.actor.machine.BatchContext;
+import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.codec.CodecException;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;

@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
-import org.raftactors.actor.machine.BatchContext;
+import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.post.IdRows;
 import org.raftactors.post.Changes;

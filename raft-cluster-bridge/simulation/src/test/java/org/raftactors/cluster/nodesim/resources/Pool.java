@@ -9,7 +9,8 @@ import java.util.List;
 public enum Pool {
   KEPT_RESULTS("org.raftactors.core.hosted.KeptResults"),
   TABLES("org.raftactors.core.hosted.HostedTable"),
-  OPEN_BATCH("org.raftactors.state.rows.OpenBatch", "org.raftactors.actor.machine.HostAnswers"),
+  OPEN_BATCH(
+      "org.raftactors.state.rows.OpenBatch", "org.raftactors.actor.machine.answering.HostAnswers"),
   WAITING_ROWS("org.raftactors.state.rows.WaitingRows"),
   ROW_CACHE("org.raftactors.state.storage.RowCache$Stripe"),
   /** This bound applies to each holder by itself. */

@@ -1,0 +1,139 @@
+package org.raftactors.actor.machine.answering;
+
+import java.util.EnumSet;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.Codec;
+import org.raftactors.monitoring.ApplicationFailures;
+import org.raftactors.monitoring.ReturnedNull;
+import org.raftactors.remoting.LargeMessages;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Encodes results for those who asked for bytes. One that does not fit a message is refused if the
+ * answer goes to another node, where it would never arrive. On this node it is answered, and the
+ * first one of each kind is logged with what another node would get.
+ *
+ * @param <R> results
+ */
+final class ResultWriter<R> {
+
+  /** The kinds of requests. */
+  enum Kind {
+    COMMAND("StateMachine.apply", "the proposer gets RESULT_LOST"),
+    QUERY("StateMachine.query", "the reader gets TOO_LARGE");
+
+    private final String method;
+    private final String consequence;
+
+    Kind(String method, String consequence) {
+      this.method = method;
+      this.consequence = consequence;
+    }
+  }
+
+  /** The result does not fit a message. */
+  static final class TooLarge extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    private TooLarge(int bytes, long most) {
+      super(
+          "its result has %d bytes, and at most %d reach another node: return less"
+              .formatted(bytes, most));
+    }
+  }
+
+  private static final Logger logger = LoggerFactory.getLogger(ResultWriter.class);
+
+  private final Codec<R> codec;
+  private final String label;
+  private final long most;
+  private final Set<Kind> logged = EnumSet.noneOf(Kind.class);
+
+  /**
+   * For one replica.
+   *
+   * @param label names it in logs
+   */
+  ResultWriter(Codec<R> codec, ActorSystem<?> system, String label) {
+    this.codec = codec;
+    this.label = label;
+    this.most =
+        system.address().hasGlobalScope()
+            ? LargeMessages.get(system).maxResultBytes()
+            : Long.MAX_VALUE;
+  }
+
+  /**
+   * Encodes a result.
+   *
+   * @param kind of the request
+   * @param replyTo gets it
+   * @throws TooLarge if it does not fit a message, and must
+   * @throws RuntimeException if the codec refuses it, as most do with null
+   */
+  byte[] encode(R result, Kind kind, ActorRef<?> replyTo) {
+    byte[] bytes = bytesOf(result, kind);
+    if (bytes.length > most) {
+      TooLarge tooLarge = new TooLarge(bytes.length, most);
+      if (replyTo.path().address().hasGlobalScope()) {
+        throw tooLarge;
+      }
+      if (logged.add(kind)) {
+        logger.warn(
+            "{} answers on its own node only: {}. On another node, {}",
+            label,
+            tooLarge.getMessage(),
+            kind.consequence);
+      }
+    }
+    return bytes;
+  }
+
+  /**
+   * Encodes a result that any node may ask for later.
+   *
+   * @param bytesBefore of other results in the same message
+   * @throws TooLarge if it does not fit that message
+   * @throws RuntimeException if the codec refuses it
+   */
+  byte[] encodeToKeep(R result, long bytesBefore) {
+    byte[] bytes = bytesOf(result, Kind.COMMAND);
+    if (bytes.length > most - bytesBefore) {
+      throw new TooLarge(bytes.length, most - bytesBefore);
+    }
+    return bytes;
+  }
+
+  private byte[] bytesOf(R result, Kind kind) {
+    byte[] bytes;
+    try {
+      bytes = codec.encode(result);
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      if (result == null) {
+        throw nullResult(kind);
+      }
+      throw e;
+    }
+    if (bytes == null) {
+      throw result == null
+          ? nullResult(kind)
+          : new ReturnedNull("The result codec", "It must return bytes for every result.");
+    }
+    return bytes;
+  }
+
+  private static ReturnedNull nullResult(Kind kind) {
+    return new ReturnedNull(
+        kind.method,
+        "The result codec cannot encode null, so return a value that stands for no result.");
+  }
+
+  R decode(byte[] bytes) {
+    return codec.decode(bytes, 0, bytes.length);
+  }
+}

@@ -1,0 +1,63 @@
+package org.raftactors.actor.machine.starting;
+
+import org.raftactors.Codec;
+import org.raftactors.KeySpace;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.ResultStore;
+import org.raftactors.StorageFailure;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.Tenancy;
+import org.raftactors.post.Post;
+
+/** The context that the factory gets from one incarnation of a replica. */
+record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boolean isForOwnInstance)
+    implements Post.Context {
+
+  /** Makes the context for a temporary instance, or for deleting the storage. */
+  TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy) {
+    this(blueprint, tenancy, false);
+  }
+
+  @Override
+  public void keepResultsIn(ResultStore results) {
+    if (isForOwnInstance) {
+      tenancy.keepResultsIn(results);
+    }
+  }
+
+  @Override
+  public Codec<?> commands() {
+    return blueprint.codecs().command();
+  }
+
+  @Override
+  public void attach(Post post) {
+    if (isForOwnInstance) {
+      tenancy.attach(post);
+    }
+  }
+
+  @Override
+  public ReplicaSpec spec() {
+    return blueprint.spec();
+  }
+
+  @Override
+  public KeySpace keySpace() {
+    return blueprint.environment().lookup().keySpace();
+  }
+
+  @Override
+  public void restart(Throwable cause) {
+    tenancy.storageFailed(
+        cause instanceof StorageFailure failure
+            ? failure
+            : new StorageFailure(
+                "the storage of its state machine asks for a restart: " + cause, cause));
+  }
+
+  @Override
+  public String toString() {
+    return "context of " + blueprint.label();
+  }
+}

@@ -1,0 +1,274 @@
+package org.raftactors.actor.machine.host;
+
+import static org.raftactors.PlainCodecs.TEXT;
+
+import com.typesafe.config.ConfigFactory;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
+import org.raftactors.Codecs;
+import org.raftactors.KeyNotOwnedException;
+import org.raftactors.PartitionId;
+import org.raftactors.PartitionSettings;
+import org.raftactors.ReplicaSpec;
+import org.raftactors.StorageFailure;
+import org.raftactors.actor.Ledger;
+import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.ReplicaClock;
+import org.raftactors.actor.machine.ReplicaEnvironment;
+import org.raftactors.actor.machine.Tenancies;
+import org.raftactors.actor.machine.answering.HostAnswers;
+import org.raftactors.actor.machine.answering.UnansweredRequests;
+import org.raftactors.actor.machine.applying.BatchBudget;
+import org.raftactors.actor.machine.applying.ChangedKeys;
+import org.raftactors.actor.machine.applying.CommandCalls;
+import org.raftactors.actor.machine.applying.EntryContext;
+import org.raftactors.actor.machine.applying.HostedApplier;
+import org.raftactors.actor.machine.applying.Undecodable;
+import org.raftactors.actor.machine.evaluating.Evaluation;
+import org.raftactors.actor.machine.starting.RecoveredStateMachine;
+import org.raftactors.apply.HostedState;
+import org.raftactors.codec.ValueCheck;
+import org.raftactors.core.Round;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
+import org.raftactors.core.log.Payload;
+import org.raftactors.core.log.SnapshotBase;
+import org.raftactors.core.membership.Configuration;
+import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.core.post.IdRows;
+import org.raftactors.core.write.DurableState;
+import org.raftactors.post.Changes;
+import org.raftactors.post.Post;
+import org.raftactors.post.Recorder;
+import org.raftactors.post.RunningCommand;
+import org.raftactors.post.Suspension;
+import org.raftactors.process.ProcessEnvironment;
+
+/**
+ * The real evaluation and the real table on the test's thread. The rows are a counter, which each
+ * command raises and returns. The commands "throw" and "foreign" fail after that.
+ */
+final class RecordingReplica implements Recorder {
+
+  static final PartitionId PARTITION = new PartitionId(1);
+  private static final ReplicaId ONE = new ReplicaId(1);
+  private static final PartitionSettings SETTINGS =
+      PartitionSettings.of(
+          ConfigFactory.parseString(
+                  "raft-actors.partition { read-journal-plugin-id = none, snapshot-directory ="
+                      + " unused }")
+              .withFallback(ConfigFactory.defaultReference()));
+
+  final List<LogEntry> log = new ArrayList<>();
+  final Ids ids = new Ids(new HashMap<>());
+  boolean records = true;
+  long counter;
+  long millis;
+
+  /** The time since the last entry, as the leader has measured it. */
+  long quietMillis;
+
+  long nanosOfACommand;
+  long nanos;
+  long admittedAt;
+  private final Post post =
+      (Post)
+          Proxy.newProxyInstance(
+              Post.class.getClassLoader(),
+              new Class<?>[] {Post.class},
+              (proxy, method, arguments) -> method.getName().equals("admits") ? true : this);
+  private final Ledger bare = new Ledger();
+  private final CommandCalls<String, String> calls;
+  private final HostedApplier<String, String> applier;
+
+  RecordingReplica(ActorSystem<?> system) {
+    var blueprint =
+        new ReplicaBlueprint<>(
+            SETTINGS,
+            new ReplicaSpec("c", PARTITION, ONE, List.of(ONE)),
+            new Codecs<>(TEXT, TEXT, TEXT),
+            partition -> bare,
+            failure -> false,
+            ReplicaEnvironment.standard(ProcessEnvironment.real()));
+    var start =
+        RecoveredStateMachine.of(
+            blueprint,
+            new Tenancies().request(system, blueprint),
+            DurableState.initial(SnapshotBase.initial(Configuration.ofVoters(List.of(ONE)))));
+    start.tenancy().attach(post);
+    var progress = new UnansweredRequests().progress();
+    calls =
+        new CommandCalls<>(
+            blueprint, progress, new ChangedKeys<>(blueprint.codecs(), false), system);
+    applier =
+        new HostedApplier<>(
+            start,
+            calls,
+            new HostAnswers<>(blueprint, start.traits(), system, progress),
+            progress,
+            system);
+  }
+
+  HostedState state() {
+    return applier.state();
+  }
+
+  /** Lets time pass that the leader measures. */
+  void idle(long duration) {
+    millis += duration;
+    quietMillis += duration;
+  }
+
+  List<Payload> evaluate(List<Payload> requests) {
+    List<LogEntry> entries = new ArrayList<>();
+    requests.forEach(each -> entries.add(entry(entries.size(), each)));
+    Round round =
+        new Round(
+            entries,
+            new ArrayList<@Nullable Object>(Collections.nCopies(entries.size(), "nobody")),
+            Collections.nCopies(entries.size(), admittedAt),
+            Long.MAX_VALUE);
+    return new Evaluation<>(
+            round,
+            new Clock(),
+            quietMillis,
+            new EntryContext(PARTITION, entries.get(0)),
+            applier,
+            calls,
+            post)
+        .run(BatchBudget.withoutNode());
+  }
+
+  private LogEntry entry(int ahead, Payload payload) {
+    return new LogEntry(log.size() + 1L + ahead, 1, millis, EntryKind.HOSTED, payload);
+  }
+
+  /** Returns an outcome or a rejection. */
+  Object apply(Payload payload) {
+    LogEntry entry = entry(0, payload);
+    log.add(entry);
+    quietMillis = 0;
+    try {
+      return applier.apply(bare, new EntryContext(PARTITION, entry), entry, null);
+    } catch (Undecodable e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  @Override
+  public boolean records() {
+    return records;
+  }
+
+  @Override
+  public void redo(ApplyContext context, byte[] changes) {
+    Changes.read(
+        changes,
+        (kind, key, name, value) -> {
+          if (Long.parseLong(TEXT.decode(value, 0, value.length)) != ++counter) {
+            throw new AssertionError(
+                "entry " + context.index() + " rests on a write that never happened");
+          }
+        });
+  }
+
+  @Override
+  public void changeIds(ApplyContext context, Consumer<IdRows> change) {
+    change.accept(ids);
+  }
+
+  @Override
+  public Suspension.Summary suspensions() {
+    return Suspension.Summary.NONE;
+  }
+
+  @Override
+  public @Nullable Suspension suspensionOf(String key) {
+    return null;
+  }
+
+  @Override
+  public Draft draft(ValueCheck check) {
+    return new Counting();
+  }
+
+  private final class Counting implements Draft {
+    private final Ids copy = new Ids(new HashMap<>(ids.rows));
+    private long count = counter;
+    private long before;
+
+    @Override
+    public void beginEntry() {
+      before = count;
+    }
+
+    @Override
+    public Object run(ApplyContext context, Object command, boolean hasCaller, Changes changes) {
+      nanos += nanosOfACommand;
+      changes.add(Changes.Kind.PUT, TEXT.encode("k"), TEXT.encode("n"), TEXT.encode("" + ++count));
+      return switch ((String) command) {
+        case "throw" -> throw new ArithmeticException("secret");
+        case "foreign" -> throw new KeyNotOwnedException("other");
+        case "storage" ->
+            throw new IllegalStateException(new StorageFailure("disk", new RuntimeException()));
+        default -> "" + count;
+      };
+    }
+
+    @Override
+    public void watch(RunningCommand command) {}
+
+    @Override
+    public void undoEntry() {
+      count = before;
+    }
+
+    @Override
+    public IdRows ids() {
+      return copy;
+    }
+
+    @Override
+    public long bytes() {
+      return 0;
+    }
+  }
+
+  record Ids(Map<List<Object>, byte[]> rows) implements IdRows {
+    @Override
+    public byte @Nullable [] get(int section, long position, byte[] name) {
+      return rows.get(List.of(section, position, HexFormat.of().formatHex(name)));
+    }
+
+    @Override
+    public void put(int section, long position, byte[] name, byte[] value) {
+      rows.put(List.of(section, position, HexFormat.of().formatHex(name)), value);
+    }
+
+    @Override
+    public void drop(int sections) {
+      rows.keySet().removeIf(address -> (sections & (1 << (int) address.get(0))) != 0);
+    }
+  }
+
+  private final class Clock implements ReplicaClock {
+    @Override
+    public long nanos() {
+      return nanos;
+    }
+
+    @Override
+    public long wallClockMillis() {
+      return millis;
+    }
+  }
+}
