@@ -1,4 +1,4 @@
-# The key-value service on three pods. examples/deploy/README.md has the secrets and the first start.
+# The key-value service on three pods. src-docs/deploying.md has the secrets and the first start.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# Your application on three pods, each with a node of the journal. examples/deploy/README.md has the
+# Your application on three pods, each with a node of the journal. src-docs/deploying.md has the
 # secrets and the first start. The comments that begin with "Yours" mark what you have to set.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -1,6 +1,6 @@
 /*
  * The votes of replicas after a power cut: a model of the core's classes Caution and Elections, for
- * the model checker spin. CautionModelTest runs it, and ../../SIMULATORS.md says what it covers.
+ * the model checker spin. CautionModelTest runs it, and TESTING.md says what it covers.
  *
  * A run begins with a storm, in which spin tries every order of the steps of the process "replica".
  * One replica, the victim, loses entries that it has acknowledged. No leader may then lack a

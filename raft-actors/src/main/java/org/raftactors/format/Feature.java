@@ -14,17 +14,20 @@ public enum Feature {
       1,
       1,
       "A node joins or leaves, or a replica is added, removed or replaced, including by automatic"
-          + " repair. One [zone](placement.md#zones) holds a majority of the system partition's"
+          + " repair. One [zone](scaling.md#zones) holds a majority of the system partition's"
           + " voters, which the cluster then moves."),
   HOSTED_ENTRIES(
-      2, 3, "A [session, request id, batch, ticket, timer or type name](sessions.md) is used."),
+      2,
+      3,
+      "A [session, request id, batch, ticket, timer or type name](requests.md#exactly-once) is"
+          + " used."),
 
   /** Plans, splits and merges, and the fencing of requests. */
   RESHAPING(
       3,
       4,
-      "A request to change partitions is granted, or a partition is [split or merged](elastic.md)"
-          + " automatically."),
+      "A request to change partitions is granted, or a partition is [split or"
+          + " merged](scaling.md#splitting-and-merging-partitions) automatically."),
 
   /** Nodes report the sizes and loads of their replicas. */
   LOAD_REPORTS(3, 4),
@@ -35,7 +38,11 @@ public enum Feature {
       5,
       "A request id or timer is used, or a state machine refuses a command. In the key-value"
           + " service, every `Idempotency-Key` is a request id."),
-  NAMED_APPLICATIONS(4, 5, "The last node is started with a [named application](applications.md)."),
+  NAMED_APPLICATIONS(
+      4,
+      5,
+      "The last node is started with a [named"
+          + " application](embedding.md#several-applications-on-one-node)."),
 
   /** One entry can advance the clock of a quiet partition by a long time. */
   QUIET_TIME(4, 5),
@@ -45,15 +52,15 @@ public enum Feature {
 
   /** Leaders move because of zones and disks. */
   LEADER_STEERING(4, 5),
-  LOG_ARCHIVE(5, 5, "The [log archive](log-archive.md) is on."),
-  ID_RENEWAL(5, 5, "A [request id](sessions.md#request-ids) or timer is used."),
+  LOG_ARCHIVE(5, 5, "The [log archive](backups.md#restore-to-a-point-in-time) is on."),
+  ID_RENEWAL(5, 5, "A [request id](requests.md#request-ids) or timer is used."),
   KEY_MESSAGES(
       5, 5, "A key [sends a message](transfers.md), or the pair of an outbox is repaired."),
   JOURNAL_SWEEPS(
       5,
       5,
-      "The replicated journal [erases an entity](erasure.md) or makes a [large"
-          + " deletion](#upgrading-from-030)."),
+      "The replicated journal [erases an entity](disks.md#erasing-data) or makes a [large"
+          + " deletion](../CHANGELOG.md#upgrading-from-030)."),
   REPLAY_CHECKS(5, 5, "A node runs with `raft-actors.determinism.mode = strict`."),
 
   /** The header of a backup records the format level, which keeps earlier releases out. */

@@ -39,12 +39,20 @@ class RestoreChecklistTest {
   @Test
   void checklist_coversEachFeatureAndEndsEachProcedure() throws IOException {
     assertThat(checklist())
-        .contains("(projections.md", "(streams.md", "(leader-work.md", "(reads.md", "(lease.md")
-        .contains("(erasure.md", "(own-storage.md", "(transfers.md", "(journal-restore.md");
-    for (String page :
-        List.of("log-archive.md", "recovery.md", "standby.md", "../examples/deploy/README.md")) {
-      assertThat(MANUAL.resolve(page)).content(UTF_8).contains("backup.md#after-a-restore");
+        .contains("(feeds.md#restores", "(feeds.md#streams", "(feeds.md#leader-work")
+        .contains("(requests.md#reads", "(lease.md")
+        .contains(
+            "(disks.md", "(without-recording.md", "(transfers.md", "(#reset-your-projections");
+    for (String procedure :
+        List.of(
+            "Restoring from the log archive",
+            "Recovery from the loss of a majority",
+            "Cold standby")) {
+      assertThat(section(procedure)).contains("(#after-a-restore)");
     }
+    assertThat(MANUAL.resolve("deploying.md"))
+        .content(UTF_8)
+        .contains("restore.md#after-a-restore");
   }
 
   @Test
@@ -137,7 +145,11 @@ class RestoreChecklistTest {
   }
 
   private static String checklist() throws IOException {
-    String page = Files.readString(MANUAL.resolve("backup.md"));
-    return page.split("\n## After a restore\n", -1)[1].split("\n## ", -1)[0];
+    return section("After a restore");
+  }
+
+  private static String section(String heading) throws IOException {
+    String page = Files.readString(MANUAL.resolve("restore.md"));
+    return page.split("\n## " + heading + "\n", -1)[1].split("\n## ", -1)[0];
   }
 }

@@ -40,7 +40,7 @@ import org.raftactors.examples.wallet.Wallet.Deposit;
 import org.raftactors.examples.wallet.Wallet.Result;
 import org.raftactors.examples.wallet.Wallet.Withdraw;
 
-/** The requests that the pages requests, sessions, reads and streams of src-docs show. */
+/** The requests that src-docs/requests.md and src-docs/feeds.md show. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccountRequestsTest {
 

@@ -25,7 +25,7 @@ import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
-/** The examples of src-docs/state-on-disk.md and src-docs/testing.md. */
+/** The examples of src-docs/state-machine.md and src-docs/testing.md. */
 @Tag("long")
 class BalancesTest {
 

@@ -16,7 +16,7 @@ import org.raftactors.state.StateStore;
 
 /**
  * Three builds of a bank that allows overdrafts. The second takes the first deployment of every
- * recipe in {@code src-docs/changing-commands.md}, and the third takes the second deployment.
+ * recipe in {@code src-docs/state-machine.md}, and the third takes the second deployment.
  */
 @SuppressWarnings("SameNameButDifferent") // The same classes exist in several builds.
 final class BankBuilds {

@@ -38,9 +38,9 @@ import org.raftactors.examples.embedding.BankBuilds.Build;
 import org.raftactors.state.StateStore;
 
 /**
- * Deploys the recipes of {@code src-docs/changing-commands.md} node by node, while three accounts
- * pay each other in a circle. Each node has a caller with its build, and each payment is retried by
- * the next caller. No request may fail, and the balances must follow from the answers.
+ * Deploys the recipes of {@code src-docs/state-machine.md} node by node, while three accounts pay
+ * each other in a circle. Each node has a caller with its build, and each payment is retried by the
+ * next caller. No request may fail, and the balances must follow from the answers.
  */
 @Tag("long") // It restarts a node eleven times.
 class ChangingCommandsTest {

@@ -24,7 +24,7 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.process.FreePorts;
 import org.sqlite.SQLiteDataSource;
 
-/** The projection of src-docs/projections.md, on SQLite. */
+/** The projection of src-docs/feeds.md, on SQLite. */
 class DeskReportTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final RaftApplication<Tickets.Take, Tickets.Last, Long> APPLICATION =

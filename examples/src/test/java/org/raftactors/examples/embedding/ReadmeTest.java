@@ -3,12 +3,15 @@ package org.raftactors.examples.embedding;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,9 +40,7 @@ class ReadmeTest {
           "src-docs",
           "raft-actors/src",
           "raft-persistence-rocksdb/src",
-          "raft-cluster-bridge/README.md",
           "raft-cluster-bridge/src",
-          "raft-cluster-bridge/simulation/README.md",
           "raft-cluster-bridge/persistence/src");
 
   private static final Pattern BLOCK =
@@ -51,6 +52,10 @@ class ReadmeTest {
   private static final Pattern LINK = Pattern.compile("\\[[^\\]]*]\\(([^)\\s]+)\\)");
   private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
   private static final Pattern TYPE = Pattern.compile("`([A-Z][a-z]+(?:[A-Z][A-Za-z]*)+)`");
+  private static final Pattern PAGE_NAME = Pattern.compile("\\w[\\w/-]*\\.md\\b");
+  private static final Pattern SOURCE =
+      Pattern.compile(
+          "examples/(bin|deploy)/.*|.*\\.(java|conf|properties|ya?ml|json|html|js|pml)");
 
   /** Every page of the project. */
   static Stream<Path> documents() throws IOException {
@@ -114,6 +119,37 @@ class ReadmeTest {
             });
   }
 
+  /** Covers log lines, alerts, the Javadoc, settings, scripts and the comments of tests. */
+  @Test
+  void pagesNamedOutsideTheManual_exist() throws IOException {
+    List<Path> pages = documents().toList();
+    Map<String, Path> named = new TreeMap<>();
+    collectPageNames(PROJECT, named);
+    named.keySet().removeIf(name -> name.endsWith("planted-bugs.md")); // A test writes this report.
+
+    assertThat(named).containsKey("limits.md");
+    named.forEach(
+        (name, file) ->
+            assertThat(pages).as("%s names %s", file, name).anyMatch(page -> page.endsWith(name)));
+  }
+
+  private static void collectPageNames(Path path, Map<String, Path> named) throws IOException {
+    if (Files.isDirectory(path)) {
+      try (Stream<Path> children = Files.list(path)) {
+        for (Path child : children.toList()) {
+          if (!child.getFileName().toString().matches("target|\\..*")) {
+            collectPageNames(child, named);
+          }
+        }
+      }
+    } else if (SOURCE.matcher(PROJECT.relativize(path).toString()).matches()) {
+      Files.readAllLines(path, StandardCharsets.ISO_8859_1).stream()
+          .filter(line -> line.contains(".md"))
+          .flatMap(line -> PAGE_NAME.matcher(line).results())
+          .forEach(name -> named.put(name.group(), path));
+    }
+  }
+
   @Test
   void architecturePage_namesExistingClasses() throws IOException {
     Set<String> classes = new TreeSet<>();
@@ -149,7 +185,7 @@ class ReadmeTest {
         .contains(artifact("logback-classic", "logback"))
         .contains(artifact("junit-jupiter", "junit"))
         .contains(artifact("maven-surefire-plugin", "maven-surefire-plugin"));
-    assertThat(Files.readString(MANUAL.resolve("scala-and-kotlin.md")))
+    assertThat(Files.readString(MANUAL.resolve("dependencies.md")))
         .contains("<version>" + versionOf("jackson") + "</version>");
   }
 

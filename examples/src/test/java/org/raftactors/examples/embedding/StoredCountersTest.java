@@ -24,7 +24,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.testkit.TestCluster;
 
-/** The state machine with storage of its own of src-docs/own-storage.md, on a node. */
+/** The state machine with storage of its own of src-docs/without-recording.md, on a node. */
 class StoredCountersTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final PartitionId FIRST = new PartitionId(1);

@@ -23,7 +23,7 @@ import org.raftactors.examples.process.FreePorts;
 import org.raftactors.examples.wallet.Wallet;
 import org.raftactors.state.StateStore;
 
-/** The example of src-docs/applications.md: two state machines on one node. */
+/** The example of src-docs/embedding.md: two state machines on one node. */
 @Tag("long")
 class WalletWithPointsTest {
 

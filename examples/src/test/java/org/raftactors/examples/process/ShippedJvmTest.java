@@ -104,7 +104,9 @@ class ShippedJvmTest {
       assertThat(Path.of("..", "src-docs", page))
           .content(UTF_8)
           .contains("(../examples/deploy/jvm.env)")
-          .doesNotContain("-XX:", "-Dsun.");
+          .doesNotContain("-Dsun.")
+          // The options for a class archive name the user's own file, so jvm.options lacks them.
+          .doesNotContainPattern("-XX:(?!ArchiveClassesAtExit=|SharedArchiveFile=)");
     }
   }
 

@@ -47,11 +47,11 @@ class ConfigurationPageTest {
 
       Use this page to look up a setting, its default and its effect. It is generated from the configuration files of the library.
       A node needs only a few of these settings, which
-      [Operating](operating.md#configuration) shows.
+      [Operating](deploying.md#configuration) shows.
 
       Put your settings into your `application.conf`, in the HOCON format that Pekko uses. The full name of a setting is the
       name of its section, a dot, and the name in the table, as in `raft-actors.node.node-id`. Write a duration as `500ms`, `10s`,
-      `5m`, `1h` or `1d`, and a size as `64 KiB`, `16 MiB` or `1 GiB`. The [glossary](glossary.md) defines the terms.
+      `5m`, `1h` or `1d`, and a size as `64 KiB`, `16 MiB` or `1 GiB`. The [glossary](concepts.md#glossary) defines the terms.
 
       """;
 
@@ -59,20 +59,23 @@ class ConfigurationPageTest {
       List.of(
           new Job(
               "Forming a cluster",
-              "See [starts](operating.md#starts) and [nodes](nodes.md).",
+              "See [starts](deploying.md#starts) and [nodes](scaling.md).",
               "node\\.|discovery\\."),
           new Job(
               "Clients",
-              "See [requests](requests.md) and [sessions](sessions.md).",
+              "See [requests](requests.md) and [sessions](requests.md#exactly-once).",
               "node\\.client|codecs"),
-          new Job("Clients without a replica", "See [clients](clients.md).", "remote\\."),
+          new Job(
+              "Clients without a replica",
+              "See [clients](embedding.md#clients-without-a-replica).",
+              "remote\\."),
           new Job(
               "Elections and reads",
-              "See [leaders](placement.md#leaders) and [reads](reads.md).",
+              "See [leaders](scaling.md#leaders) and [reads](requests.md#reads).",
               "partition\\.(election|heartbeat|lease)|leader-balancing"),
           new Job(
               "Replication and overload",
-              "See [overload](overload.md).",
+              "See [overload](requests.md#overload-and-large-commands).",
               "partition\\.|replication-link"),
           new Job(
               "Memory",
@@ -80,24 +83,26 @@ class ConfigurationPageTest {
               "partition\\.(tail|kept)|heap|tails|kept-results|tables"),
           new Job(
               "Snapshots and the length of the log",
-              "See [snapshots](snapshots.md) and [streams](streams.md).",
+              "See [snapshots](without-recording.md#state-on-the-heap) and"
+                  + " [streams](feeds.md#streams).",
               "partition\\.(snapshot(?!-plugin)|log-)|snapshots"),
           new Job(
               "Starting, restarting and sleeping",
-              "See [many partitions](partitions.md) and [sleep](partitions.md#sleep).",
+              "See [many partitions](scaling.md#many-partitions) and [sleep](scaling.md#sleep).",
               "starts|sleep|determinism|recording|background-work|node\\.(eager|background)|partition\\.(restart|\\w+-stall|compare)"),
           new Job(
               "Moving, splitting and merging partitions",
-              "See [placement](placement.md) and [elastic partitions](elastic.md).",
+              "See [placement](scaling.md#placing-replicas-and-leaders) and [elastic"
+                  + " partitions](scaling.md#splitting-and-merging-partitions).",
               "placement|reshaping"),
           new Job(
               "The server for operators, and backups",
-              "See [HTTP for operators](operating.md#http-for-operators) and [periodic"
-                  + " backups](backup.md#periodic-backups).",
+              "See [HTTP for operators](deploying.md#http-for-operators) and [periodic"
+                  + " backups](backups.md#periodic-backups).",
               "admin\\.server|periodic-backups"),
           new Job(
               "The log archive",
-              "See [restoring to a point in time](log-archive.md).",
+              "See [restoring to a point in time](backups.md#restore-to-a-point-in-time).",
               "log-archive"),
           new Job("Security", "See [security](security.md).", "security|admin"),
           new Job("The store on disk", "See [disks](disks.md).", "persistence\\.rocksdb\\.store"),
@@ -109,7 +114,7 @@ class ConfigurationPageTest {
           new Job(
               "Persistence plugins",
               "A node selects its plugins itself. See [the plugin](persistence-plugin.md) and"
-                  + " [plain actors](plain-actors.md).",
+                  + " [plain actors](actors.md#partitions-as-plain-actors).",
               "persistence|node\\.(journal|snapshot)|partition\\.([a-z-]+-plugin-id|hosted)"),
           new Job(
               "Threads",
@@ -144,8 +149,8 @@ class ConfigurationPageTest {
       | Process | Without TLS | With TLS |
       |---|---|---|
       | a node whose application forms no Pekko cluster | {raft-node.conf} | {raft-node-tls.conf} |
-      | every member of an [existing Pekko application](existing-application.md) | {raft-guest.conf} | {raft-guest-tls.conf} |
-      | a [client without a replica](clients.md) | {raft-remote.conf} | {raft-remote-tls.conf} |
+      | every member of an [existing Pekko application](embedding.md) | {raft-guest.conf} | {raft-guest-tls.conf} |
+      | a [client without a replica](embedding.md#clients-without-a-replica) | {raft-remote.conf} | {raft-remote-tls.conf} |
       | a node of the [journal](journal.md) | {raft-persistence.conf} | {raft-persistence-tls.conf} |
       | a client of the journal | {raft-persistence-client.conf} | {raft-persistence-client-tls.conf} |
 

@@ -16,7 +16,7 @@ class FindingsPageTest {
       # Findings of explain
 
       The command `raft-admin explain` asks all nodes for their state, and reports each problem as a *finding*. Use this page to
-      look up the code of a finding, or a field of the JSON answer. [Troubleshooting](troubleshooting.md) shows how to run the
+      look up the code of a finding, or a field of the JSON answer. [Troubleshooting](monitoring.md#troubleshooting) shows how to run the
       command and what to do next. The list of findings is generated from the source code.
 
       ## Findings
@@ -28,9 +28,9 @@ class FindingsPageTest {
       | Code | Meaning |
       |---|---|
       %s
-      Other pages explain the background of [`tables-full`](sessions.md#bounds),
-      [`replica-failed`](troubleshooting.md#a-replica-has-failed), [`timers-unreadable`](changing-commands.md),
-      [`doubtful-log-end`](disks.md#after-a-power-cut) and [`placement-waits`](placement.md).
+      Other pages explain the background of [`tables-full`](requests.md#bounds),
+      [`replica-failed`](monitoring.md#a-replica-has-failed), [`timers-unreadable`](state-machine.md#deploying-changes),
+      [`doubtful-log-end`](disks.md#after-a-power-cut) and [`placement-waits`](scaling.md#placing-replicas-and-leaders).
 
       ## JSON
 

@@ -17,7 +17,7 @@ class FormatLevelsPageTest {
     for (int level = 1; level <= Feature.NEWEST_LEVEL; level++) {
       table.append("| %d | %s |\n".formatted(level, eventsOf(level)));
     }
-    ReferencePage.checkTable("releases.md", getClass(), table.toString());
+    ReferencePage.checkTable("upgrading.md", getClass(), table.toString());
   }
 
   @Test

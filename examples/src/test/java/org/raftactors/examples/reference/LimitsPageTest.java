@@ -64,7 +64,7 @@ class LimitsPageTest {
 
       ## Requests in progress
 
-      Beyond each of these limits, requests are rejected with `OVERLOADED`. [Overload](overload.md) explains what to do then.
+      Beyond each of these limits, requests are rejected with `OVERLOADED`. [Overload](requests.md#overload-and-large-commands) explains what to do then.
 
       | What | Limit | Setting |
       |---|---|---|
@@ -77,7 +77,7 @@ class LimitsPageTest {
 
       ## Sessions, request ids, tickets and timers
 
-      These limits apply to each partition, unless the row says otherwise. [Bounds](sessions.md#bounds) explains them.
+      These limits apply to each partition, unless the row says otherwise. [Bounds](requests.md#bounds) explains them.
 
       | What | Limit | Beyond the limit |
       |---|---|---|
@@ -117,7 +117,7 @@ class LimitsPageTest {
       ## Connections between nodes
 
       A connection is *new* until it has sent its first message. The comment of [`RemotingConnections`](../raft-cluster-bridge/src/main/java/org/raftactors/cluster/node/RemotingConnections.java) explains
-      what happens at each limit. Each other node, and each [client without a replica](clients.md#limits), opens up to three
+      what happens at each limit. Each other node, and each [client without a replica](embedding.md#limits), opens up to three
       connections of remoting. Each other node also opens up to two links, for its replicas and for its clients.
 
       | What | Pekko's remoting | Replication links |
@@ -165,12 +165,12 @@ class LimitsPageTest {
       | {REASONS."org.raftactors.cluster.RaftNode$NotStarted".exit-code} | The start failed for a cause that may pass, such as a store that is still locked or an I/O error. | Restart the node. |
       | {REASONS."org.apache.pekko.actor.CoordinatedShutdown$ClusterDowningReason$".exit-code} | The node was downed in the Pekko cluster. | Restart the node. |
       | {REASONS."org.raftactors.cluster.RaftNode$OtherCluster".exit-code} | The node is in another Pekko cluster than the other nodes. | Restart the node. |
-      | {REASONS."org.raftactors.cluster.RaftNode$Refused".exit-code} | The node has a wrong setting, an unusable directory, damaged data, data of an unknown format or another node's data. Or the node has left the cluster, or a [recovery](recovery.md) has declared it lost. | Do not restart the node before you have resolved the cause, which the log names. |
+      | {REASONS."org.raftactors.cluster.RaftNode$Refused".exit-code} | The node has a wrong setting, an unusable directory, damaged data, data of an unknown format or another node's data. Or the node has left the cluster, or a [recovery](restore.md#recovery-from-the-loss-of-a-majority) has declared it lost. | Do not restart the node before you have resolved the cause, which the log names. |
 
       The node ends the process itself, unless the application does so first or starts another node. A test that expects a node
       to be refused must switch `exit-jvm` off for `RaftNode$Refused` in `pekko.coordinated-shutdown.reason-overrides`.
 
-      A [client without a replica](clients.md#after-a-restore-or-a-recovery) that includes `raft-remote.conf` ends with
+      A [client without a replica](embedding.md#after-a-restore-or-a-recovery) that includes `raft-remote.conf` ends with
       {REASONS."org.raftactors.cluster.RaftRemote$OtherCluster".exit-code} if another cluster has replaced its cluster. Restart it.
 
       ## Exit codes of the commands

@@ -51,7 +51,7 @@ class MetricsPageTest {
               "Each replica",
               """
               These metrics have the label `partition`, in which 0 is the system partition. While a replica reads its log or is
-              stopped, it has no role, and its term and indexes are NaN. A replica that [has not been needed yet](partitions.md) has no
+              stopped, it has no role, and its term and indexes are NaN. A replica that [has not been needed yet](scaling.md#many-partitions) has no
               series. In a cluster of more than 1,024 partitions, only partitions 0 to 64 have these series.\
               """,
               ".*`partition`.*"),
@@ -62,7 +62,7 @@ class MetricsPageTest {
           new Section(
               "Request ids, tickets, timers and sessions",
               "These metrics add up all replicas of the node, both leaders and followers."
-                  + " [Bounds](sessions.md#bounds) explains the limits.",
+                  + " [Bounds](requests.md#bounds) explains the limits.",
               "(table|kept)_.*"),
           new Section(
               "Disk and snapshots",
@@ -82,8 +82,8 @@ class MetricsPageTest {
               "journal_.*"),
           new Section(
               "The log archive",
-              "See [restoring to a point in time](log-archive.md). Without a log archive, these"
-                  + " metrics are 0.",
+              "See [restoring to a point in time](backups.md#restore-to-a-point-in-time). Without a"
+                  + " log archive, these metrics are 0.",
               "archive_.*"),
           new Section("Security", "See [Security](security.md).", "(certificate|security)_.*"),
           new Section(
@@ -108,9 +108,9 @@ class MetricsPageTest {
       lease_reads_total These reads need no round of heartbeats.
       replicas Replicas that have not been needed yet do not count.
       state_machines A state machine is `installing` a snapshot, `missing` its state, `stalled` in a call, or `blocked` by a command that it cannot read.
-      sleeping_partitions See [Sleep](partitions.md#sleep).
+      sleeping_partitions See [Sleep](scaling.md#sleep).
       moving_partitions This covers the whole cluster.
-      projection_delay_seconds Take the maximum of all nodes. See [Projections](projections.md#health).
+      projection_delay_seconds Take the maximum of all nodes. See [Projections](feeds.md#health).
       splits_total Add up all nodes.
       merges_total Add up all nodes.
       moves_total Add up all nodes.

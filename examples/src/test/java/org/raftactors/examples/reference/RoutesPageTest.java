@@ -40,7 +40,7 @@ class RoutesPageTest {
       The page is generated, and a test compares its routes and roles with the source code.
 
       The key-value service serves all of these routes. In your own service, one setting starts the
-      [server for operators](operating.md#http-for-operators), which has all routes except those for keys and values.
+      [server for operators](deploying.md#http-for-operators), which has all routes except those for keys and values.
 
       ## Rules for all routes
 
@@ -76,7 +76,7 @@ class RoutesPageTest {
       GET /cluster/explain | | Returns the [findings](explain.md) about the whole cluster. | 200 whatever it finds; 503 if the node cannot answer
       GET /raft/partitions/{id}/explain | | Returns the findings about one partition. | 200 whatever it finds; 404 for an unknown partition; 503 if the node cannot answer
       GET /raft/rows | `key`, [`partition`], [`page`] | Returns a page of the command [`rows`](commands.md#raft-admin-rows), with the key's `partition` and its `items`. An item has `kind`, and `name` and `value` as the command prints them, and may have `number` and `time`. A printable name is also in `plainName`, without quotes and escapes. Pass `next` as `page` until it is empty. The last page has `marks` if the key has marks of messages. | 200; 409 without a `DiskMachine`, for an unknown partition, or if a node runs an earlier release; 503
-      GET /cluster/nodes | | Lists all [nodes](nodes.md) and the state of their replicas. | 200; 503 before the node has started
+      GET /cluster/nodes | | Lists all [nodes](scaling.md) and the state of their replicas. | 200; 503 before the node has started
       GET /cluster/members | | Shows the Pekko cluster as this node sees it. | 200
       GET /cluster/partitions | [`key`], [`status`] | Lists the partitions with their key ranges, replicas and plans. With `key`, it lists only the partition of that key. `status=true` adds leader, size and load. | 200, with `confirmed` false if the list may be outdated
       GET /cluster/balance | | Lists the open plans, the coming moves with their reasons, and the changes that have to wait. | 200; 503 if the node cannot answer
@@ -90,10 +90,10 @@ class RoutesPageTest {
       GET /raft/storage | | Reports the known damage of this node's data, and the progress of a scrub. | 200; 503 before the node has a store
       POST /raft/scrub | | Starts a scrub, which reads all data of this node to look for damage. | 202; 503 before the node has a store
       POST /raft/snapshot | `partition` | Takes a snapshot of this node's replica. The answer has `taken`, `name`, `index`, `term`, `sizeBytes` and `hash`. | 200; 404 if this node has no replica; 500 if snapshots fail or are not supported; 503 if a retry may help; 504
-      POST /raft/restore-point | [`new-bases`], [`wait`] | Lets the cluster store a [restore point](log-archive.md#store-a-point-now), after new bases if `new-bases=true`. For up to `wait` seconds (60), it streams a line of JSON each second, with `obstacle`. It has succeeded only if the last line has `point`. | 200; 503 on a node without a log archive
+      POST /raft/restore-point | [`new-bases`], [`wait`] | Lets the cluster store a [restore point](backups.md#store-a-point-now), after new bases if `new-bases=true`. For up to `wait` seconds (60), it streams a line of JSON each second, with `obstacle`. It has succeeded only if the last line has `point`. | 200; 503 on a node without a log archive
       GET /raft/recording | | Tells `purge --finish-switch` which applications of this node [record](upgrading.md#switching-to-recording), with `node`, `run`, `hasArchive` and `recording`. | 200; 503 if the node does not run
-      POST /raft/purge | [`grace`] | [Purges](erasure.md) this node, and waits `grace` seconds (60) before it cuts the logs. It streams a line of JSON each second, with `node`, `cluster`, `step`, `lastPlan`, `nodes`, `left` and `idRowsMillis`. The last line has an empty `step`. The purge goes on without its caller. | 200, whatever is left; 503 if the node does not run or is being purged
-      GET /raft/backup | | Streams a [backup](backup.md) of all partitions as binary data. A later failure is recorded at the end of the stream. | 200; 503 if the backup cannot begin
+      POST /raft/purge | [`grace`] | [Purges](disks.md#erasing-data) this node, and waits `grace` seconds (60) before it cuts the logs. It streams a line of JSON each second, with `node`, `cluster`, `step`, `lastPlan`, `nodes`, `left` and `idRowsMillis`. The last line has an empty `step`. The purge goes on without its caller. | 200, whatever is left; 503 if the node does not run or is being purged
+      GET /raft/backup | | Streams a [backup](backups.md) of all partitions as binary data. A later failure is recorded at the end of the stream. | 200; 503 if the backup cannot begin
 
       ## Changing nodes and cluster settings
 
@@ -101,7 +101,7 @@ class RoutesPageTest {
       refuses it. They answer 503 if the node that you asked cannot pass the request on. After a 504, send the request again.
 
       HEADER
-      POST /cluster/leave | `node`, [`force`] | Moves the node's replicas away, and [removes the node](nodes.md). With `force=true`, the node leaves even if the partitions have fewer replicas afterwards. | 200, 409, 503, 504
+      POST /cluster/leave | `node`, [`force`] | Moves the node's replicas away, and [removes the node](scaling.md). With `force=true`, the node leaves even if the partitions have fewer replicas afterwards. | 200, 409, 503, 504
       POST /cluster/stay | `node` | Cancels the departure of a node that is leaving. | 200, 409, 503, 504
       POST /cluster/drain | `node` | Makes the node hand over its leaderships and lead no partition. | 200, 409, 503, 504
       POST /cluster/undrain | `node` | Lets a drained node lead partitions again. | 200, 409, 503, 504
@@ -111,7 +111,7 @@ class RoutesPageTest {
 
       ## Transferring a leadership
 
-      The route answers when the transfer has ended. [Replicas and leaders](placement.md#transferring-a-leadership) says
+      The route answers when the transfer has ended. [Replicas and leaders](scaling.md#transferring-a-leadership) says
       when it is refused. After a 503, ask another node. After a 504, send the request again.
 
       HEADER
@@ -131,7 +131,7 @@ class RoutesPageTest {
 
       ## Changing partitions
 
-      The cluster carries out such a change as a *plan*, which [Splitting and merging](elastic.md) explains.
+      The cluster carries out such a change as a *plan*, which [Splitting and merging](scaling.md#splitting-and-merging-partitions) explains.
       A route answers as soon as the cluster has decided. With `wait=true`, it waits up to 25 s for the end of the plan. Write a
       partition as `3` or `p3`, and a position in the key space as 16 hexadecimal digits.
 
@@ -148,7 +148,7 @@ class RoutesPageTest {
       |---|---|
       | 200 | The change is complete. The answer names the new partition of a split, or the survivor of a merge. |
       | 202 | The plan is stored durably, and is in progress. |
-      | 409 `refused` | The cluster has [refused the request](elastic.md#requests), and no partition was changed. |
+      | 409 `refused` | The cluster has [refused the request](scaling.md#requests), and no partition was changed. |
       | 409 `given-up` | The plan has ended without effect. The message gives the cause. |
       | 503 | This node has not started, or reaches no majority. Ask another node. |
       | 504 | The request may have been granted. List the partitions to find out. |
@@ -157,7 +157,7 @@ class RoutesPageTest {
 
       ## The status page
 
-      The files of the [status page](troubleshooting.md#the-status-page) hold no data. The browser fetches the data from the
+      The files of the [status page](monitoring.md#the-status-page) hold no data. The browser fetches the data from the
       routes above.
 
       HEADER

@@ -53,7 +53,7 @@ import org.raftactors.statements.Ledger.Book;
 import org.raftactors.statements.Ledger.Line;
 import org.raftactors.statements.Ledger.Lines;
 
-/** The recipe of src-docs/projections.md. It is in this module, whose tests have PostgreSQL. */
+/** The recipe of src-docs/feeds.md. It is in this module, whose tests have PostgreSQL. */
 @Tag("long")
 @SuppressWarnings("NullAway.Init") // The test starts the servers.
 class StatementsTest {

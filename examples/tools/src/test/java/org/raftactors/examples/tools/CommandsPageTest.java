@@ -50,7 +50,7 @@ class CommandsPageTest {
 
       This page lists the commands for operators with their options. Each command prints the same text when you add `--help`.
       The program `raft-admin` runs from the jars of your service, which must include `raft-cluster-admin`.
-      [HTTP for operators](operating.md#http-for-operators) shows how to start it.
+      [HTTP for operators](deploying.md#http-for-operators) shows how to start it.
 
       The command `get` runs your state machine, as do `log-archive restore` and `check` unless it records. For that, start
       `AdminTool` from a program of your own, with `withGet` or `withApplications`. For the replicated journal, run
@@ -84,7 +84,7 @@ class CommandsPageTest {
       # Scripts of the examples
 
       This page lists the scripts in `examples/bin` with their options and exit statuses. The scripts print the same text
-      when you add `--help`. If you are new here, first [run a cluster](../src-docs/start.md) with `kv-cluster`. Then read and
+      when you add `--help`. If you are new here, first [run a cluster](../src-docs/first-service.md#run-a-cluster) with `kv-cluster`. Then read and
       write keys with `kv`, and look at the cluster with `kv-admin`, which the manual calls `raft-admin`.
 
       | Script | Use it to |

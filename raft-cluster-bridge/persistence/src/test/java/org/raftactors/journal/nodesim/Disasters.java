@@ -136,7 +136,7 @@ final class Disasters {
    * Recovers a new cluster from the usable disks, or else restores it. All nodes must be stopped.
    */
   void rebuild(List<Machine> usable) {
-    hosts.killClients(); // journal-restore.md: restart all members.
+    hosts.killClients(); // restore.md: restart all members.
     try {
       if (usable.stream().anyMatch(site.logs()::hasHadLogs)) {
         recover(usable);

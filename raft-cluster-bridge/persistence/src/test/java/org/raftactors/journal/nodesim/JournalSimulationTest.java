@@ -25,8 +25,8 @@ import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.journal.nodesim.JournalRun.Outcome;
 
 /**
- * Runs the journal on real nodes through random schedules. {@code src/test/SIMULATION.md} describes
- * the system properties that choose the seeds.
+ * Runs the journal on real nodes through random schedules. {@code TESTING.md} describes the system
+ * properties that choose the seeds.
  */
 @Tag("long")
 class JournalSimulationTest {

@@ -1,2 +1,2 @@
-/** The journal in the simulation of whole nodes. {@code src/test/SIMULATION.md} describes it. */
+/** The journal in the simulation of whole nodes. {@code TESTING.md} describes it. */
 package org.raftactors.journal.nodesim;

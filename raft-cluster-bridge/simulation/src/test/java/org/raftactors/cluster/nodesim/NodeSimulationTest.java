@@ -29,8 +29,8 @@ import org.raftactors.cluster.nodesim.state.OnDisk;
 import org.raftactors.cluster.nodesim.state.Recording;
 
 /**
- * Runs real nodes through random schedules. The module's README describes the simulation and the
- * system properties that choose its seeds.
+ * Runs real nodes through random schedules. TESTING.md describes the simulation and the system
+ * properties that choose its seeds.
  */
 class NodeSimulationTest {
 

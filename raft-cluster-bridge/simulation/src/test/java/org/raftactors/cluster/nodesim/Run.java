@@ -263,7 +263,7 @@ final class Run {
     }
   }
 
-  /** nodes.md: a node is not taken in while the node that it is to replace is heard. */
+  /** scaling.md: a node is not taken in while the node that it is to replace is heard. */
   private boolean givesUpReplacing(Machine joiner) {
     Object replaced = joiner.settings().get("raft-actors.node.replaces");
     if (site.logs().hasHadLogs(joiner)
@@ -274,7 +274,7 @@ final class Run {
     return true;
   }
 
-  /** nodes.md: a new node asks only the nodes in its list, and these may all be gone by now. */
+  /** scaling.md: a new node asks only the nodes in its list, and these may all be gone by now. */
   private boolean startsWithNewContacts(Machine joiner) {
     String setting = "raft-actors.node.initial-nodes";
     List<String> serving = site.serving().stream().map(Machine::rosterEntry).toList();

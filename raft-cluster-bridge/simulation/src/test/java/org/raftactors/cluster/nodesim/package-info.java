@@ -1,2 +1,2 @@
-/** The deterministic simulation of whole nodes. The module's README describes it. */
+/** The deterministic simulation of whole nodes. TESTING.md describes it. */
 package org.raftactors.cluster.nodesim;

@@ -186,7 +186,7 @@ public final class Archives {
     if (!site.serving().contains(machine)) {
       return false;
     }
-    // log-archive.md: a split or merge stops the points, and the format level waits for all nodes.
+    // backups.md: a split or merge stops the points, and the format level waits for all nodes.
     ClusterMap map = machine.process().state().map();
     return !site.marks(machine).contains(Site.Mark.BAD_DISK)
         && machine.room().isEnoughForTheStore()

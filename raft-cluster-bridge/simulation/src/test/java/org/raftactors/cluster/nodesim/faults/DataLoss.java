@@ -54,7 +54,7 @@ public enum DataLoss implements Action {
     Site site = on.site();
     Machine first = site.machines().get(0);
     Machine machine = foundsAlone(site, first) && on.random().nextInt(4) > 0 ? first : on.target();
-    // nodes.md: a joiner without data joins whichever cluster answers at an address in its list.
+    // scaling.md: a joiner without data joins whichever cluster answers at an address in its list.
     boolean mayStray =
         site.marks(machine).contains(Mark.JOINER) && site.anyHas(Mark.LENDS_ITS_ADDRESS);
     if (mayStray || !mayLose(site, machine)) {

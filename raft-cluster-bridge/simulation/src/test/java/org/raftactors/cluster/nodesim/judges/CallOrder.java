@@ -32,9 +32,9 @@ public final class CallOrder {
      * so the caller then has the outcome of the later command before the earlier is applied.
      */
     PLAIN,
-    /** sessions.md: a command is never applied after a later command for its key. */
+    /** requests.md: a command is never applied after a later command for its key. */
     SESSION,
-    /** messages.md: a command is sent only after all earlier commands for its key are applied. */
+    /** actors.md: a command is sent only after all earlier commands for its key are applied. */
     FLOW
   }
 

@@ -62,7 +62,7 @@ public final class Exits {
     }
   }
 
-  /** existing-application.md: a guest that the application's resolver downs ends with code 75. */
+  /** embedding.md: a guest that the application's resolver downs ends with code 75. */
   public static boolean isAfterAResolversVerdict(Machine.Exit exit) {
     return exit.code() == Machine.RESTART_CODE
         && exit.reason().equals("ClusterDowningReason after the resolver's verdict");
@@ -100,13 +100,13 @@ public final class Exits {
         .anyMatch(each -> site.network().wasSoundSince(since, each.name(), exit.machine().name()));
   }
 
-  /** nodes.md: a node that has left stops with code 78. */
+  /** scaling.md: a node that has left stops with code 78. */
   private boolean hasLeft(Machine.Exit exit) {
     return site.marks(exit.machine()).contains(Mark.DISMISSED)
         && exit.reason().matches("(?s).* has left (the )?cluster .*for good.*");
   }
 
-  /** nodes.md: a node stops with code 78 if it is to replace a node that has yet to join. */
+  /** scaling.md: a node stops with code 78 if it is to replace a node that has yet to join. */
   private boolean isRefusedReplacement(Machine.Exit exit) {
     Object replaced = exit.machine().settings().get("raft-actors.node.replaces");
     return exit.reason().contains("there is no such node")
@@ -140,7 +140,7 @@ public final class Exits {
         && causes.stream()
             .anyMatch(
                 each -> each.toString().matches("(?s).*it is empty, but (node|the store) .*"))) {
-      return; // nodes.md: a damaged replica is replaced. It must not start with an empty journal.
+      return; // scaling.md: a damaged replica is replaced. It must not start with an empty journal.
     }
     if (site.marks(machine).contains(Mark.CLOCK_JUMPED)
         && machine.process().state().standstill().count() > 0
@@ -148,7 +148,7 @@ public final class Exits {
       return; // known-limits.md: a write waits for the answers of the other nodes.
     }
     if (Applications.explain(site, causes)) {
-      return; // determinism.md, "Exceptions" and "Comparing what replicas write"
+      return; // without-recording.md, "Exceptions" and "Comparing what replicas write"
     }
     if (machine.state().explains(causes)) {
       return; // disks.md: a failure of the state store restarts all its replicas.

@@ -90,7 +90,7 @@ final class Members {
         && !machine.process().isStarted();
   }
 
-  /** nodes.md, "Replacing a node": the node that is replaced must have stopped. */
+  /** scaling.md, "Replacing a node": the node that is replaced must have stopped. */
   private boolean replacesALiveNode(Machine joiner) {
     return site.machines().stream()
         .anyMatch(each -> replaces(joiner, each) && (each.isWanted() || each.process() != null));

@@ -214,10 +214,10 @@ public final class Progress {
     boolean isUnable = !majorities.ableToServe(owner).contains(machine);
     String excuse = null;
     if (!view.nodes().contains(machine.nodeId())) {
-      excuse = "the node has left"; // nodes.md, "Removing a node"
+      excuse = "the node has left"; // scaling.md, "Removing a node"
     } else if (!majorities.mayRun(machine)
         || (isUnable && demand.voters().stream().anyMatch(each -> isHeldBack(each, majorities)))) {
-      excuse = "no majority of the nodes"; // operating.md, "Later starts"
+      excuse = "no majority of the nodes"; // deploying.md, "Later starts"
     } else if (waitsByANewerMap(machine)) {
       excuse = "no majority of the nodes of a newer map"; // the same section
     } else if (majorities.needsAJoinBeyondACut(machine)) {
@@ -225,7 +225,7 @@ public final class Progress {
     } else if (majorities.awaitsTheMap(machine)) {
       excuse = "the node awaits the map"; // known-limits.md, "Starts"
     } else if (majorities.awaitsAFounder(machine)) {
-      excuse = "the first start lacks a founder"; // operating.md, "The first start"
+      excuse = "the first start lacks a founder"; // deploying.md, "The first start"
     } else if (majorities.lacksRoomForTheMap(machine, owner.id())
         && !(site.serving().contains(machine)
             && new Hindrances(site, view.cluster()).canFetchItsPlace(machine, owner.id()))) {
@@ -244,7 +244,7 @@ public final class Progress {
     } else if (majorities.dependsOnABadApplication(machine, owner, demand.voters())) {
       excuse = "a bad application has shown after a move"; // known-limits.md, "Moves"
     } else if (cannotLearnTheRange(demand, majorities)) {
-      excuse = "no node has the new range"; // reshaping.md, "Failures during a plan"
+      excuse = "no node has the new range"; // architecture.md, "Failures during a plan"
     } else if (majorities.needsAVoterWithAnEarlierMap(machine, owner.id())) {
       excuse = "a voter lacks the map"; // known-limits.md, "A power cut"
     } else if (majorities.needsAVoterWithoutRoomForASnapshot(machine, owner.id())) {

@@ -236,7 +236,7 @@ public final class Recoveries {
       if (!entries.add(entry) || !after.descendsFrom(entry.substring(0, 1))) {
         fail(outcome + ", where " + entry + " is doubled or comes from another cluster");
       } else if (before.chronicle().isRejected(entry)) {
-        // recovery.md, "What may be lost": the entry that overruled a write may be among the lost.
+        // restore.md, "What may be lost": the entry that overruled a write may be among the lost.
         site.world().count("recovery that brought a rejected write back");
         if (loss == Loss.NONE) {
           fail(outcome + ", although " + entry + " was rejected");

@@ -25,7 +25,7 @@ import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.write.Written;
 import org.raftactors.snapshot.ForeignSnapshot;
 
-/** The checks of ranges, splits and merges in one cluster. reshaping.md explains the rules. */
+/** The checks of ranges, splits and merges in one cluster. architecture.md explains the rules. */
 record Reshapes(Site site, String cluster, MapHistory history) {
 
   void applied(@Nullable ClusterMap before, ClusterMap map) {

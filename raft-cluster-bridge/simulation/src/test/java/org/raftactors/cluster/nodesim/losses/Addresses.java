@@ -8,7 +8,7 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 
 /**
- * Gives nodes other addresses, as "New addresses" in nodes.md describes. A node that is not moved
+ * Gives nodes other addresses, as "New addresses" in scaling.md describes. A node that is not moved
  * keeps running with the old addresses, and must learn the new addresses from the nodes that moved.
  */
 final class Addresses {
@@ -96,7 +96,7 @@ final class Addresses {
     return true;
   }
 
-  /** nodes.md: a new node joins whichever cluster answers at an address in its list. */
+  /** scaling.md: a new node joins whichever cluster answers at an address in its list. */
   private boolean seeksACluster(Machine machine) {
     return site.marks(machine).contains(Mark.JOINER)
         && !site.marks(machine).contains(Mark.GONE)

@@ -210,7 +210,7 @@ public final class Losses {
       }
       site.world().count("lost node replaced");
     }
-    // nodes.md: a node leaves only if enough nodes remain, which a recovered cluster may lack.
+    // scaling.md: a node leaves only if enough nodes remain, which a recovered cluster may lack.
     for (int left = Quorums.missingNodes(site);
         left > 0 && Quorums.isMember(site, machine);
         left--) {

@@ -17,7 +17,7 @@ import org.raftactors.cluster.recovery.RecoveryPlan;
 import org.raftactors.cluster.recovery.RecoveryRefusedException;
 import org.raftactors.cluster.recovery.SurvivorReport;
 
-/** The operator's steps of recovery.md, on machines whose nodes are stopped. */
+/** The operator's steps of restore.md, on machines whose nodes are stopped. */
 public final class Recovering {
 
   private final Site site;

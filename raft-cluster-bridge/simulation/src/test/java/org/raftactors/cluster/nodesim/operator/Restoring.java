@@ -16,7 +16,7 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Tool;
 
-/** The operator's steps of backup.md, on new machines whose nodes have never been started. */
+/** The operator's steps of restore.md, on new machines whose nodes have never been started. */
 public final class Restoring {
 
   private static final int KEPT_BACKUPS = 4;

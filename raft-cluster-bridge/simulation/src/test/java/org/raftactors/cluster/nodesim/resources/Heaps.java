@@ -18,7 +18,7 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 
 /**
  * Judges what each process really holds on its heap. The bounds of the {@link Pool}s are those of
- * limits.md, {@code LargeMessages}, overload.md, {@code DiskMachine} and the settings' own
+ * limits.md, {@code LargeMessages}, requests.md, {@code DiskMachine} and the settings' own
  * descriptions.
  */
 public final class Heaps implements Heap.Judge {

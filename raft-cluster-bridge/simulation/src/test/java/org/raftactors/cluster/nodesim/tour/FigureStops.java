@@ -43,7 +43,7 @@ record FigureStops(Visit visit, Writes writes, Roles roles) {
 
   private static final int READS_PER_SECOND = 20;
 
-  /** releases.md: the level rises only for a feature. No other stop may come before this stop. */
+  /** upgrading.md: the level rises only for a feature. No other stop may come before this stop. */
   void level() {
     NodeProcess at = visit.node();
     boolean isNeeded =

@@ -16,7 +16,7 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.schedule.Site;
 
-/** The promises of placement.md about the places of replicas. */
+/** The promises of scaling.md about the places of replicas. */
 final class PlacementStops {
 
   /** The time in which balancing begins a move that is due. */
