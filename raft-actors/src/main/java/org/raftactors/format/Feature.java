@@ -52,7 +52,7 @@ public enum Feature {
 
   /** Leaders move because of zones and disks. */
   LEADER_STEERING(4, 5),
-  LOG_ARCHIVE(5, 5, "The [log archive](backups.md#restore-to-a-point-in-time) is on."),
+  LOG_ARCHIVE(5, 5, "The [log archive](backups.md#the-log-archive) is on."),
   ID_RENEWAL(5, 5, "A [request id](requests.md#request-ids) or timer is used."),
   KEY_MESSAGES(
       5, 5, "A key [sends a message](transfers.md), or the pair of an outbox is repaired."),

@@ -45,9 +45,10 @@ class ConfigurationPageTest {
       """
       # Configuration
 
-      Use this page to look up a setting, its default and its effect. It is generated from the configuration files of the library.
+      This page names every setting with its default, and describes those that you are most likely to change. The other settings
+      are described in the `reference.conf` to which their section links, and which is also in the jar of its module.
       A node needs only a few of these settings, which
-      [Operating](deploying.md#configuration) shows.
+      [Deploying](deploying.md#configuration) shows.
 
       Put your settings into your `application.conf`, in the HOCON format that Pekko uses. The full name of a setting is the
       name of its section, a dot, and the name in the table, as in `raft-actors.node.node-id`. Write a duration as `500ms`, `10s`,
@@ -102,7 +103,7 @@ class ConfigurationPageTest {
               "admin\\.server|periodic-backups"),
           new Job(
               "The log archive",
-              "See [restoring to a point in time](backups.md#restore-to-a-point-in-time).",
+              "See [restoring to a point in time](backups.md#the-log-archive).",
               "log-archive"),
           new Job("Security", "See [security](security.md).", "security|admin"),
           new Job("The store on disk", "See [disks](disks.md).", "persistence\\.rocksdb\\.store"),
@@ -159,6 +160,23 @@ class ConfigurationPageTest {
       The example key-value service explains its own settings in its {application.conf}.\
       """;
 
+  /** The ends of the paths of the settings whose descriptions the page repeats. */
+  private static final List<String> DESCRIBED =
+      List.of(
+          """
+          node.node-id node.zone initial-nodes node.join node.replaces repair-after node.partitions
+          node.bootstrap node.cluster-id form-cluster service-name changed-values linger
+          id-time-to-live remote.cluster-id election-timeout-min preferred-zone max-entry-bytes
+          replication-link.port heap.memory tables.memory snapshots-kept snapshot-growth
+          snapshot-after-bytes log-kept-for-readers-bytes send-bytes-per-second sleep.after
+          command-timeout apply-stall-timeout determinism.mode background-work.enabled
+          forget-pairs-after max-moves merge-max-bytes automatic.split automatic.merge server.port
+          server.interface periodic-backups.directory periodic-backups.every periodic-backups.keep
+          log-archive.directory log-archive.keep base-every tls.certificate tls.key tls.ca tls.crl
+          security.tokens plain-text store.directory min-free-disk replicated.mode exit-grace
+          """
+              .split("\\s", 0));
+
   /** Names of settings, files and Java elements. */
   private static final Pattern CODE =
       Pattern.compile(
@@ -170,14 +188,19 @@ class ConfigurationPageTest {
   private final Map<String, String> sections = new HashMap<>();
   private final Map<String, List<Entry>> chapters = new LinkedHashMap<>();
   private final Map<String, String> introductions = new HashMap<>();
+  private final Map<Entry, Path> files = new HashMap<>();
   private Set<String> names = Set.of();
 
   @Test
-  void page_describesEverySettingForApplications() throws IOException {
+  void page_namesEverySettingForApplications() throws IOException {
     List<Entry> library = new ArrayList<>();
     for (Path file : Sources.matching("resources/reference\\.conf")) {
-      library.addAll(read(Files.readString(file)));
+      for (Entry entry : read(Files.readString(file))) {
+        library.add(entry);
+        files.put(entry, file);
+      }
     }
+    assertThat(DESCRIBED).allMatch(end -> library.stream().anyMatch(entry -> has(entry, end)));
     List<Job> jobs = new ArrayList<>(JOBS);
     jobs.forEach(job -> chapter(job.title(), job.manual()));
     chapter("Files to include", includes());
@@ -211,8 +234,7 @@ class ConfigurationPageTest {
     while (name.find()) {
       Path file = Sources.only("resources/" + name.group(1));
       read(Files.readString(file));
-      String path = ReferencePage.project().relativize(file).toString().replace('\\', '/');
-      name.appendReplacement(text, "[`$1`](../" + path + ")");
+      name.appendReplacement(text, link(file));
     }
     return name.appendTail(text).toString();
   }
@@ -263,7 +285,7 @@ class ConfigurationPageTest {
     return page.toString();
   }
 
-  /** Returns one table for the section. A long list with one comment gets a table of its own. */
+  /** Returns a table of the described settings, and a list of the others for each file. */
   private String section(String section, List<Entry> entries) {
     StringBuilder text = new StringBuilder();
     text.append(
@@ -273,23 +295,37 @@ class ConfigurationPageTest {
       text.append("\n" + prose(comment) + "\n");
     }
     StringBuilder rows = new StringBuilder();
-    StringBuilder lists = new StringBuilder();
+    Map<Path, List<String>> others = new LinkedHashMap<>();
     for (Entry entry : entries) {
       Map<String, String> defaults = entry.defaults();
-      if (defaults.size() <= 2) {
+      if (DESCRIBED.stream().anyMatch(end -> has(entry, end))) {
         rows.append(
             "| %s | %s | %s |\n"
                 .formatted(
                     cell(defaults.keySet()), cell(defaults.values()), prose(entry.comment())));
       } else {
-        lists.append("\n" + prose(entry.comment()) + "\n\n| Setting | Default |\n|---|---|\n");
-        defaults.forEach((name, value) -> lists.append("| `%s` | `%s` |\n".formatted(name, value)));
+        List<String> list =
+            others.computeIfAbsent(requireNonNull(files.get(entry)), file -> new ArrayList<>());
+        defaults.forEach((name, value) -> list.add("`%s` (`%s`)".formatted(name, value)));
       }
     }
     if (!rows.isEmpty()) {
       text.append("\n| Setting | Default | Description |\n|---|---|---|\n").append(rows);
     }
-    return text.append(lists).toString();
+    others.forEach(
+        (file, list) ->
+            text.append("\n%s describes %s.\n".formatted(link(file), String.join(", ", list))));
+    return text.toString();
+  }
+
+  private static boolean has(Entry entry, String end) {
+    return entry.defaults().keySet().stream()
+        .anyMatch(name -> entry.path(name).endsWith("." + end));
+  }
+
+  private static String link(Path file) {
+    String path = ReferencePage.project().relativize(file).toString().replace('\\', '/');
+    return "[`%s`](../%s)".formatted(file.getFileName(), path);
   }
 
   private static String cell(Collection<String> texts) {

@@ -156,7 +156,7 @@ class LimitsPageTest {
 
       ## Exit codes of a node
 
-      These codes apply to a service that includes `raft-node.conf` or `raft-guest.conf`. The example `kv-node` has [its own table](../examples/COMMANDS.md#kv-node).
+      These codes apply to a service that includes `raft-node.conf` or `raft-guest.conf`. `kv-node --help` lists the codes of that example.
 
       | Code | Meaning | What a supervisor should do |
       |---|---|---|

@@ -82,7 +82,7 @@ class MetricsPageTest {
               "journal_.*"),
           new Section(
               "The log archive",
-              "See [restoring to a point in time](backups.md#restore-to-a-point-in-time). Without a"
+              "See [restoring to a point in time](backups.md#the-log-archive). Without a"
                   + " log archive, these metrics are 0.",
               "archive_.*"),
           new Section("Security", "See [Security](security.md).", "(certificate|security)_.*"),
