@@ -1,4 +1,4 @@
-/** The first program of {@code src-docs/first-service.md}: three nodes in one process. */
+/** The demo, which runs three nodes in one process. */
 @NullMarked
 package org.raftactors.examples.demo;
 

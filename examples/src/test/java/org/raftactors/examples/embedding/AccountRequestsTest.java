@@ -114,11 +114,9 @@ class AccountRequestsTest {
 
   @Test
   void requestId_isAppliedOnce() throws Exception {
-    // #request-id
     RequestId id = RequestId.of("order-17", "deposit 100");
     CompletionStage<ProposalResult<Result>> outcome =
         client.proposeOnce(new Deposit("carol", 100), id);
-    // #request-id
     assertThat(resultOf(outcome).balance()).isEqualTo(100);
     assertThat(resultOf(client.proposeOnce(new Deposit("carol", 100), id)).balance())
         .isEqualTo(100);

@@ -25,11 +25,10 @@ import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
-/** The examples of src-docs/state-machine.md and src-docs/testing.md. */
+/** The balances on real nodes. The page src-docs/testing.md quotes this class. */
 @Tag("long")
 class BalancesTest {
 
-  // #application
   static final Codecs<Deposit, String, Long> CODECS =
       Codecs.of(Deposit.class, String.class, Long.class)
           .withKeys(Deposit::account, account -> account);
@@ -38,9 +37,6 @@ class BalancesTest {
     return RaftApplication.of(CODECS, StateStore.get(system).recording(new Balances()));
   }
 
-  // #application
-
-  // #failover
   @Test
   void balance_survivesTheLossOfItsLeader() {
     try (TestCluster cluster = TestCluster.builderPerSystem(BalancesTest::application).start()) {
@@ -56,8 +52,6 @@ class BalancesTest {
       assertThat(read.resultOrThrow()).isEqualTo(12);
     }
   }
-
-  // #failover
 
   /** A later build of the balances, which takes a fee of 1 for each deposit. */
   private static final class BalancesWithFee implements DiskMachine<Deposit, String, Long> {

@@ -126,10 +126,8 @@ class LedgerTest {
       for (String account : List.of("alice", "bob")) {
         cluster.await(client.propose(new Order(account, 100, Optional.empty()))).resultOrThrow();
       }
-      // #transfer
       var id = RequestId.of("pay-17", "30 to bob");
       var sent = client.proposeOnce(new Order("alice", 30, Optional.of("bob")), id);
-      // #transfer
       assertThat(cluster.await(sent).resultOrThrow()).isEqualTo(70);
       IntStream.range(0, 20)
           .mapToObj(

@@ -31,7 +31,6 @@ import org.raftactors.testkit.Operation;
 
 class ReservationsTest {
 
-  // #application
   static final Codecs<Command, String, Long> CODECS =
       Codecs.of(Command.class, String.class, Long.class)
           .withKeys(Command::account, account -> account);
@@ -39,8 +38,6 @@ class ReservationsTest {
   static RaftApplication<Command, String, Long> application(ActorSystem<?> system) {
     return RaftApplication.of(CODECS, StateStore.get(system).recording(new Reservations()));
   }
-
-  // #application
 
   private static final List<String> ACCOUNTS =
       IntStream.range(0, 8).mapToObj(i -> "a" + i).toList();

@@ -19,7 +19,6 @@ object Teller {
   /** Longer than the deadline of the client. */
   private implicit val timeout: Timeout = 2.minutes
 
-  // #teller
   type Request = RaftRequest[Command, String, Reply]
 
   def apply(ledger: ActorRef[Request]): Behavior[Message] =
@@ -45,5 +44,4 @@ object Teller {
     case rejected: ProposalResult.Rejected[Reply] => s"rejected: ${rejected.detail}"
     case _: ProposalResult.Unknown[Reply]         => "unknown: send it again"
   }
-  // #teller
 }
