@@ -561,7 +561,7 @@ inline mayDoubt(i) {
   fi
 }
 
-/* known-limits.md: the partition does not wait for a missing voter if its last leader still runs and votes. */
+/* disks.md: the partition does not wait for a missing voter if its last leader still runs and votes. */
 #define TRUSTS(i, l) (!IN(up, i) || r[i].lastTerm <= r[l].ledTerm)
 #define IS_TRUSTED(l) (IN(up, l) && r[l].ledTerm > 0 && r[l].lastTerm == 0 && IN(VOTERS(r[l].changes), l) && \
                        TRUSTS(0, l) && TRUSTS(1, l) && TRUSTS(2, l) && TRUSTS(3, l))

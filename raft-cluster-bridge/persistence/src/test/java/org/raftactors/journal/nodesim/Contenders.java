@@ -31,7 +31,7 @@ final class Contenders {
     this.world = world;
     this.hosts = hosts;
     this.random = world.random("contenders");
-    // known-limits.md, "The lease": holders can overlap if clocks jump or stand still.
+    // lease.md: holders can overlap if clocks jump or stand still.
     this.hasTrueClocks =
         schedule.steps().stream()
             .map(Schedule.Step::action)

@@ -238,7 +238,7 @@ final class Claims {
     return sets(asked, "pekko.cluster.roles");
   }
 
-  /** known-limits.md: neither of two nodes restarts to join the other, because both are needed. */
+  /** deploying.md: neither of two nodes restarts to join the other, because both are needed. */
   private boolean mustStayApart() {
     List<SimulatedMembership> all =
         site.serving().stream()
@@ -251,7 +251,7 @@ final class Claims {
                 one -> all.stream().allMatch(other -> one.members().contains(other.selfMember())));
   }
 
-  /** known-limits.md: a node does not give way if at most one other node holds voters. */
+  /** deploying.md: a node does not give way if at most one other node holds voters. */
   private boolean isNeededApart() {
     var holders = view.holders().sure();
     List<Machine> all = site.serving();

@@ -80,8 +80,8 @@ public final class Exits {
   }
 
   /**
-   * known-limits.md: a guest also ends if half of the nodes that hold voters were downed in its
-   * Pekko cluster. One voter may be on a node that is leaving, which does not count.
+   * embedding.md: a guest also ends if half of the nodes that hold voters were downed in its Pekko
+   * cluster. One voter may be on a node that is leaving, which does not count.
    */
   private boolean isOnTheSmallerSide(Machine.Exit exit) {
     int leaving = site.anyHas(Mark.DISMISSED) ? 1 : 0;
@@ -145,7 +145,7 @@ public final class Exits {
     if (site.marks(machine).contains(Mark.CLOCK_JUMPED)
         && machine.process().state().standstill().count() > 0
         && causes.stream().anyMatch(each -> each.getClass().getName().endsWith("StorageStalled"))) {
-      return; // known-limits.md: a write waits for the answers of the other nodes.
+      return; // deploying.md: a write waits for the answers of the other nodes.
     }
     if (Applications.explain(site, causes)) {
       return; // without-recording.md, "Exceptions" and "Comparing what replicas write"

@@ -222,7 +222,7 @@ public final class Explanations {
         || (hasABadReplica && majorities.ableToServe(partition).isEmpty());
   }
 
-  /** known-limits.md: the check cannot know of a move that begins later. */
+  /** monitoring.md: the check cannot know of a move that begins later. */
   private boolean hasMovedTo(
       Set<NodeId> nodes, List<Machine> staying, String key, Majorities.View before) {
     Majorities.View now = Majorities.View.newest(site).orElse(before);
@@ -251,7 +251,7 @@ public final class Explanations {
   }
 
   /**
-   * known-limits.md: the check sees only what the nodes have noticed. It misses cuts, disks with no
+   * monitoring.md: the check sees only what the nodes have noticed. It misses cuts, disks with no
    * failed write, disks that are about to fill, and defects that no call has met.
    */
   private boolean hidesNoFault(Machine machine, List<Machine> staying, List<Machine> failed) {

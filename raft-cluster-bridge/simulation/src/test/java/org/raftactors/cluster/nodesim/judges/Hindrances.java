@@ -26,7 +26,7 @@ import org.raftactors.monitoring.Monitor;
  */
 record Hindrances(Site site, String cluster) {
 
-  /** known-limits.md, "A power cut": such a voter waits for all other voters. */
+  /** disks.md, "After a power cut": such a voter waits for all other voters. */
   static boolean doubtsItsLogEnd(Site site, Machine machine) {
     return site.marks(machine).contains(Mark.POWER_CUT)
         && machine.disk().files(NodeConfiguration.DIRECTORY).stream()
@@ -157,7 +157,7 @@ record Hindrances(Site site, String cluster) {
                 !machine.room().isEnoughForSnapshots() || hasNoSnapshotToSend(other, partition));
   }
 
-  /** known-limits.md, "A power cut": a node that starts with an earlier map lacks new replicas. */
+  /** disks.md, "After a power cut": a node that starts with an earlier map lacks new replicas. */
   boolean doesNotKnowItsReplica(Machine machine, PartitionId partition) {
     return site.serving().contains(machine)
         && Majorities.View.of(machine).partition(partition).stream()
@@ -165,7 +165,7 @@ record Hindrances(Site site, String cluster) {
             .noneMatch(replica -> replica.node().value().equals(machine.nodeId()));
   }
 
-  /** known-limits.md: such a node starts only with a new replica of that partition. */
+  /** deploying.md: such a node starts only with a new replica of that partition. */
   boolean hasLostTheSystemPartition(Machine machine) {
     return (site.marks(machine).contains(Mark.JOINER) || isRebuilt(machine))
         && machine.isUp()

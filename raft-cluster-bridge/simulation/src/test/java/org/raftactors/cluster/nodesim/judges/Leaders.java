@@ -14,7 +14,7 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.core.Role;
 
 /**
- * The leaders that a plan depends on, as their own replicas report them. known-limits.md, "When the
+ * The leaders that a plan depends on, as their own replicas report them. monitoring.md, "When the
  * network is cut": the leader of the system partition must reach the leaders of a plan's
  * partitions, which it may not if no voter reaches all nodes.
  */

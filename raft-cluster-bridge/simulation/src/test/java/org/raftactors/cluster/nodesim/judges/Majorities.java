@@ -440,7 +440,7 @@ final class Majorities {
             });
   }
 
-  /** known-limits.md, "A power cut": the doubt ends when the replica has caught up. */
+  /** disks.md, "After a power cut": the doubt ends when the replica has caught up. */
   boolean isInDoubt(Machine machine, PartitionId partition) {
     return doubting.contains(machine) && !hindrances.hasCaughtUpSinceItsStart(machine, partition);
   }
@@ -467,8 +467,8 @@ final class Majorities {
   }
 
   /**
-   * known-limits.md: after a start or a resumption, a node waits for a majority of the nodes that
-   * have joined, or of the nodes that hold voters of other partitions than p0.
+   * deploying.md: after a start or a resumption, a node waits for a majority of the nodes that have
+   * joined, or of the nodes that hold voters of other partitions than p0.
    */
   boolean canStart(Machine machine) {
     return groups.stream()

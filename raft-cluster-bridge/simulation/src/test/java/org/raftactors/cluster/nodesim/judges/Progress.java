@@ -221,9 +221,9 @@ public final class Progress {
     } else if (waitsByANewerMap(machine)) {
       excuse = "no majority of the nodes of a newer map"; // the same section
     } else if (majorities.needsAJoinBeyondACut(machine)) {
-      excuse = "a join has ended beyond a cut"; // known-limits.md, "Starts"
+      excuse = "a join has ended beyond a cut"; // deploying.md, "Later starts"
     } else if (majorities.awaitsTheMap(machine)) {
-      excuse = "the node awaits the map"; // known-limits.md, "Starts"
+      excuse = "the node awaits the map"; // deploying.md, "Later starts"
     } else if (majorities.awaitsAFounder(machine)) {
       excuse = "the first start lacks a founder"; // deploying.md, "The first start"
     } else if (majorities.lacksRoomForTheMap(machine, owner.id())
@@ -232,7 +232,7 @@ public final class Progress {
       excuse = "no room for the map"; // known-limits.md, "Lost snapshots, or no room for them"
     } else if (isUnable
         && demand.voters().stream().anyMatch(each -> majorities.isInDoubt(each, owner.id()))) {
-      excuse = "a voter is in doubt again"; // known-limits.md, "A power cut"
+      excuse = "a voter is in doubt again"; // disks.md, "After a power cut"
     } else if (majorities.losesAVoter(
             owner.id(), demand.voters(), demand.madeAt() + UNTIL_NOTICED.toNanos())
         && majorities.needsAVoterOnASlowNetwork(machine, owner)) {
@@ -246,7 +246,7 @@ public final class Progress {
     } else if (cannotLearnTheRange(demand, majorities)) {
       excuse = "no node has the new range"; // architecture.md, "Failures during a plan"
     } else if (majorities.needsAVoterWithAnEarlierMap(machine, owner.id())) {
-      excuse = "a voter lacks the map"; // known-limits.md, "A power cut"
+      excuse = "a voter lacks the map"; // disks.md, "After a power cut"
     } else if (majorities.needsAVoterWithoutRoomForASnapshot(machine, owner.id())) {
       // known-limits.md, "Lost snapshots, or no room for them". The others may have compacted their
       // logs only after the demand.
