@@ -37,17 +37,7 @@ public final class ReferencePage {
    * @param text the whole page, as the sources give it today
    */
   public static void check(String name, Class<?> test, String text) throws IOException {
-    check(Path.of(MANUAL, name), test, text);
-  }
-
-  /**
-   * Does the same for a page anywhere in the project.
-   *
-   * @param file the path from the project's root, such as {@code examples/COMMANDS.md}
-   * @param test the test that generates the page
-   * @param text the whole page, as the sources give it today
-   */
-  public static void check(Path file, Class<?> test, String text) throws IOException {
+    Path file = Path.of(MANUAL, name);
     compare(file, test, "%s\n\n%s".formatted(text.stripTrailing(), note("page", test)));
   }
 
