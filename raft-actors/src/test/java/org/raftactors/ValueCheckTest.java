@@ -22,6 +22,7 @@ import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -359,6 +360,42 @@ class ValueCheckTest {
     assertRefused(basket, "\"closed\"", "transient");
     basket.total = 30;
     assertRefused(basket, "\"total\"");
+  }
+
+  static final class Invoice {
+    private static long issued;
+    public String id = "a";
+    private boolean paid;
+    private long nextLine;
+
+    public static long getNextNumber() {
+      return ++issued;
+    }
+
+    public Invoice paid() {
+      paid = true;
+      return this;
+    }
+
+    public long nextLine() {
+      return ++nextLine;
+    }
+  }
+
+  @Test
+  void privateField_isNoCache_ifAMethodOfItsNameChangesIt() {
+    assertRefused(new Invoice().paid(), "\"paid\"");
+
+    var counted = new Invoice();
+    counted.nextLine();
+    assertRefused(counted, "\"nextLine\"");
+    assertThat(Invoice.issued).as("calls of a static method").isZero();
+  }
+
+  @Test
+  void comparator_maySpellOutTheNaturalOrder_ofIdsAndTimes() {
+    record Agenda(SortedSet<UUID> guests, SortedSet<LocalDateTime> times) {}
+    assertAccepted(new Agenda(new TreeSet<>(UUID::compareTo), new TreeSet<>(LocalDateTime::compareTo)));
   }
 
   @Test

@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.cbor.CborFields.Field;
 import scala.Product;
@@ -262,7 +263,13 @@ public final class CborComparison {
     String name = field.member().getName();
     return written.equals(read)
         || name.matches("_?cached?([A-Z].*)?|.*Cache")
-        || (CborEquivalents.fillCache(read, name)
+        || isComputedAgain(field, written, read);
+  }
+
+  /** It tries twice, because a counter can reach the lost value once, but does not stay there. */
+  private boolean isComputedAgain(Field field, Object written, Object read) {
+    return IntStream.range(0, 2).allMatch(attempt ->
+        CborEquivalents.fillCache(read, field.member().getName())
             && compare(field.of(written), field.of(read), field) == null);
   }
 

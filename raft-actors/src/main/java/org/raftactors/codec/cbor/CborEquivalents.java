@@ -1,6 +1,7 @@
 package org.raftactors.codec.cbor;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -8,6 +9,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +31,9 @@ final class CborEquivalents {
           numbers(number -> number / 1e3),
           numbers(number -> BigDecimal.valueOf(number, 3)),
           numbers(Instant.EPOCH::plusNanos),
-          numbers(LocalDate::ofEpochDay));
+          numbers(LocalDate::ofEpochDay),
+          numbers(LocalDate.EPOCH.atStartOfDay()::plusNanos),
+          numbers(number -> new UUID(number, 0)));
 
   private static final Pattern BLANKS = Pattern.compile("(?U)\\s+");
 
@@ -78,17 +82,22 @@ final class CborEquivalents {
   /**
    * Lets a copy compute a cached field again, by calling only methods that are meant to observe.
    *
-   * @return false if one of them throws, as it may if the field has held data
+   * @return false if one of them throws, as it may if the field has held data, or if the method
+   *     with the field's name is a fluent setter
    */
+  @SuppressWarnings("ReferenceEquality") // A fluent setter returns its own object.
   static boolean fillCache(Object copy, String field) {
     String observers = "(get|is)[A-Z].*|hashCode|toString|" + Pattern.quote(field);
     try {
       for (Method method : copy.getClass().getMethods()) {
         if (method.getParameterCount() == 0
+            && !Modifier.isStatic(method.getModifiers())
             && method.getReturnType() != void.class
             && method.getName().matches(observers)
-            && method.trySetAccessible()) {
-          method.invoke(copy);
+            && method.trySetAccessible()
+            && method.invoke(copy) == copy
+            && method.getName().equals(field)) {
+          return false;
         }
       }
       return true;
