@@ -395,7 +395,8 @@ class ValueCheckTest {
   @Test
   void comparator_maySpellOutTheNaturalOrder_ofIdsAndTimes() {
     record Agenda(SortedSet<UUID> guests, SortedSet<LocalDateTime> times) {}
-    assertAccepted(new Agenda(new TreeSet<>(UUID::compareTo), new TreeSet<>(LocalDateTime::compareTo)));
+    assertAccepted(
+        new Agenda(new TreeSet<>(UUID::compareTo), new TreeSet<>(LocalDateTime::compareTo)));
   }
 
   @Test

@@ -268,9 +268,11 @@ public final class CborComparison {
 
   /** It tries twice, because a counter can reach the lost value once, but does not stay there. */
   private boolean isComputedAgain(Field field, Object written, Object read) {
-    return IntStream.range(0, 2).allMatch(attempt ->
-        CborEquivalents.fillCache(read, field.member().getName())
-            && compare(field.of(written), field.of(read), field) == null);
+    return IntStream.range(0, 2)
+        .allMatch(
+            attempt ->
+                CborEquivalents.fillCache(read, field.member().getName())
+                    && compare(field.of(written), field.of(read), field) == null);
   }
 
   private @Nullable Change compareContainers(

@@ -28,8 +28,9 @@ import org.raftactors.cluster.NodeId;
  * <b>relay</b>, which is a node with good connections to both ends. A stopping node would lose the
  * requests that it carries when it ends, so it is a relay only if there is no other way.
  *
- * <p>A node is <b>cold</b> from its start until its replicas have caught up, but for at most 120
- * hello intervals. It is slow for reasons of its own then, so late hellos count at neither end.
+ * <p>A node is <b>cold</b> in its first 120 hello intervals if its replicas have not caught up, or
+ * if its own timer has recently been late, as it is while a JVM loads and compiles its classes. It
+ * is slow for reasons of its own then, so late hellos count at neither end.
  *
  * <p>This is advice for routing and placement, and decides about no quorum. Nothing is durable. The
  * node's actor writes, and any thread may ask the questions, whose answers change with each tick.
@@ -77,6 +78,12 @@ public final class Connections {
    */
   private static final int COLD_FOR = 120;
 
+  /** A round trip passes through about ten threads, so this delay of each makes a hello late. */
+  private static final long LATE_TICK_MILLIS = LATE_MILLIS / 10;
+
+  /** The hello intervals for which a late tick makes a young node cold. */
+  private static final int COLD_AFTER_LATE_TICK = 10;
+
   private static final class Peer {
     long sent;
     boolean wasHeard;
@@ -108,18 +115,27 @@ public final class Connections {
   private final String self;
   private final Predicate<NodeId> isPresent;
   private final Predicate<NodeId> isStopping;
+  private final Duration interval;
   private final LongSupplier nanos;
   private final Map<String, Peer> peers = new TreeMap<>();
   private volatile View view = new View(Map.of(), List.of(), List.of(), Map.of());
   private volatile int troubledFor;
   private volatile int outdoneFor;
-  private int coldIntervalsLeft = COLD_FOR;
+  private long ticks;
+  private long tickedAt;
+  private long slowUntilTick;
+  private boolean hasCaughtUp;
 
   Connections(
-      NodeId self, Predicate<NodeId> isPresent, Predicate<NodeId> isStopping, LongSupplier nanos) {
+      NodeId self,
+      Predicate<NodeId> isPresent,
+      Predicate<NodeId> isStopping,
+      Duration interval,
+      LongSupplier nanos) {
     this.self = self.value();
     this.isPresent = isPresent;
     this.isStopping = isStopping;
+    this.interval = interval;
     this.nanos = nanos;
   }
 
@@ -141,12 +157,12 @@ public final class Connections {
 
   /** Tells whether this node is cold. Only the node's actor may ask. */
   public boolean isCold() {
-    return coldIntervalsLeft > 0;
+    return ticks < COLD_FOR && (!hasCaughtUp || ticks < slowUntilTick);
   }
 
   /** The replicas of this node have caught up. */
   public void warmedUp() {
-    coldIntervalsLeft = 0;
+    hasCaughtUp = true;
   }
 
   /** Takes in a hello, which has no signal if it comes from an earlier release. */
@@ -184,7 +200,7 @@ public final class Connections {
    * @return true if the good connections of this node have changed
    */
   public boolean tick(Collection<NodeId> others) {
-    coldIntervalsLeft = Math.max(0, coldIntervalsLeft - 1);
+    timeTick();
     Map<String, List<String>> lists = new TreeMap<>();
     List<String> good = new ArrayList<>();
     List<String> missed = new ArrayList<>();
@@ -224,6 +240,14 @@ public final class Connections {
     lists.put(self, good);
     view = new View(lists, missed, deaf, relays);
     return hasChanged;
+  }
+
+  private void timeTick() {
+    long now = millis();
+    if (++ticks > 1 && now - tickedAt > interval.toMillis() + LATE_TICK_MILLIS) {
+      slowUntilTick = ticks + COLD_AFTER_LATE_TICK;
+    }
+    tickedAt = now;
   }
 
   private boolean stops(String node) {

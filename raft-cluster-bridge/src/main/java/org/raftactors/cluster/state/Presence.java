@@ -99,7 +99,8 @@ public final class Presence {
   Presence(NodeId self, Duration interval, LongSupplier nanos) {
     this.self = self;
     this.interval = interval;
-    this.connections = new Connections(self, this::isPresent, conditions::isStopping, nanos);
+    this.connections =
+        new Connections(self, this::isPresent, conditions::isStopping, interval, nanos);
   }
 
   /** The node that hears the others. */

@@ -2,6 +2,7 @@ package org.raftactors.cluster.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,11 @@ class ConnectionsTest {
   private boolean isPeerCold;
   private final Connections connections =
       new Connections(
-          N1, node -> !silent.contains(node), stopping::contains, () -> millis * 1_000_000);
+          N1,
+          node -> !silent.contains(node),
+          stopping::contains,
+          Duration.ofMillis(1_500),
+          () -> millis * 1_000_000);
 
   private void hello(NodeId from, long roundTrip, String... connected) {
     Optional<Long> echo = Optional.of(millis - roundTrip);
@@ -86,6 +91,19 @@ class ConnectionsTest {
     hellosOfN2(30, 600, 500);
     assertThat(connections.own()).isEmpty();
     assertThat(connections.signalFor(N2, Optional.empty()).cold()).isFalse();
+  }
+
+  @Test
+  void lateTicks_brieflyMakeANodeCold_whileItIsYoung() {
+    connections.warmedUp();
+    hellosOfN2(30, 600, 1_600);
+    assertThat(connections.own()).containsExactly("n2");
+
+    hellosOfN2(10, 1, 1_500);
+    assertThat(connections.isCold()).isFalse();
+
+    hellosOfN2(90, 600, 1_600);
+    assertThat(connections.own()).isEmpty();
   }
 
   @Test

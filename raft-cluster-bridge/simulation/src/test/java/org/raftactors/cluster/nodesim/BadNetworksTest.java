@@ -266,6 +266,7 @@ class BadNetworksTest {
   void leaders_leaveABusyNode_whenARoundTripOutlastsAnElectionTimeout() {
     try (CountingCluster cluster =
         new CountingCluster(3, Map.of("raft-actors.node.partitions", 1))) {
+      cluster.pass(60); // A younger node would blame its late hellos on its own busy threads.
       PartitionId id = new PartitionId(1);
       Predicate<Machine> leads =
           each ->

@@ -253,7 +253,7 @@ class FailoverTest {
   }
 
   @Test
-  void node_isColdOnlyUntilItsReplicasHaveCaughtUp() {
+  void promptNode_isColdOnlyUntilItsReplicasHaveCaughtUp() {
     start(Map.of());
     var connections = victim.process().state().presence().connections();
     assertThat(connections.isCold()).isFalse();
@@ -265,6 +265,19 @@ class FailoverTest {
     cluster.pass(10);
 
     assertThat(victim.process().state().presence().connections().isCold()).isFalse();
+  }
+
+  /** A young JVM is slow for longer than its replicas need to catch up. */
+  @Test
+  void youngNodeWhoseThreadsAreLate_isNotTakenForABadNetwork() {
+    start(Map.of());
+
+    victim.process().process().delayTasks(task -> 400_000_000);
+    cluster.pass(36);
+
+    assertThat(cluster.world.trace().lines())
+        .filteredOn(line -> line.contains("Check the network"))
+        .isEmpty();
   }
 
   /** Lets something happen amid requests, and waits for all their outcomes. */
