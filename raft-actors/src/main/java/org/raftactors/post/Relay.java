@@ -56,6 +56,8 @@ public final class Relay {
     /** Returns the id of the partition. May be called on any thread. */
     long partition();
 
+    long wallClockMillis();
+
     void when(CompletionStage<Runnable> next);
 
     void after(Duration delay, Runnable next);
@@ -80,6 +82,9 @@ public final class Relay {
 
   private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);
   private static final StepBound MOST_RETRIED = new StepBound("stalled pairs in a retry", 64, 2);
+
+  /** Each page of a sweep at the target raises its floor, and spoils the resets under way. */
+  private static final int MOST_RESETS_IN_A_RETRY = 16;
 
   private final Host host;
   private final Post post;
@@ -129,8 +134,8 @@ public final class Relay {
    * @param due the letters that this relay does not know yet; null if it must scan for them
    */
   public void batchEnded(@Nullable List<Letter> due, Post.Backlog backlog) {
-    shared.backlogs.put(this, backlog);
-    planRetry(backlog);
+    boolean takesOver = shared.backlogs.put(this, backlog) == null;
+    planRetry(backlog, takesOver);
     if (due == null) {
       laneOf(allKeys).lag().step();
       return;
@@ -153,10 +158,16 @@ public final class Relay {
     }
   }
 
-  private void planRetry(Post.Backlog backlog) {
+  /**
+   * A relay that takes over stalled pairs counts the minutes from the oldest letter. Otherwise,
+   * frequent changes of the leader would postpone the retry for ever.
+   */
+  private void planRetry(Post.Backlog backlog, boolean takesOver) {
     if (retry == null && backlog.stalledPairs() > 0 && post.recorder().records()) {
       retry = new Retry();
-      host.after(RETRY_PAUSE, whileOpen(retry::nextPage));
+      long age = takesOver ? host.wallClockMillis() - backlog.oldestMillis() : 0;
+      long passed = Math.floorMod(age, RETRY_PAUSE.toMillis());
+      host.after(RETRY_PAUSE.minusMillis(passed), whileOpen(retry::nextPage));
     }
   }
 
@@ -321,7 +332,7 @@ public final class Relay {
       List<Letter> stalls = post.query(new Packet(Kind.LIST_STALLED, cursor));
       if (stalls.isEmpty()) {
         retry = null;
-        planRetry(Objects.requireNonNull(shared.backlogs.get(Relay.this)));
+        planRetry(Objects.requireNonNull(shared.backlogs.get(Relay.this)), false);
         return;
       }
       int most = Math.min(stalls.size(), MOST_RETRIED.get());
@@ -334,25 +345,26 @@ public final class Relay {
         }
       }
       unanswered = page.letters.size() + 1;
-      page.letters.forEach(each -> when(offer(each), this::answered, e -> failed(each, e)));
+      page.letters.forEach(each -> when(offer(each, 0), this::answered, e -> failed(each, e)));
       host.when(completedStage(whileOpen(() -> answered(List.of()))));
     }
 
     /** Gives the target's mark if the target has the letter, perhaps from an earlier offer. */
-    private CompletionStage<List<Letter>> offer(Letter letter) {
+    private CompletionStage<List<Letter>> offer(Letter letter, int resets) {
       return carrier
           .read(letter.to(), new Packet(Kind.MARKS, List.of(letter.none())))
-          .thenCompose(marks -> offer(letter, marks.get(0)));
+          .thenCompose(marks -> offer(letter, marks.get(0), resets));
     }
 
-    private CompletionStage<List<Letter>> offer(Letter letter, Letter mark) {
+    private CompletionStage<List<Letter>> offer(Letter letter, Letter mark, int resets) {
       if (letter.follows(mark)) {
         return carrier
             .propose(letter.to(), Body.carrying(Kind.DELIVER, List.of(letter)))
             .thenApply(end -> end == Post.DONE ? List.of(letter.mark()) : List.of());
       } else if (letter.isTooOldFor(mark) && carrier.mayReopen(letter)) {
-        return reopen(mark)
-            .thenCompose(end -> end == Post.DONE ? offer(letter) : completedStage(List.of()));
+        return resets < MOST_RESETS_IN_A_RETRY
+            ? reopen(mark).thenCompose(end -> offer(letter, resets + 1))
+            : completedStage(List.of());
       }
       return completedStage(
           mark.numberBeside(letter) >= letter.number() ? List.of(mark) : List.of());

@@ -18,6 +18,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
@@ -154,6 +155,61 @@ class SuspendedKeysTest {
     assertThat(resume("shop", 0)).isTrue();
     node.cluster.pass(65);
     assertThat(node.countOf("shop")).isOne();
+  }
+
+  @Test
+  void waitingMessage_arrivesAfterAResume_whileItsSendersLeaderKeepsChanging() {
+    start(3, "1s", state -> work(runs == 1 ? ENDLESS : 0, SuspendedKeysTest::heedInterrupt));
+    node.propose("bank", "pay").resultOrThrow();
+    node.cluster.pass(5);
+    assertThat(resume("shop", 0)).isTrue();
+
+    for (String leader : List.of("n1", "n2", "n3")) {
+      node.cluster.transfer(1, partitionOf("bank").value(), leader);
+      node.cluster.pass(21);
+    }
+
+    assertThat(node.countOf("shop")).isOne();
+  }
+
+  @Test
+  void suspensionAndOldMessage_followTheirKeyThroughSplitsAndMerges() {
+    settings.put("raft-actors.background-work.forget-pairs-after", "1s");
+    start(1, "1s", state -> work(runs == 1 ? ENDLESS : 0, SuspendedKeysTest::heedInterrupt));
+    node.propose("bank", "pay").resultOrThrow();
+    node.cluster.pass(3);
+    RecordingNode.Code usual = node.code;
+    String other = neighbour();
+    node.code =
+        (context, key, verb, state) -> {
+          if (verb.equals("order")) {
+            state.of(key).send(other + " add");
+          }
+        };
+    node.propose("order", "order").resultOrThrow();
+    node.cluster.pass(6); // The order is forgotten, so the floor has passed the waiting message.
+    node.code = usual;
+
+    var partitions = node.machine.process().node().cluster().partitions();
+    PartitionId first = partitionOf("shop");
+    while (partitionOf("shop").equals(first)) {
+      finish(node.cluster.ask(node.machine, at -> partitions.split(first)));
+    }
+    assertThat(outcome("shop", "after the split")).isEqualTo("key-suspended");
+    assertThat(suspended()).hasSize(1);
+    finish(node.cluster.ask(node.machine, at -> partitions.merge(first, partitionOf("shop"))));
+    assertThat(outcome("shop", "after the merge")).isEqualTo("key-suspended");
+    assertThat(suspended()).hasSize(1);
+
+    node.cluster.pass(125);
+    assertThat(suspended()).isEmpty();
+    assertThat(node.countOf("shop")).isOne();
+  }
+
+  private void finish(PartitionChange change) {
+    PartitionChange end =
+        node.cluster.ask(node.machine, at -> at.cluster().partitions().whenDone(change));
+    assertThat(end).isInstanceOf(PartitionChange.Done.class);
   }
 
   @Test

@@ -119,6 +119,11 @@ class RelayRandomTest {
     }
 
     @Override
+    public long wallClockMillis() {
+      return 0;
+    }
+
+    @Override
     public void when(CompletionStage<Runnable> next) {
       var unused = next.thenAccept(events::add);
     }

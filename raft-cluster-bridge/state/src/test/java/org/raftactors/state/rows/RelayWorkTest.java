@@ -61,6 +61,14 @@ class RelayWorkTest {
     void send(String from, String to, String command) {
       replica.apply(state -> state.of(from).send(to, command));
     }
+
+    /** Forgets a pair whose last letter was sent at a time. */
+    void raiseFloor(long millis) {
+      Letter mark = new Letter("ended", "payee", 1, millis, 0, 1).inStage(Letter.Stage.ALONE, 0);
+      post.apply(replica.nextEntry(), new Packet(Kind.DELIVER, List.of(mark)));
+      post.apply(replica.nextEntry(), new Packet(Kind.FADE, List.of(mark)));
+      replica.end();
+    }
   }
 
   /** A sender and its relay. One state stands for all target partitions. */
@@ -81,6 +89,7 @@ class RelayWorkTest {
     final ArrayDeque<Runnable> minutes = new ArrayDeque<>();
     boolean refuses = true;
     boolean losesSettlements;
+    int resetsThatComeTooLate;
     int largestMailbox;
     int mostInTime = Integer.MAX_VALUE;
     Duration longestPause = Duration.ZERO;
@@ -149,6 +158,11 @@ class RelayWorkTest {
     }
 
     @Override
+    public long wallClockMillis() {
+      return Objects.requireNonNull(sender.post.backlog()).oldestMillis();
+    }
+
+    @Override
     public void when(CompletionStage<Runnable> next) {
       var unused = next.thenAccept(mailbox::add);
     }
@@ -174,6 +188,9 @@ class RelayWorkTest {
     @Override
     public CompletionStage<Integer> propose(String key, Body body) {
       Packet packet = Objects.requireNonNull(body.packet());
+      if (packet.kind() == Kind.RESET && resetsThatComeTooLate-- > 0) {
+        target.raiseFloor(0);
+      }
       if (!nextVerdicts.isEmpty()) {
         return completedStage(nextVerdicts.remove());
       } else if (body.commands().size() > mostInTime) {
@@ -209,7 +226,12 @@ class RelayWorkTest {
 
     @Override
     public CompletionStage<List<Letter>> read(String key, Packet query) {
-      return completedStage(target.post.query(query));
+      return completedStage((query.kind() == Kind.NEXT ? sender : target).post.query(query));
+    }
+
+    @Override
+    public boolean isEven() {
+      return true;
     }
   }
 
@@ -439,6 +461,19 @@ class RelayWorkTest {
     scene.passMinute();
     assertThat(scene.applied).containsExactly(REFUSED, "later");
     assertThat(scene.stalledAt()).isEmpty();
+  }
+
+  @Test
+  void retry_deliversAnOldLetter_whileTheFloorRises() {
+    Scene scene = stalledAndFixed(true);
+    scene.target.raiseFloor(scene.stalledAt().get(0).sentAt());
+    scene.resetsThatComeTooLate = 100;
+    scene.passMinute();
+    assertThat(scene.applied).as("the attempts of one retry are bounded").isEmpty();
+
+    scene.resetsThatComeTooLate = 5;
+    scene.passMinute();
+    assertThat(scene.applied).containsExactly(REFUSED, "later");
   }
 
   @Test
