@@ -23,7 +23,7 @@ public interface Protocol {
 
   record Cancel(String key) implements Command {}
 
-  /** Deletes a closed order. */
+  /** Deletes a closed order whose articles have all answered. Its key can then be used again. */
   record Forget(String key) implements Command {}
 
   /** A command that only keys may send, and no caller. */

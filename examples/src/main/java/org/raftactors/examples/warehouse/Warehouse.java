@@ -42,7 +42,17 @@ public final class Warehouse implements DiskMachine<Command, Query, Result> {
   /** The key that lists the open orders. */
   static final String LIST = "open";
 
-  private static final Duration TIME_TO_PAY = Duration.ofMinutes(15);
+  private final Duration timeToPay;
+
+  /** Creates a warehouse whose orders expire after 15 minutes. */
+  public Warehouse() {
+    this(Duration.ofMinutes(15));
+  }
+
+  /** Creates a warehouse whose orders expire after the given time. */
+  public Warehouse(Duration timeToPay) {
+    this.timeToPay = timeToPay;
+  }
 
   /** Returns the application to pass to {@code RaftNode.start}. */
   public static RaftApplication<Command, Query, Result> application(ActorSystem<?> system) {
@@ -65,7 +75,7 @@ public final class Warehouse implements DiskMachine<Command, Query, Result> {
     } else if (command instanceof Listed it) {
       return list(rows, it);
     } else if (command instanceof Place it) {
-      return place(rows, it, context.timestamp().plus(TIME_TO_PAY));
+      return place(rows, it, context.timestamp().plus(timeToPay));
     }
     return rows.get("order", Order.class)
         .map(order -> change(rows, order, command, context.timestamp()))
@@ -77,11 +87,9 @@ public final class Warehouse implements DiskMachine<Command, Query, Result> {
         it.lines().stream().filter(line -> line.units() > 0).map(Line::article).distinct().count();
     if (articles == 0 || articles < it.lines().size()) {
       return new Declined("an order needs lines with units and different articles");
-    } else if (rows.get("placed", Boolean.class).isPresent()) {
+    } else if (rows.get("order", Order.class).isPresent()) {
       return new Declined("exists");
     }
-    // This row outlives the order, whose late messages must not reach a new order of the same key.
-    rows.put("placed", Boolean.class, true);
     rows.put("order", Order.class, new Order(it.lines(), Status.OPEN, it.lines().size(), until));
     rows.send(new Listed(LIST, it.key(), true));
     for (Line line : it.lines()) {
@@ -95,18 +103,23 @@ public final class Warehouse implements DiskMachine<Command, Query, Result> {
     if (command instanceof Forget) {
       if (order.status() == Status.OPEN) {
         return new Declined("open");
+      } else if (order.missing() > 0) {
+        // A late answer would otherwise count for a new order with the same key.
+        return new Declined("not answered yet");
       }
       rows.delete("order");
       return new Done();
+    } else if (command instanceof Reserved it) {
+      Order answered = new Order(order.lines(), order.status(), order.missing() - 1, order.until());
+      if (!it.granted() && order.status() == Status.OPEN) {
+        return close(rows, it.key(), answered, Status.SOLD_OUT);
+      }
+      rows.put("order", Order.class, answered);
+      return new Done();
     } else if (order.status() != Status.OPEN) {
       return new Declined("closed");
-    } else if (command instanceof Reserved it) {
-      if (!it.granted()) {
-        return close(rows, command.key(), order, Status.SOLD_OUT);
-      }
-      int missing = order.missing() - 1;
-      rows.put("order", Order.class, new Order(order.lines(), Status.OPEN, missing, order.until()));
-      return new Done();
+    } else if (command instanceof Expire && now.isBefore(order.until())) {
+      return new Declined("not due"); // It belongs to a deleted order with the same key.
     } else if (command instanceof Pay) {
       if (order.missing() > 0) {
         return new Declined("not reserved yet");
@@ -120,7 +133,8 @@ public final class Warehouse implements DiskMachine<Command, Query, Result> {
   }
 
   private static Result close(Rows rows, String key, Order order, Status status) {
-    rows.put("order", Order.class, new Order(order.lines(), status, 0, order.until()));
+    rows.put(
+        "order", Order.class, new Order(order.lines(), status, order.missing(), order.until()));
     rows.cancel("expiry");
     rows.send(new Listed(LIST, key, false));
     for (Line line : order.lines()) {

@@ -42,7 +42,12 @@ class WarehouseBugsTest {
             "sold out",
             List.of(
                 "rows.send(new Settle(", "if (status != Status.SOLD_OUT) rows.send(new Settle(")),
-        new Bug("EarlyPay", "Pay[", List.of("order.missing() > 0", "false")),
+        new Bug(
+            "EarlyPay",
+            "Pay[",
+            List.of(
+                "new Declined(\"not reserved yet\")",
+                "close(rows, command.key(), order, Status.PAID)")),
         new Bug("FirstAnswer", "Pay[", List.of("order.missing() - 1", "0")),
         new Bug(
             "LateExpire",
@@ -82,7 +87,7 @@ class WarehouseBugsTest {
     var arguments =
         new ArrayList<>(List.of("-proc:none", "-cp", System.getProperty("java.class.path")));
     for (Bug bug : bugs()) {
-      String source = original.replace("class Warehouse", "class " + bug);
+      String source = original.replace("Warehouse", bug.name());
       for (int i = 0; i < bug.edits().size(); i += 2) {
         assertThat(source).containsOnlyOnce(bug.edits().get(i));
         source = source.replace(bug.edits().get(i), bug.edits().get(i + 1));

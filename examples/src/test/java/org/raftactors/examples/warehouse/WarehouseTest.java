@@ -84,15 +84,43 @@ class WarehouseTest {
   }
 
   @Test
-  void forgottenOrder_cannotBePlacedAgain() {
+  void forgottenOrder_canBePlacedAgain() {
     var kit = withOpenOrder();
     assertEquals(new Declined("open"), kit.run(new Forget("order-17")));
     kit.run(new Cancel("order-17"));
     kit.run(new Forget("order-17"));
 
     assertEquals(new Declined("no such order"), kit.query(new GetOrder("order-17")));
-    assertEquals(
-        new Declined("exists"), kit.run(new Place("order-17", List.of(new Line("bolt", 1)))));
+    assertEquals(new Done(), kit.run(new Place("order-17", List.of(new Line("bolt", 1)))));
+    assertEquals(new Stock(9, 1, 0), kit.query(new GetStock("bolt")));
+  }
+
+  @Test
+  void closedOrder_staysUntilItsArticlesHaveAnswered() {
+    var kit = withOpenOrder();
+    kit.pauseMessages();
+    kit.run(new Place("order-18", List.of(new Line("nut", 1), new Line("bolt", 1))));
+    kit.run(new Cancel("order-18"));
+    assertEquals(new Declined("not answered yet"), kit.run(new Forget("order-18")));
+    kit.resumeMessages();
+
+    assertEquals(Status.CANCELLED, ((Order) kit.query(new GetOrder("order-18"))).status());
+    assertEquals(new Done(), kit.run(new Forget("order-18")));
+    assertEquals(new Stock(8, 2, 0), kit.query(new GetStock("bolt")));
+  }
+
+  @Test
+  void lateExpiry_sparesANewOrderWithTheSameKey() {
+    var kit = withOpenOrder();
+    kit.pauseMessages();
+    kit.advance(Duration.ofMinutes(15));
+    kit.run(new Cancel("order-17"));
+    kit.run(new Forget("order-17"));
+    kit.run(new Place("order-17", List.of(new Line("bolt", 3))));
+    kit.resumeMessages();
+
+    assertEquals(new Done(), kit.run(new Pay("order-17")));
+    assertEquals(new Stock(7, 0, 3), kit.query(new GetStock("bolt")));
   }
 
   @Test
@@ -100,6 +128,7 @@ class WarehouseTest {
     var kit = withOpenOrder();
     kit.run(new Settle("bolt", "order-17", true));
     kit.run(new Receive("bolt", -1));
+    kit.run(new Place("order-17", List.of(new Line("bolt", 1))));
     kit.run(new Place("negative", List.of(new Line("bolt", -1))));
     kit.run(new Place("twice", List.of(new Line("bolt", 1), new Line("bolt", 2))));
 
