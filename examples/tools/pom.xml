@@ -13,7 +13,7 @@
   <name>Raft Actors tools</name>
   <description>The benchmark and the chaos runner. A deployed service does not need them.</description>
 
-  <!-- The scripts add this module's jar to examples/target/lib. Only chaos and chaos-journal-node also get this module's target/lib. -->
+  <!-- The scripts add this module's jar to examples/target/lib. Only chaos and its nodes of the journal and the warehouse also get this module's target/lib. -->
   <dependencies>
     <dependency>
       <groupId>org.raftactors</groupId>
@@ -39,6 +39,10 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
     </dependency>
     <!-- Micrometer brings it into examples/target/lib. -->
     <dependency>
@@ -93,7 +97,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>raft-cluster-persistence,pekko-cluster-sharding_${scala.binary.version},pekko-cluster-sharding-typed_${scala.binary.version},pekko-projection-core_${scala.binary.version},pekko-projection-eventsourced_${scala.binary.version},pekko-projection-jdbc_${scala.binary.version},h2</includeArtifactIds>
+              <includeArtifactIds>raft-cluster-persistence,pekko-cluster-sharding_${scala.binary.version},pekko-cluster-sharding-typed_${scala.binary.version},pekko-projection-core_${scala.binary.version},pekko-projection-eventsourced_${scala.binary.version},pekko-projection-jdbc_${scala.binary.version},h2,sqlite-jdbc</includeArtifactIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>

@@ -70,7 +70,14 @@ class ShippedJvmTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"kv-node", "chaos-node", "chaos-journal-node", "chaos-wallet-node", "benchmark"})
+      strings = {
+        "kv-node",
+        "chaos-node",
+        "chaos-journal-node",
+        "chaos-wallet-node",
+        "chaos-warehouse-node",
+        "benchmark"
+      })
   void script_passesBothFiles_withinTheImage(String script) throws Exception {
     String printed = run(script, Map.of("JAVA_OPTS", "-Xmx2g", "MALLOC_ARENA_MAX", ""));
     assertThat(printed).contains(ShippedJvm.options());

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The series of a run of the wallet. Each sample is appended to a file at once. Thread-safe. */
+/** The series of an aging run. Each sample is appended to a file at once. Thread-safe. */
 final class AgingSamples {
 
   private final Path file;

@@ -24,8 +24,8 @@ import org.raftactors.examples.process.Reply;
 /**
  * The nodes, each at a {@link Place} of its own, and proxies in front of the remoting and of the
  * replication links of each. Clients are not behind the proxies. Where members change, there are
- * more places than nodes. The wallet's nodes have a bucket, and no proxies. The journal also has
- * members without a disk, and a database for their projection.
+ * more places than nodes. Aging runs have no proxies, and the wallet has a bucket. The journal also
+ * has members without a disk, and a database for their projection.
  */
 final class ChaosCluster implements AutoCloseable {
 
@@ -47,22 +47,28 @@ final class ChaosCluster implements AutoCloseable {
     this.options = options;
     this.database = options.runsJournal() ? new BookingsDatabase() : null;
     int count = options.places() + (options.runsJournal() ? DISKLESS_MEMBERS : 0);
-    boolean ages = options.workload() == ChaosOptions.Workload.WALLET;
-    List<Integer> ports = FreePorts.find(3 * count + (ages ? VersionedBucket.PORTS : 0));
+    boolean archives = options.workload() == ChaosOptions.Workload.WALLET;
+    List<Integer> ports = FreePorts.find(3 * count + (archives ? VersionedBucket.PORTS : 0));
     for (int i = 0; i < count; i++) {
       (i < options.places() ? places : disklessPlaces)
           .add(new Place(i, ports.get(i), ports.get(count + i), ports.get(2 * count + i), root));
     }
-    if (ages) {
-      bucket = new VersionedBucket(root.resolve("bucket"), ports.subList(3 * count, ports.size()));
+    bucket =
+        archives
+            ? new VersionedBucket(root.resolve("bucket"), ports.subList(3 * count, ports.size()))
+            : null;
+    if (archives || options.workload() == ChaosOptions.Workload.WAREHOUSE) {
       List<String> all = places.stream().map(place -> place.address(name(place))).toList();
       for (Place place : places) {
-        NodeProcess process = place.wallet(options, name(place), all, bucket.location());
+        NodeProcess process =
+            archives
+                ? place.wallet(options, name(place), all, bucket().location())
+                : place.aging(
+                    options, name(place), all, new WarehousePlan(options.seconds()).settings(root));
         nodes.add(new ChaosNode(process, place.home(), null, false));
       }
       return;
     }
-    bucket = null;
     String seeds =
         String.join(
             ",",

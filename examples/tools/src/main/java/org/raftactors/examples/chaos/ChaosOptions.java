@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
  * The command line.
  *
  * @param workload what the nodes run
- * @param size the size of the journal's or the wallet's workload
+ * @param size the size of the workloads other than the key-value service
  * @param nodes 3 or 5, in the beginning
  * @param seconds seconds of load and faults
  * @param faults kinds of faults that may strike the nodes
@@ -60,7 +60,8 @@ record ChaosOptions(
   enum Workload {
     KV("--nodes --faults --snapshots --state --load --increments --drift --sleep --report"),
     JOURNAL("--nodes --faults --snapshots --entities --rate --event-bytes"),
-    WALLET("--entities --rate");
+    WALLET("--entities --rate"),
+    WAREHOUSE("--rate");
 
     /** Its options, apart from those that all workloads have. */
     private final String options;
@@ -249,7 +250,7 @@ record ChaosOptions(
 
   @Command(name = "chaos")
   static final class Builder {
-    @Option(names = "--workload", paramLabel = "kv|journal|wallet")
+    @Option(names = "--workload", paramLabel = "kv|journal|wallet|warehouse")
     Workload workload = Workload.KV;
 
     @Option(names = "--nodes", paramLabel = "3|5")

@@ -1,5 +1,6 @@
 package org.raftactors.examples.chaos;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -18,6 +19,9 @@ enum Measure {
 
   /** RocksDB's own logs and manifests take days to reach their limits, so only those count. */
   BOOKKEEPING(0, 56 << 20),
+
+  /** The size of a backup, which has all live rows and none of the garbage in the files. */
+  STATE(10, 0),
 
   OBJECTS(15, 5),
   BUCKET(20, 0),
@@ -76,6 +80,13 @@ enum Measure {
     return IntStream.range(0, nodes.size())
         .mapToObj(rank -> sorted.stream().map(round -> round.get(rank)).toList())
         .toList();
+  }
+
+  /** Adds the medians of the second and the last third to the last line of a run. */
+  static void report(String name, List<Long> series, ObjectNode levels) {
+    if (series.size() >= LEAST_SAMPLES) {
+      levels.putArray(name).add(median(series, 1)).add(median(series, 2));
+    }
   }
 
   /** Returns the median of the third 0, 1 or 2 of a series with at least three samples. */

@@ -39,7 +39,7 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
   }
 
   /**
-   * The address for the load of the journal or the wallet. Its port is that of the server for
+   * The address for the load of the journal or of an aging run. Its port is that of the server for
    * operators.
    */
   String workload() {
@@ -75,15 +75,30 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     return launcher(options, id, settings(options), arguments);
   }
 
-  /** The file with the number of the wallet's build that the next process here runs. */
+  /** The file with the number of the build that the next process here runs. */
   Path buildFile() {
     return root.resolve(home().getFileName() + ".build");
   }
 
-  /** Prepares a process of the wallet. Its temporary files count as part of its disk. */
+  /** Prepares a process of the wallet. */
   NodeProcess wallet(ChaosOptions options, String id, List<String> nodes, String archive)
       throws IOException {
     List<String> settings = new ArrayList<>(AgingPlan.of(options).settings());
+    settings.add("raft-actors.log-archive.directory=" + archive);
+    settings.add(
+        "raft-actors.log-archive.founding-check=5m"); // A busy machine loads the SDK slowly.
+    if (!AgingPlan.of(options).isFull()) {
+      // A short run shares its machine, and each needless election interrupts the archiver.
+      settings.add("raft-actors.partition.election-timeout-min=3s");
+      settings.add("raft-actors.partition.election-timeout-max=6s");
+    }
+    return aging(options, id, nodes, settings);
+  }
+
+  /** Prepares a process of an aging run. Its temporary files count as part of its disk. */
+  NodeProcess aging(ChaosOptions options, String id, List<String> nodes, List<String> ofWorkload)
+      throws IOException {
+    List<String> settings = new ArrayList<>(ofWorkload);
     for (int i = 0; i < nodes.size(); i++) {
       settings.add("raft-actors.node.initial-nodes." + i + "=" + nodes.get(i));
     }
@@ -94,14 +109,6 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
     settings.add("raft-actors.admin.server.interface=" + bound());
     settings.add("raft-actors.admin.server.port=" + httpPort);
     settings.add("raft-actors.persistence.rocksdb.store.directory=" + home().resolve("data"));
-    settings.add("raft-actors.log-archive.directory=" + archive);
-    settings.add(
-        "raft-actors.log-archive.founding-check=5m"); // A busy machine loads the SDK slowly.
-    if (!AgingPlan.of(options).isFull()) {
-      // A short run shares its machine, and each needless election interrupts the archiver.
-      settings.add("raft-actors.partition.election-timeout-min=3s");
-      settings.add("raft-actors.partition.election-timeout-max=6s");
-    }
     settings.add("java.io.tmpdir=" + Files.createDirectories(home().resolve("tmp")));
     return launcher(
         options,
@@ -121,9 +128,15 @@ record Place(int number, int port, int httpPort, int linkPort, Path root) {
             arguments,
             root.resolve(id + ".log"));
     Path classes = ClassArchive.of(options.script());
-    // The wallet's processes live for one period.
-    boolean ages = options.workload() == ChaosOptions.Workload.WALLET;
-    if (options.seconds() / (ages ? AgingPlan.of(options).builds() : 1) > LONG_RUN_SECONDS) {
+    boolean needsSecondCompiler =
+        switch (options.workload()) {
+          case KV, JOURNAL -> options.seconds() > LONG_RUN_SECONDS;
+          // The wallet's processes live for one period.
+          case WALLET -> options.seconds() / AgingPlan.of(options).builds() > LONG_RUN_SECONDS;
+          // Compiling would cost more than the warehouse's light load.
+          case WAREHOUSE -> false;
+        };
+    if (needsSecondCompiler) {
       process.javaOptions("-XX:TieredStopAtLevel=4");
     } else if (Files.isReadable(classes)) { // A short run spends much of its time on starts.
       process.javaOptions("-XX:SharedArchiveFile=" + classes, "-Xlog:cds=off,cds+dynamic=off");

@@ -46,6 +46,13 @@ final class Waiting {
     return true;
   }
 
+  /** Polls a condition without which the run cannot go on. */
+  void require(String what, BooleanSupplier condition) throws InterruptedException {
+    if (!until(what, condition)) {
+      throw new IllegalStateException("it waited in vain for " + what);
+    }
+  }
+
   /** Polls until there is a value; nothing if there is none in time. */
   <T> Optional<T> value(String what, Supplier<Optional<T>> attempt) throws InterruptedException {
     List<T> found = new ArrayList<>();

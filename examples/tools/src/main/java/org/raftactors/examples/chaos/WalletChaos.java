@@ -7,13 +7,11 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.raftactors.examples.process.NodeClient;
 import org.raftactors.examples.process.NodeProcess;
@@ -28,7 +26,6 @@ import org.raftactors.examples.process.NodeProcess;
 final class WalletChaos {
 
   private static final int ELDER = 2;
-  private static final int NOBODY = -1;
   private static final String ARCHIVE = "archive";
   private static final String NODES = "nodes";
 
@@ -37,13 +34,11 @@ final class WalletChaos {
   private final Path root;
   private final AgingPlan plan;
   private final Waiting waiting;
+  private final AgingNodes nodes;
   private final Findings findings = new Findings();
   private final Promptness promptness = new Promptness();
   private final ObjectNode levels = JsonNodeFactory.instance.objectNode();
   private int kills;
-
-  /** The node that gets no requests, as if a load balancer had found that it is not ready. */
-  private volatile int absent = NOBODY;
 
   WalletChaos(ChaosOptions options, ChaosCluster cluster, Path root) {
     this.options = options;
@@ -51,23 +46,18 @@ final class WalletChaos {
     this.root = root;
     this.plan = AgingPlan.of(options);
     this.waiting = new Waiting(options.patienceSeconds());
+    this.nodes = new AgingNodes(cluster, waiting, findings);
   }
 
   Chaos.Result run() throws IOException, InterruptedException, Chaos.NotStarted {
     cluster.bucket().start(waiting);
-    for (Place place : cluster.places()) {
-      Files.writeString(place.buildFile(), "0");
-    }
-    cluster.startAll();
-    if (!waiting.until("all nodes to be ready", cluster::allReady)) {
-      throw new Chaos.NotStarted();
-    }
-    try (var load = new WalletLoad(options, cluster.places(), node -> node != absent, findings)) {
+    nodes.start();
+    try (var load = new WalletLoad(options, cluster.places(), nodes::serves, findings)) {
       try {
         load.openAccounts();
         age(load);
         load.checkMoney("after the load");
-        require("a pruning", () -> cluster.bucket().count().containsKey("markers/segment"));
+        waiting.require("a pruning", () -> cluster.bucket().count().containsKey("markers/segment"));
         restore();
         load.checkMoney("after the restore");
       } catch (ExecutionException | IllegalStateException e) {
@@ -89,7 +79,7 @@ final class WalletChaos {
         build++;
         waiting.pass(build * plan.periodMillis() - clock.nowMillis());
         for (int node = 0; node < ELDER; node++) {
-          samples.add(NODES, Map.of(Measure.START.label(), deploy(node, build)));
+          samples.add(NODES, Map.of(Measure.START.label(), nodes.deploy(node, build)));
         }
         if (build % 3 == 1) {
           waiting.pass((2 * build + 1) * plan.periodMillis() / 2 - clock.nowMillis());
@@ -101,46 +91,19 @@ final class WalletChaos {
       }
       sampling.get();
       judge(samples);
-      samples.add(NODES, Map.of("start/elder", deploy(ELDER, build)));
-      require("a second build to decide a withdrawal", () -> load.builds() > 1);
+      samples.add(NODES, Map.of("start/elder", nodes.deploy(ELDER, build)));
+      waiting.require("a second build to decide a withdrawal", () -> load.builds() > 1);
       load.stop();
     } finally {
       sampler.shutdownNow();
     }
   }
 
-  private long deploy(int node, int build) throws IOException, InterruptedException {
-    absent = node;
-    Strike.Effect ended = cluster.nodes().get(node).terminate();
-    Files.writeString(cluster.places().get(node).buildFile(), Integer.toString(build));
-    return startAgain(node, ended);
-  }
-
   private long kill(int node, Clock clock) throws IOException, InterruptedException {
     kills++;
     promptness.killBegins();
-    Strike.Effect ended = cluster.nodes().get(node).kill();
-    absent = node;
-    long millis = startAgain(node, ended);
+    long millis = nodes.kill(node);
     promptness.killEnds(clock.now());
-    return millis;
-  }
-
-  /** Returns the milliseconds from the launch of the process until the node is ready. */
-  private long startAgain(int number, Strike.Effect ended)
-      throws IOException, InterruptedException {
-    ChaosNode node = cluster.nodes().get(number);
-    if (!ended.took()) {
-      findings.violation(node + " has ended by itself");
-    }
-    Clock clock = new Clock(0);
-    node.mayRun();
-    require(node + " to be ready", () -> cluster.isReady(node));
-    long millis = clock.nowMillis();
-    absent = NOBODY;
-    System.err.printf(
-        "chaos: %s, and was ready with build %s after %d ms%n",
-        ended.text(), Files.readString(cluster.places().get(number).buildFile()), millis);
     return millis;
   }
 
@@ -150,44 +113,28 @@ final class WalletChaos {
     long rounds = plan.seconds() * 1_000L / plan.sampleMillis();
     for (long round = 0; round < rounds; round++) {
       waiting.pass((2 * round + 1) * plan.sampleMillis() / 2 - clock.nowMillis());
-      for (Place place : cluster.places()) {
-        Map<String, Long> values = AgingSamples.disk(place.home());
-        ask(place, "process")
-            .lines()
-            .map(line -> line.split(" ", -1))
-            .forEach(words -> values.put(words[0], Long.valueOf(words[1])));
-        samples.add(cluster.nodes().get(place.number()).toString(), values);
-      }
+      nodes.sample(samples);
       samples.add(ARCHIVE, cluster.bucket().count());
       samples.add("load", promptness.totals());
       if (round % 10 == 9) {
         Files.writeString(
             root.resolve("classes-" + (round / 10) + ".txt"),
-            ask(cluster.places().get(ELDER), "classes"));
+            nodes.ask(cluster.places().get(ELDER), "classes"));
       }
     }
     return rounds;
   }
 
-  private String ask(Place place, String what) {
-    if (place.number() == absent) {
-      return "";
-    }
-    try (WalletConnection connection = new WalletConnection(place)) {
-      var answer = connection.send("GET /-/" + what, "");
-      return answer.status() == 200 ? answer.text() : "";
-    }
-  }
-
   private void judge(AgingSamples samples) {
     // In a short run, the other processes are too young to be compared.
-    List<String> nodes =
+    List<String> judged =
         cluster.nodes().stream().skip(plan.isFull() ? 0 : ELDER).map(ChaosNode::toString).toList();
     for (Measure measure : Measure.values()) {
       List<String> sources =
           switch (measure) {
-            case HEAP, RESIDENT, THREADS, FILES, DISK, BOOKKEEPING -> nodes;
+            case HEAP, RESIDENT, THREADS, FILES, DISK, BOOKKEEPING -> judged;
             case OBJECTS, BUCKET -> List.of(ARCHIVE);
+            case STATE -> List.of(); // The bases in the bucket show it.
             case START -> List.of(NODES);
           };
       for (String source : sources) {
@@ -196,21 +143,16 @@ final class WalletChaos {
         if (measure != Measure.DISK) {
           measure.judge(name, series, plan.isFull(), findings);
         }
-        report(name, series);
+        Measure.report(name, series, levels);
       }
     }
     // The archiver's node takes further snapshots, and so keeps less log. That role moves.
-    var disks = Measure.byRank(nodes.stream().map(node -> samples.of(node, Measure.DISK)).toList());
+    var disks =
+        Measure.byRank(judged.stream().map(node -> samples.of(node, Measure.DISK)).toList());
     for (int rank = 0; rank < disks.size(); rank++) {
       String name = "rank" + (rank + 1) + "." + Measure.DISK.label();
       Measure.DISK.judge(name, disks.get(rank), plan.isFull(), findings);
-      report(name, disks.get(rank));
-    }
-  }
-
-  private void report(String name, List<Long> series) {
-    if (series.size() >= Measure.LEAST_SAMPLES) {
-      levels.putArray(name).add(Measure.median(series, 1)).add(Measure.median(series, 2));
+      Measure.report(name, disks.get(rank), levels);
     }
   }
 
@@ -219,7 +161,7 @@ final class WalletChaos {
     System.err.println("chaos: all nodes are killed, and a new cluster starts from the archive");
     NodeProcess asked = cluster.nodes().get(0).process();
     NodeClient client = new NodeClient();
-    require(
+    waiting.require(
         "a restore point",
         () -> client.post(asked, "/raft/restore-point").body().contains("\"point\":"));
     for (ChaosNode node : cluster.nodes()) {
@@ -238,7 +180,7 @@ final class WalletChaos {
     for (ChaosNode node : cluster.nodes()) {
       node.mayRun();
     }
-    require("the restored nodes to be ready", cluster::allReady);
+    waiting.require("the restored nodes to be ready", cluster::allReady);
   }
 
   private void admin(String... arguments) throws IOException, InterruptedException {
@@ -253,7 +195,7 @@ final class WalletChaos {
             root.resolve("admin.log"));
     tool.start();
     try {
-      require(command + " to end", () -> !tool.isAlive());
+      waiting.require(command + " to end", () -> !tool.isAlive());
     } finally {
       tool.kill();
     }
@@ -262,22 +204,8 @@ final class WalletChaos {
     }
   }
 
-  private void require(String what, BooleanSupplier condition) throws InterruptedException {
-    if (!waiting.until(what, condition)) {
-      throw new IllegalStateException("it waited in vain for " + what);
-    }
-  }
-
   private Chaos.Result verdict(WalletLoad load) throws IOException {
-    NodeLogs.judgeUndamaged(cluster.nodes(), findings);
-    ObjectNode line =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("verdict", findings.verdict().name().toLowerCase(Locale.ROOT))
-            .put("seed", options.seed())
-            .put("seconds", options.seconds())
-            .put("violations", findings.violations().size())
-            .put("kills", kills);
+    ObjectNode line = nodes.verdict(options).put("kills", kills);
     promptness.report(line);
     load.report(line);
     line.put("allLevelsJudged", plan.isFull()).set("levels", levels);

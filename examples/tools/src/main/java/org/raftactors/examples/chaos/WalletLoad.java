@@ -165,7 +165,7 @@ final class WalletLoad implements AutoCloseable {
                         work.run(caller);
                         return true;
                       } finally {
-                        caller.connections.forEach(WalletConnection::close);
+                        caller.client.close();
                       }
                     }))
         .toList();
@@ -183,20 +183,18 @@ final class WalletLoad implements AutoCloseable {
     threads.shutdownNow();
   }
 
-  /** One thread of the load, which asks the nodes in turn. */
+  /** One thread of the load. */
   private final class Caller {
-    private final List<WalletConnection> connections =
-        places.stream().map(WalletConnection::new).toList();
+    private final AgingClient client;
     private final int number;
-    private int turn;
 
     Caller(int number) {
       this.number = number;
-      this.turn = number;
+      this.client = new AgingClient(options, places, serves, number, slowestMillis);
     }
 
     /** Repeats one write in a hundred, as if its answer had been lost. */
-    WalletConnection.Answer write(int account, String operation, long id)
+    AgingConnection.Answer write(int account, String operation, long id)
         throws InterruptedException {
       String request = "POST /a" + account + "/" + operation;
       var first = decide(request, "order-" + id);
@@ -207,22 +205,8 @@ final class WalletLoad implements AutoCloseable {
       return first;
     }
 
-    WalletConnection.Answer decide(String request, String id) throws InterruptedException {
-      Clock clock = new Clock(0);
-      for (int attempt = 0; ; attempt++) {
-        do {
-          turn = (turn + 1) % connections.size();
-        } while (!serves.test(turn));
-        var answer = connections.get(turn).send(request, id);
-        slowestMillis.accumulateAndGet(clock.nowMillis(), Math::max);
-        if (answer.isDecided()) {
-          return answer;
-        } else if (clock.nowMillis() > options.patienceSeconds() * 1_000L) {
-          throw new IllegalStateException(
-              request + " was not decided within --patience: " + answer);
-        }
-        waiting.pass(Math.min(200, 20L * attempt));
-      }
+    AgingConnection.Answer decide(String request, String id) throws InterruptedException {
+      return client.decide(request, id);
     }
   }
 }

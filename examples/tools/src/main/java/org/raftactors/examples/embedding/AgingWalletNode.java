@@ -1,21 +1,9 @@
 package org.raftactors.examples.embedding;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.stream.Stream;
-import javax.management.JMException;
-import javax.management.ObjectName;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ApplyContext;
@@ -29,8 +17,6 @@ import org.raftactors.state.StateStore;
 
 /** A node of the first service that measures its own process. Only the chaos runner starts it. */
 public final class AgingWalletNode {
-
-  private static final int THREADS = 32;
 
   private AgingWalletNode() {}
 
@@ -62,79 +48,14 @@ public final class AgingWalletNode {
    * @throws IOException if the port is in use, or the file cannot be read
    */
   public static void main(String[] arguments) throws IOException {
-    var address = new InetSocketAddress(arguments[0], Integer.parseInt(arguments[1]));
     var build = new Build(new Wallet(), Integer.parseInt(Files.readString(Path.of(arguments[2]))));
-    HttpServer http = HttpServer.create(address, 1_024);
+    var server = new AgingServer(arguments[0], Integer.parseInt(arguments[1]));
     ActorSystem<Void> system =
         ActorSystem.create(Behaviors.empty(), "wallet", ConfigFactory.load("wallet"));
     var application = RaftApplication.of(Wallet.CODECS, StateStore.get(system).recording(build));
     RaftNode node = RaftNode.get(system);
     node.start(application);
     var api = new WalletApi(node.client(application));
-    ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-    http.setExecutor(threads);
-    http.createContext(
-        "/",
-        exchange -> {
-          String request = exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
-          String id = exchange.getRequestHeaders().getFirst("Idempotency-Key");
-          var reply = api.answer(request, Objects.requireNonNullElse(id, ""));
-          send(exchange, reply.toCompletableFuture().join());
-        });
-    http.createContext(
-        "/-/process", exchange -> send(exchange, new WalletApi.Reply(200, process())));
-    http.createContext("/-/classes", exchange -> send(exchange, classes()));
-    http.start();
-    system.getWhenTerminated().thenRun(() -> http.stop(0)).thenRun(threads::shutdown);
-  }
-
-  private static void send(HttpExchange exchange, WalletApi.Reply reply) throws IOException {
-    try (exchange) {
-      byte[] body = reply.text().getBytes(UTF_8);
-      exchange.sendResponseHeaders(reply.status(), body.length);
-      exchange.getResponseBody().write(body);
-    }
-  }
-
-  /** Returns one line with a name and a number for each measure. */
-  private static String process() throws IOException {
-    ManagementFactory.getMemoryMXBean().gc();
-    long heap =
-        ManagementFactory.getMemoryPoolMXBeans().stream()
-            .map(pool -> pool.getCollectionUsage())
-            .filter(Objects::nonNull)
-            .mapToLong(usage -> usage.getUsed())
-            .sum();
-    try (Stream<Path> files = Files.list(Path.of("/proc/self/fd"))) {
-      return String.join(
-          "\n",
-          "heap " + heap,
-          "resident " + (status("VmRSS:") << 10),
-          "threads " + status("Threads:"),
-          "files " + files.count());
-    }
-  }
-
-  private static long status(String field) throws IOException {
-    return Files.readAllLines(Path.of("/proc/self/status")).stream()
-        .filter(line -> line.startsWith(field))
-        .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static WalletApi.Reply classes() throws IOException {
-    try {
-      Object histogram =
-          ManagementFactory.getPlatformMBeanServer()
-              .invoke(
-                  new ObjectName("com.sun.management:type=DiagnosticCommand"),
-                  "gcClassHistogram",
-                  new Object[] {new String[0]},
-                  new String[] {String[].class.getName()});
-      return new WalletApi.Reply(200, histogram.toString());
-    } catch (JMException e) {
-      throw new IOException("this JVM gives no histogram of its heap", e);
-    }
+    server.start(system, api::answer);
   }
 }

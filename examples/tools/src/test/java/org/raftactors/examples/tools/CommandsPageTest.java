@@ -79,7 +79,7 @@ class CommandsPageTest {
       | `benchmark` | measure speed on your machine |
       | `beside-etcd` | compare the service's speed with that of etcd |
       | `chaos` | test real nodes under faults |
-      | `chaos-node`, `chaos-journal-node`, `chaos-wallet-node` | run a node for `chaos`, which does so itself |
+      | `chaos-node`, `chaos-journal-node`, `chaos-warehouse-node`, `chaos-wallet-node` | run a node for `chaos`, which does so itself |
       | `simulate` | test the protocol in a simulation |
       | `run-test` | run one test of the project |
 

@@ -12,10 +12,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread's HTTP connection to a node of the wallet. A client with a pool would vary the number
- * of the node's open files, which the run judges.
+ * One thread's HTTP connection to a node of an aging run. A client with a pool would vary the
+ * number of the node's open files, which the run judges.
  */
-final class WalletConnection implements AutoCloseable {
+final class AgingConnection implements AutoCloseable {
 
   /** This is longer than the deadline of a request in the node. */
   private static final int TIMEOUT_MILLIS = 40_000;
@@ -35,7 +35,7 @@ final class WalletConnection implements AutoCloseable {
   private Socket socket = new Socket();
   private @Nullable BufferedReader in;
 
-  WalletConnection(Place place) {
+  AgingConnection(Place place) {
     this.place = place;
   }
 
@@ -48,7 +48,7 @@ final class WalletConnection implements AutoCloseable {
         reader = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
         in = reader;
       }
-      String head = request + " HTTP/1.1\r\nHost: wallet\r\nIdempotency-Key: " + id + "\r\n\r\n";
+      String head = request + " HTTP/1.1\r\nHost: node\r\nIdempotency-Key: " + id + "\r\n\r\n";
       socket.getOutputStream().write(head.getBytes(ISO_8859_1));
       return read(reader);
     } catch (IOException e) {
