@@ -31,6 +31,7 @@ final class Holds {
   private final ActorRef<FollowedPage> unanswered;
   private SortedMap<PartitionId, Token> held = new TreeMap<>();
   private long ticks;
+private boolean needsLogs = true;
 
   Holds(String projection, Duration hold, ProjectedLogs logs, ActorRef<FollowedPage> unanswered) {
     this.reader = "projection " + projection;
@@ -57,7 +58,13 @@ final class Holds {
 
   /** Takes the holds that a new offset adds, and releases those that it no longer needs. */
   void offsetChanged(Lineage lineage, Offset offset) {
+needsLogs = true;
     update(lineage, offset, id -> false);
+  }
+
+  /** Releases all holds at the next tick, and takes none until {@link #offsetChanged}. */
+  void giveUp() {
+    needsLogs = false;
   }
 
   private static boolean isPlanned(Lineage lineage, PartitionId id) {
@@ -65,7 +72,7 @@ final class Holds {
   }
 
   private void update(Lineage lineage, Offset offset, Predicate<PartitionId> renew) {
-    SortedMap<PartitionId, Token> needed = lineage.needed(offset);
+    SortedMap<PartitionId, Token> needed = needsLogs ? lineage.needed(offset) : new TreeMap<>();
     held.forEach(
         (id, token) -> {
           if (!needed.containsKey(id)) {

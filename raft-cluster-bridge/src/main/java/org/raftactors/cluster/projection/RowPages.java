@@ -10,6 +10,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
@@ -27,6 +28,15 @@ import org.raftactors.process.Stages;
 public final class RowPages {
   private static final Duration DEADLINE = Duration.ofSeconds(20);
   private static final int PARALLEL_READS = 16;
+
+  /** No runner can begin a copy until the nodes have been switched to recording. */
+  static final class NotRecordingException extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    NotRecordingException(PartitionId partition) {
+      super("RaftProjection.ofRows needs StateStore.recording, which " + partition + " lacks");
+    }
+  }
 
   private final ClientLogs logs;
   private final byte[] prefix;
@@ -97,10 +107,7 @@ public final class RowPages {
   private static Token tokenOf(ReadResult.Answered<RowPage> page, Lineage lineage) {
     Token token = page.token();
     if (!page.result().records()) {
-      throw new IllegalStateException(
-          "RaftProjection.ofRows needs StateStore.recording, which "
-              + token.partition()
-              + " lacks");
+      throw new NotRecordingException(token.partition());
     } else if (!lineage.isIn(token.partition(), token.generation())) {
       throw new IllegalStateException(token.partition() + " is being split or merged");
     }

@@ -276,7 +276,8 @@ public final class Runner {
         steps.pages().beginning(lineage),
         first -> {
           if (!stopping) {
-            commit(steps.clear(), first, feeds::clear);
+            holds.offsetChanged(lineage, offset); // Takes the holds again that were given up.
+commit(steps.clear(), first, feeds::clear);
           }
         },
         true);
@@ -485,7 +486,10 @@ public final class Runner {
   private void failed(Throwable failure, Throwable logged) {
     throttled.warn("projection {} makes no progress, and tries again", setup.name(), logged);
     delay.failed("it fails" + subject + " with " + LogText.redact(failure).getMessage());
-    backlog.narrow();
+    if (failure instanceof RowPages.NotRecordingException) {
+ holds.giveUp(); // The copy will begin at later tokens, so holds would only delay merges.
+}
+backlog.narrow();
     setup.trouble().accept(failure);
     pause();
   }

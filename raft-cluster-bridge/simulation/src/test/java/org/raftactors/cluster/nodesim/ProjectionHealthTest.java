@@ -1,5 +1,8 @@
 package org.raftactors.cluster.nodesim;
 
+import org.raftactors.cluster.KeyedRow;
+import org.raftactors.PartitionId;
+import org.raftactors.cluster.nodesim.state.StateDisk;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,6 +59,38 @@ class ProjectionHealthTest
 
   private static long delayAt(Caller at) {
     return ProjectionDelays.get(at.system()).all().get(0).millis();
+  }
+
+  @Test
+  void projectionOfRows_delaysNoMerge_whileItWaitsForRecording() {
+    Map<String, Object> settings = Map.of(StateDisk.SETTING, true, "raft-actors.node.partitions", 2);
+    try (var cluster = new ApplicationCluster(1, settings).start()) {
+      Caller at = cluster.any();
+      var rows = RaftProjection.ofRows("rows", at.client("k0"), this, "", new RowCalls());
+      var runner = cluster.call(at, () -> rows.start(at.system()));
+      cluster.pass(5);
+
+      cluster.ask(node -> node.cluster().partitions().merge(new PartitionId(1), new PartitionId(2)));
+      cluster.pass(30);
+
+      assertThat(runner.lastFailure().orElseThrow()).hasMessageContaining("StateStore.recording");
+      assertThat(lines).isEmpty();
+      assertThat(at.partitions()).filteredOn(each -> each.range().isPresent()).singleElement().matches(each -> each.plan().isEmpty());
+    }
+  }
+
+  private static final class RowCalls implements RaftProjection.RowHandler<List<String>> {
+    @Override
+    public void put(List<String> calls, KeyedRow row) { calls.add("put"); }
+
+    @Override
+    public void delete(List<String> calls, String key, byte[] name) { calls.add("delete"); }
+
+    @Override
+    public void deleteRange(List<String> calls, String key, byte[] from, byte[] to) { calls.add("deleteRange"); }
+
+    @Override
+    public void clear(List<String> calls) { calls.add("clear"); }
   }
 
   @Test
