@@ -31,7 +31,7 @@ final class Holds {
   private final ActorRef<FollowedPage> unanswered;
   private SortedMap<PartitionId, Token> held = new TreeMap<>();
   private long ticks;
-private boolean needsLogs = true;
+  private boolean needsLogs = true;
 
   Holds(String projection, Duration hold, ProjectedLogs logs, ActorRef<FollowedPage> unanswered) {
     this.reader = "projection " + projection;
@@ -58,7 +58,7 @@ private boolean needsLogs = true;
 
   /** Takes the holds that a new offset adds, and releases those that it no longer needs. */
   void offsetChanged(Lineage lineage, Offset offset) {
-needsLogs = true;
+    needsLogs = true;
     update(lineage, offset, id -> false);
   }
 

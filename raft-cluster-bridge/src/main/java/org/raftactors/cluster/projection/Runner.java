@@ -277,7 +277,7 @@ public final class Runner {
         first -> {
           if (!stopping) {
             holds.offsetChanged(lineage, offset); // Takes the holds again that were given up.
-commit(steps.clear(), first, feeds::clear);
+            commit(steps.clear(), first, feeds::clear);
           }
         },
         true);
@@ -487,9 +487,9 @@ commit(steps.clear(), first, feeds::clear);
     throttled.warn("projection {} makes no progress, and tries again", setup.name(), logged);
     delay.failed("it fails" + subject + " with " + LogText.redact(failure).getMessage());
     if (failure instanceof RowPages.NotRecordingException) {
- holds.giveUp(); // The copy will begin at later tokens, so holds would only delay merges.
-}
-backlog.narrow();
+      holds.giveUp(); // The copy will begin at later tokens, so holds would only delay merges.
+    }
+    backlog.narrow();
     setup.trouble().accept(failure);
     pause();
   }

@@ -1,8 +1,5 @@
 package org.raftactors.cluster.nodesim;
 
-import org.raftactors.cluster.KeyedRow;
-import org.raftactors.PartitionId;
-import org.raftactors.cluster.nodesim.state.StateDisk;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,14 +9,17 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.raftactors.Applied;
+import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.KeyedRow;
 import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.ProjectionGapException;
 import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ProjectionDelays;
 
@@ -63,34 +63,47 @@ class ProjectionHealthTest
 
   @Test
   void projectionOfRows_delaysNoMerge_whileItWaitsForRecording() {
-    Map<String, Object> settings = Map.of(StateDisk.SETTING, true, "raft-actors.node.partitions", 2);
+    Map<String, Object> settings =
+        Map.of(StateDisk.SETTING, true, "raft-actors.node.partitions", 2);
     try (var cluster = new ApplicationCluster(1, settings).start()) {
       Caller at = cluster.any();
       var rows = RaftProjection.ofRows("rows", at.client("k0"), this, "", new RowCalls());
       var runner = cluster.call(at, () -> rows.start(at.system()));
       cluster.pass(5);
 
-      cluster.ask(node -> node.cluster().partitions().merge(new PartitionId(1), new PartitionId(2)));
+      cluster.ask(
+          node -> node.cluster().partitions().merge(new PartitionId(1), new PartitionId(2)));
       cluster.pass(30);
 
       assertThat(runner.lastFailure().orElseThrow()).hasMessageContaining("StateStore.recording");
       assertThat(lines).isEmpty();
-      assertThat(at.partitions()).filteredOn(each -> each.range().isPresent()).singleElement().matches(each -> each.plan().isEmpty());
+      assertThat(at.partitions())
+          .filteredOn(each -> each.range().isPresent())
+          .singleElement()
+          .matches(each -> each.plan().isEmpty());
     }
   }
 
   private static final class RowCalls implements RaftProjection.RowHandler<List<String>> {
     @Override
-    public void put(List<String> calls, KeyedRow row) { calls.add("put"); }
+    public void put(List<String> calls, KeyedRow row) {
+      calls.add("put");
+    }
 
     @Override
-    public void delete(List<String> calls, String key, byte[] name) { calls.add("delete"); }
+    public void delete(List<String> calls, String key, byte[] name) {
+      calls.add("delete");
+    }
 
     @Override
-    public void deleteRange(List<String> calls, String key, byte[] from, byte[] to) { calls.add("deleteRange"); }
+    public void deleteRange(List<String> calls, String key, byte[] from, byte[] to) {
+      calls.add("deleteRange");
+    }
 
     @Override
-    public void clear(List<String> calls) { calls.add("clear"); }
+    public void clear(List<String> calls) {
+      calls.add("clear");
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,20 +12,24 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.BadCommand;
 import org.raftactors.cluster.nodesim.clients.EndedKeys;
 import org.raftactors.cluster.nodesim.clients.HealthyKeys;
+import org.raftactors.cluster.nodesim.clients.PaymentAction;
+import org.raftactors.cluster.nodesim.clients.Payments;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
-import org.raftactors.cluster.nodesim.faults.ProcessFault;
+import org.raftactors.cluster.nodesim.losses.LossFault;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.money.Agenda;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Flaw;
 import org.raftactors.cluster.nodesim.money.Money;
-import org.raftactors.cluster.nodesim.operator.PartitionCall;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
 import org.raftactors.cluster.nodesim.schedule.Shape;
+import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.cluster.nodesim.state.OnDisk;
 import org.raftactors.cluster.nodesim.state.Packets;
 import org.raftactors.cluster.nodesim.state.Recording;
@@ -84,13 +89,35 @@ class RecordingSchedulesTest {
   }
 
   @Test
-  void pairsOfClosedAccounts_areForgottenAndBeginAgain() {
+  void money_keepsItsSum_whenARestoreStraddlesTheForgettingOfPairs() {
     reach(
-        seed ->
-            storm(seed, PartitionCall.SPLIT, ProcessFault.KILL)
-                .with(Map.of(Recording.FORGET_AFTER, "400ms")),
+        RecordingSchedulesTest::unevenRestore,
         Packets.BEGUN_AGAIN,
+        EndedKeys.CONFIRMED,
         EndedKeys.GONE);
+  }
+
+  /** The partitions of the backup differ by more than the time in which a pair is forgotten. */
+  static Schedule unevenRestore(long seed) {
+    List<Step> steps =
+        List.of(
+            step(0, 2_000, PaymentAction.PAYMENTS),
+            step(1, 4_000, PaymentAction.PAYMENTS),
+            step(2, 4_100, BackupAction.BACKUP),
+            step(3, 19_000, LossFault.LOSE_ALL));
+    return new Schedule(seed, SHAPE, 2, steps)
+        .with(
+            Map.of(
+                Recording.FORGET_AFTER,
+                "100ms",
+                Payments.BACKUP_PAUSE,
+                250,
+                "raft-actors.node.partitions",
+                3));
+  }
+
+  private static Step step(int number, long atMillis, Action action) {
+    return new Step(number, 0, Duration.ofMillis(atMillis), action, Trigger.NONE, Duration.ZERO, 0);
   }
 
   private static Schedule storm(long seed, Action... actions) {

@@ -62,6 +62,12 @@ public record BadCommand(Flaw.Kind kind, Flaw.Route route) implements Action {
     return schedule.with(ApplicationFault.THREADS_THAT_MAY_HANG).with(Map.of(SETTING, name()));
   }
 
+  /** Tells whether this is a caller's command that ends by itself after a few seconds. */
+  boolean isBriefRequest() {
+    return (kind == Flaw.Kind.SLUGGISH || kind == Flaw.Kind.THROWING_LATE)
+        && (route == Flaw.Route.REQUEST || route == Flaw.Route.REQUEST_WITH_ID);
+  }
+
   @Override
   public String name() {
     return kind + "_" + route;

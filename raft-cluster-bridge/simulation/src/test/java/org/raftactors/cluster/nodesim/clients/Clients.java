@@ -162,7 +162,8 @@ public final class Clients {
   /** Amid payments, a backup is read slowly, so that it often has only one side of a message. */
   void takeBackup(NodeProcess through) {
     payments.ifPresent(each -> each.surge(false));
-    var unused = backups.take(through, Duration.ofMillis(payments.isPresent() ? 50 : 0));
+    var unused =
+        backups.take(through, payments.map(Payments::pauseInBackups).orElse(Duration.ZERO));
   }
 
   /** Takes a backup. The cluster must have healed. */

@@ -19,6 +19,9 @@ public final class EndedKeys {
   /** Counts the messages that were too old, and whose delivery the operator has confirmed. */
   public static final String CONFIRMED = "forgetting: too old message confirmed";
 
+  /** Counts the waiting messages whose effect the operator has found at their targets. */
+  public static final String HAD_ARRIVED = "forgetting: waiting message had arrived before";
+
   /** A change of the leader, or a reminder that comes late, can cost an attempt. */
   private static final int ATTEMPTS = 4;
 

@@ -36,6 +36,9 @@ public final class HealthyKeys {
   /** A sole voter may run a slow message twice, since it first divides the delivery. */
   private static final Duration GRACE = Duration.ofSeconds(28);
 
+  /** Lets a request of a few seconds run twice, as when a copy crosses the answer. */
+  private static final Duration BRIEF_GRACE = Duration.ofSeconds(7);
+
   private static final Duration BETWEEN = Duration.ofMillis(900);
   private static final List<Flaw.Route> ROUTES =
       List.of(Flaw.Route.REQUEST, Flaw.Route.REQUEST_WITH_ID, Flaw.Route.MESSAGE);
@@ -76,9 +79,13 @@ public final class HealthyKeys {
     Order bad = payments.sendBy(command.route(), at, sender, keys.get(0));
     money.spoil(bad, flaw);
     calls.world.trace().add(JUDGE, command.name() + ": " + bad);
-    for (long end = calls.world.now() + GRACE.toNanos(); calls.world.now() < end; ) {
-      var unused = lateRoutes(at, sender, keys.get(1));
-      calls.world.runFor(BETWEEN.multipliedBy(3));
+    if (command.isBriefRequest()) {
+      calls.world.runFor(BRIEF_GRACE); // A client that is otherwise idle sends the most copies.
+    } else {
+      for (long end = calls.world.now() + GRACE.toNanos(); calls.world.now() < end; ) {
+        var unused = lateRoutes(at, sender, keys.get(1));
+        calls.world.runFor(BETWEEN.multipliedBy(3));
+      }
     }
     Map<Flaw.Route, Integer> late = new TreeMap<>();
     for (int i = 0; i < PROBES; i++) {

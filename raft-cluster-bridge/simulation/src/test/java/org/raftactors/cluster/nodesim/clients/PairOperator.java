@@ -130,7 +130,7 @@ final class PairOperator {
     if (!item.refused() && !isAlerted) {
       return;
     } else if (!item.refused() && hasTakenEffect(item)) {
-      calls.world.count("forgetting: operator finds the effect of a waiting message");
+      calls.world.count(EndedKeys.HAD_ARRIVED);
       calls.watch(resume(at, item, true));
     } else if (refused.isEmpty() || (isCareless && random.nextInt(4) == 0)) {
       calls.watch(resume(at, item, false));

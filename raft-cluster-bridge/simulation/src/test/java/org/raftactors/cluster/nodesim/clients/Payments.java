@@ -29,6 +29,9 @@ public final class Payments {
   /** Decides whether targets refuse messages, which is otherwise drawn for each cluster. */
   public static final String REFUSALS = "simulation.refused-messages";
 
+  /** The milliseconds between two reads of a backup, which make its partitions differ in age. */
+  public static final String BACKUP_PAUSE = "simulation.pause-in-backups";
+
   private static final Duration SURGE = Duration.ofMillis(300);
 
   private final Site site;
@@ -73,6 +76,10 @@ public final class Payments {
 
   Money money() {
     return money;
+  }
+
+  Duration pauseInBackups() {
+    return Duration.ofMillis((int) site.shape().settings().getOrDefault(BACKUP_PAUSE, 50));
   }
 
   void load(boolean on) {

@@ -231,10 +231,7 @@ public final class Pair {
 
   /** Judges an item of a list that the operator has asked for at some time. */
   void listed(StalledPair item, long askedAt) {
-    if (mayBeTooOld
-        && !item.refused()
-        && (item.tooOld() || (isShortLived() && !first.hasLiveMark()))) {
-      // The sender may be older than the forgetting at its target, which no mark can show.
+    if (mayBeTooOld && !item.refused() && mayComeFromForgetting(item)) {
       mayStall = true;
     } else if (item.refused() ? !mayStall : (first.fit() || repairedAt < askedAt)) {
       fail("is listed without a cause as " + item);
@@ -244,6 +241,19 @@ public final class Pair {
             || item.received() != first.received.number())) {
       fail("is listed with the wrong numbers as " + item);
     }
+  }
+
+  private boolean mayComeFromForgetting(StalledPair item) {
+    // The sender may be older than the forgetting at its target, which no mark can show.
+    boolean senderMayBeOlder = isShortLived() && !first.hasLiveMark();
+    // After the drop of a first message that is too old, the later messages count as reused.
+    boolean followsADrop =
+        drops.entrySet().stream()
+            .anyMatch(
+                calls ->
+                    calls.getValue() > 0
+                        && (isShortLived() ? calls.getKey() != 0 : calls.getKey() == 1));
+    return item.tooOld() || senderMayBeOlder || followsADrop;
   }
 
   private void fail(String problem) {

@@ -95,7 +95,7 @@ record NodeStops(Visit visit, Writes writes) {
   private void restartIfOutnumbered(NodeProcess at) {
     for (Machine machine : visit.site().serving()) {
       if (machine.process() == at
-          && machine.settings().containsKey("pekko.cluster.roles")
+          && (machine.settings().containsKey("pekko.cluster.roles") || isOneOfFewHolders(at))
           && at.state().isOutnumbered()
           && visit.nodes().stream().anyMatch(other -> nodesWith(other) > nodesWith(at))) {
         List<String> larger =
@@ -113,6 +113,13 @@ record NodeStops(Visit visit, Writes writes) {
         visit.need(false, machine + " was in a smaller Pekko cluster");
       }
     }
+  }
+
+  /** The manual tells the operator to restart such a node, because it never gives way by itself. */
+  private static boolean isOneOfFewHolders(NodeProcess at) {
+    List<NodeId> holders =
+        at.partitions().stream().flatMap(each -> Roles.voters(each).stream()).distinct().toList();
+    return holders.size() <= 2 && holders.contains(at.node().id());
   }
 
   /** Counts the serving nodes in a node's Pekko cluster, without trusting the node's own count. */
