@@ -93,6 +93,10 @@ final class Contacts {
   private final int salt;
   private final boolean hasConfiguredId;
   private final Map<Place, Contact> contacts = new LinkedHashMap<>();
+
+  /** The last known address of each node that has none in the map, as just after a restore. */
+  private final Map<NodeId, Place> unmapped = new TreeMap<>();
+
   private List<Place> discovered = List.of();
   private String cluster;
   private boolean recovered;
@@ -140,6 +144,8 @@ final class Contacts {
         .flatMap(heard -> heard.guesses().stream())
         .filter(guess -> silent.contains(new NodeId(guess.node())))
         .forEach(guess -> places.add(new Place(guess.host(), guess.port())));
+    rememberUnmapped(map);
+    places.addAll(unmapped.values());
     List<Place> answering = answering();
     boolean noneAnswers = answering.isEmpty();
     discovered.stream().filter(at -> noneAnswers || answering.contains(at)).forEach(places::add);
@@ -150,6 +156,15 @@ final class Contacts {
     contacts.keySet().retainAll(places);
     places.forEach(place -> contacts.computeIfAbsent(place, any -> new Contact(round)));
     return List.copyOf(contacts.keySet());
+  }
+
+  private void rememberUnmapped(ClusterMap map) {
+    words()
+        .flatMap(heard -> Stream.concat(heard.guesses().stream(), heard.detours().stream()))
+        .forEach(at -> unmapped.put(new NodeId(at.node()), new Place(at.host(), at.port())));
+    unmapped
+        .keySet()
+        .retainAll(members(map).filter(node -> !node.hasAddress()).map(MappedNode::id).toList());
   }
 
   /** Notes the addresses from discovery, and returns those that are not probed yet. */

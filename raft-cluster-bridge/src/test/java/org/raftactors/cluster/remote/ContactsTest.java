@@ -77,6 +77,20 @@ class ContactsTest {
   }
 
   @Test
+  void nodeWithoutAMappedAddress_isStillProbed_afterItsInformantHasFallenSilent() {
+    ClusterMap restored = MAP.with(Objects.requireNonNull(MAP.node(new NodeId("n3"))).at("", 0, 0));
+    List<Detour> guesses = List.of(new Detour("n3", "c", 1, false));
+    contacts.heard(
+        new Place("a", 1),
+        new Heard(
+            new NodeId("n1"), List.of("own"), List.of(), List.of(), false, List.of(), guesses));
+
+    for (int round = 0; round < 10; round++) {
+      assertThat(contacts.nextRound(restored)).as("round %d", round).contains(new Place("c", 1));
+    }
+  }
+
+  @Test
   void relay_isANodeThatIsWell_ifThereIsOne() {
     hearConnectedToN3("a", "n1", true);
     assertThat(contacts.relays(MAP)).containsEntry(new NodeId("n3"), new NodeId("n1"));
