@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 import org.apache.pekko.Done;
 
 /**
- * An open store: one RocksDB database in one data directory, shared by the plugins of a system.
+ * An open store: a data directory with a RocksDB database and, by default, the segment files of the
+ * log. The plugins of an actor system share it.
  *
  * <p>The store never passes damaged data off as valid. It makes these checks:
  *

@@ -107,7 +107,8 @@ class CommandsPageTest {
         String title = block.substring(0, block.indexOf(":\n"));
         table(title, title.startsWith("Commands") ? withSteps("", rows(block)) : rows(block));
       } else {
-        page.append('\n').append(prose(block)).append('\n');
+        String withoutEnvironment = block.replaceFirst("\\s+The default is now:.*", "");
+        page.append('\n').append(prose(withoutEnvironment)).append('\n');
       }
     }
     page.append(JOURNAL);
