@@ -59,7 +59,7 @@ final class WarehouseChaos {
           findings.doubt("the backup names no order, so it cannot show what orders leave");
         }
         figures.put("lastOrders", load.deleteRest());
-        awaitForgetting(load, before);
+        awaitForgetting(before);
         load.checkExactness("after the last deletions");
       } catch (ExecutionException | IllegalStateException e) {
         findings.violation("the run ended early: " + e.getMessage());
@@ -164,15 +164,12 @@ final class WarehouseChaos {
     return operator.post(cluster.nodes().get(serving()).process(), route).status() == 200;
   }
 
-  /** Leaves the cluster alone at first, because forgetting must not depend on requests. */
-  private void awaitForgetting(WarehouseLoad load, LiveState before) throws InterruptedException {
+  /** Leaves the cluster alone, because forgetting must not depend on requests. */
+  private void awaitForgetting(LiveState before) throws InterruptedException {
     waiting.pass(plan.goneMillis());
     LiveState left = measure("afterThePause");
     Clock clock = new Clock(0);
     while (!left.isBackAt(before) && clock.nowMillis() < options.patienceSeconds() * 1_000L) {
-      if (left.orders() == 0) {
-        load.fillStock(); // A partition deletes its expired request ids with a later write.
-      }
       waiting.pass(plan.idMillis() / 5);
       left = measure("atTheEnd");
     }

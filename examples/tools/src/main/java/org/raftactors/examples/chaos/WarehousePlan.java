@@ -38,6 +38,10 @@ record WarehousePlan(int seconds) {
         "warehouse.time-to-pay=" + payMillis() + "ms",
         "warehouse.database=" + OrdersDatabase.url(root),
         "raft-actors.node.partitions=4",
+        // A partition lists the entries without effect for as long as its log has them.
+        "raft-actors.partition.snapshot-after-entries=500",
+        "raft-actors.partition.snapshot-growth=0",
+        "raft-actors.partition.log-kept-entries=100",
         "raft-actors.recording.command-timeout=5s",
         "raft-actors.background-work.forget-pairs-after=" + periodMillis() + "ms",
         "raft-actors.node.client.exactly-once.id-time-to-live=" + idMillis() + "ms");
