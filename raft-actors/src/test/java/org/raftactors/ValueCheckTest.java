@@ -56,6 +56,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.codec.CodecException;
 import org.raftactors.codec.ValueCheck;
@@ -548,6 +549,7 @@ class ValueCheckTest {
 
   /** Every shape has an exact equals(), which is the judge. -Dvalues.seeds=N draws more values. */
   @Test
+  @Tag("long")
   void randomValue_isRefused_whenItWouldNotComeBackEqual() {
     int seeds = Integer.getInteger("values.seeds", 2_000);
     for (Codec<Shape> codec :

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.PartitionStatus;
@@ -20,6 +21,7 @@ import org.raftactors.testkit.InMemorySnapshots;
  * Real replicas that snapshot often: their journals stay short, and whoever lacks much gets a
  * state.
  */
+@Tag("long")
 class CompactionTest {
 
   private static final String EAGER =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.LogPage;
@@ -16,6 +17,7 @@ import org.raftactors.RejectReason;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Replicas whose disks are full or nearly so. */
+@Tag("long")
 class FullDiskTest {
 
   @RegisterExtension static final TestSystem kit = new TestSystem();

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.ApplyContext;
@@ -21,6 +22,7 @@ import org.raftactors.UnknownReason;
 import org.raftactors.core.membership.ReplicaId;
 
 /** A replica takes part in its partition while its state machine is not there yet. */
+@Tag("long")
 class LateMachineTest {
 
   private static final String SETTINGS =

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.MembersResult;
@@ -24,6 +25,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.HeartbeatAck;
 
 /** Members come and go while the others work; all messages go through bytes. */
+@Tag("long")
 class PartitionMembersTest {
 
   @RegisterExtension

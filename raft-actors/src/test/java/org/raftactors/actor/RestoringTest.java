@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.persistence.testkit.javadsl.SnapshotTestKit;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.ApplyContext;
@@ -23,6 +24,7 @@ import org.raftactors.core.message.Heartbeat;
 import org.raftactors.core.write.DurableState;
 
 /** Answers of a replica while it reads its log, and its state when it is done. */
+@Tag("long")
 class RestoringTest {
 
   private static final ReplicaId ONE = new ReplicaId(1);

@@ -15,6 +15,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.Codecs;
@@ -57,6 +58,7 @@ import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.snapshot.SnapshotLimits;
 
 /** The budget and the expiry of a lone replica's table, with clocks that the test moves. */
+@Tag("long")
 class TableBudgetTest {
   @RegisterExtension
   static final TestSystem kit =

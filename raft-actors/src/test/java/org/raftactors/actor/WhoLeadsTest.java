@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.ApplyContext;
@@ -26,6 +27,7 @@ import org.raftactors.core.membership.ReplicaId;
 /**
  * A replica whose state machine does not serve leaves leadership to one whose does, and says so.
  */
+@Tag("long")
 class WhoLeadsTest {
 
   private static final String IMPATIENT =

@@ -16,6 +16,7 @@ import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.PlainCodecs;
@@ -27,6 +28,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.Written;
 
 /** A replica does everything but the next write while its journal is busy. */
+@Tag("long")
 class WritesInFlightTest {
 
   private static final ReplicaId ONE = new ReplicaId(1);

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.snapshot.SnapshotFiles;
 
 /** A backup during which p2 is merged into p1, p1 is split, and which has a named partition. */
+@Tag("long")
 class ReshapedBackupTest {
 
   private static final BackupLayout LAYOUT =

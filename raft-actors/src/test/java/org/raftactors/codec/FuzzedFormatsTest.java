@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,6 +33,7 @@ import org.raftactors.testkit.fuzz.DecoderFuzz;
  * Every decoder of the library against damaged bytes: refused with its own exception or read
  * without harm, at a bounded cost. {@code -Dfuzz.seed=N -Dfuzz.cases=N} for other cases and more.
  */
+@Tag("long")
 class FuzzedFormatsTest {
 
   private static final long SEED = Long.getLong("fuzz.seed", 20261121);

@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.RaftPartition;
 import org.raftactors.codec.LinkAddress;
@@ -42,6 +43,7 @@ import org.raftactors.loop.Loops;
 import org.raftactors.loop.SocketReader.Next;
 import org.raftactors.memory.HeapShare;
 
+@Tag("long")
 class TcpLinksTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

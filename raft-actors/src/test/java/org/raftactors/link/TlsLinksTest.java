@@ -39,6 +39,7 @@ import org.raftactors.security.NodeTls;
 import org.raftactors.security.TestCa;
 import org.raftactors.security.TestCa.Node;
 
+@Tag("long")
 class TlsLinksTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);
@@ -156,7 +157,6 @@ class TlsLinksTest {
     assertThat(n1.refusals()).containsExactly("wrong-name");
   }
 
-  @Tag("long")
   @ParameterizedTest
   @ValueSource(strings = {"n1", "n2"})
   void newCertificate_replacesAClientLinkWithoutLosingAFrame(String renewed) throws Exception {

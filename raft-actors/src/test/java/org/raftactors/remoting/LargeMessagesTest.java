@@ -11,9 +11,11 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Answers beyond a frame, between two actor systems. */
+@Tag("long")
 class LargeMessagesTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ import org.raftactors.codec.MessagePart;
 import org.raftactors.core.log.Payload;
 
 /** A client, a relay and a replica in three actor systems with real remoting. */
+@Tag("long")
 class RequestRelayTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

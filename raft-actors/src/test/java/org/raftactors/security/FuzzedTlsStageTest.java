@@ -31,6 +31,7 @@ import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ import org.raftactors.security.TestCa.Node;
  * Our engines in Pekko's TLS stage, as remoting and Pekko HTTP use them. The stage has one thread,
  * and its stack overflow ends the actor system: after either fault, no connection is served.
  */
+@Tag("long")
 class FuzzedTlsStageTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

@@ -19,6 +19,7 @@ import javax.net.ssl.TrustManager;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.raftactors.security.TestCa.Issued;
 import org.raftactors.security.TestCa.Node;
 
 /** Handshakes between engines in memory, with clocks and looks at the files in the test's hand. */
+@Tag("long")
 class NodeTlsTest {
 
   /** Both ends of a connection. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.process.ProcessEnvironment;
 
@@ -88,6 +89,7 @@ class CrashedSnapshotsTest {
   }
 
   @Test
+  @Tag("long")
   void newSnapshot_isWholeOrAbsent_afterACrashWhileReceiving() throws IOException {
     Snapshots sender = open(new ModelFiles());
     SnapshotInfo info = Fixtures.write(sender, 20, NEW);

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.SnapshotView;
@@ -100,6 +101,7 @@ class DamagedSnapshotsTest {
   }
 
   @Test
+  @Tag("long")
   void everyFlippedBit_isFound() throws IOException {
     SnapshotInfo info = Fixtures.write(snapshots, 10, state);
     byte[] raw = Files.readAllBytes(file(info));

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.RaftPartition;
@@ -36,6 +37,7 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.process.ProcessEnvironment;
 
 /** A sender and a receiver, with a bad link between them, and with ends that end. */
+@Tag("long")
 class TransferTest {
 
   private static final long TERM = 5;

@@ -14,6 +14,7 @@ import org.raftactors.SnapshotReader;
 
 /** Sessions, request ids, tickets, timers, read levels, streams and sleep at real replicas. */
 @ExtendWith(QuietLogs.class)
+@Tag("long")
 class FeaturesInSimulationsTest {
   private static final long FIRST = Long.getLong("features.seed", 1);
   private static final int SEEDS = Integer.getInteger("features.seeds", 4);
@@ -86,7 +87,6 @@ class FeaturesInSimulationsTest {
   }
 
   @Test
-  @Tag("long")
   void sum_isExact_withStorageOfItsOwn() {
     Set<String> sums = new TreeSet<>();
     SimulationReport report =
@@ -112,7 +112,6 @@ class FeaturesInSimulationsTest {
   }
 
   @Test
-  @Tag("long")
   void streamsAndReads_keepTheirPromises_withPlainCommands() {
     SimulationReport report =
         withEverything()
@@ -158,7 +157,6 @@ class FeaturesInSimulationsTest {
   }
 
   @Test
-  @Tag("long")
   void seed_repeatsItsRun_withEveryFeature() {
     List<String> alone = withEverything().seed(2).run().trace();
 

@@ -16,6 +16,7 @@ import org.raftactors.ApplyContext;
 
 /** State machines that are not deterministic: each must be found within a few seeds. */
 @ExtendWith(QuietLogs.class)
+@Tag("long")
 class PlantedNonDeterminismTest {
 
   private static final int SEEDS = 20;
@@ -66,7 +67,6 @@ class PlantedNonDeterminismTest {
   }
 
   @Test
-  @Tag("long")
   void simulation_findsTheOrderOfAnIdentityHashMap() {
     assertFoundInResults(
         () ->
@@ -94,7 +94,6 @@ class PlantedNonDeterminismTest {
   }
 
   @Test
-  @Tag("long")
   void simulation_findsRandomness() {
     assertFoundInResults(
         () ->
@@ -111,7 +110,6 @@ class PlantedNonDeterminismTest {
   private static final AtomicInteger SHARED = new AtomicInteger();
 
   @Test
-  @Tag("long")
   void simulation_findsAStaticCounter() {
     assertFoundInResults(
         () ->
@@ -137,7 +135,6 @@ class PlantedNonDeterminismTest {
   }
 
   @Test
-  @Tag("long")
   void simulation_findsStatesThatDiffer_withoutADifferentResult() {
     SimulationFailure failure = failureOf(PlantedNonDeterminismTest::divergent, false, true);
     assertThat(failure.check()).isEqualTo("replicasAgree");
@@ -147,7 +144,6 @@ class PlantedNonDeterminismTest {
   }
 
   @Test
-  @Tag("long")
   void digests_showStatesThatNoQueryShows() {
     SimulationFailure failure =
         catchThrowableOfType(
@@ -167,7 +163,6 @@ class PlantedNonDeterminismTest {
   }
 
   @Test
-  @Tag("long")
   void timeAndRandomnessOfTheContext_areTheSameEverywhere() {
     StateMachineSimulation.of(
             KeyValues.CODECS,

@@ -19,6 +19,7 @@ import org.raftactors.StateMachine;
 
 /** State machines whose snapshots are wrong: the replicas restore them, and that is found. */
 @ExtendWith(QuietLogs.class)
+@Tag("long")
 class PlantedSnapshotsTest {
 
   private static final int SEEDS = 100;
@@ -39,7 +40,6 @@ class PlantedSnapshotsTest {
   }
 
   @Test
-  @Tag("long")
   void simulation_findsAViewThatShowsLaterCommands() {
     StateMachineSimulation<String, String, String, LeakyValues> simulation =
         StateMachineSimulation.of(KeyValues.CODECS, LeakyValues::new, KeyValues::load);
@@ -62,7 +62,6 @@ class PlantedSnapshotsTest {
   }
 
   @Test
-  @Tag("long")
   void simulation_namesASnapshotThatIsNull() {
     assertThat(
             failureOf(
@@ -97,7 +96,6 @@ class PlantedSnapshotsTest {
   }
 
   @Test
-  @Tag("long")
   void finalStates_showAForgottenField() {
     SimulationFailure failure =
         failureOf(
@@ -147,7 +145,6 @@ class PlantedSnapshotsTest {
   }
 
   @Test
-  @Tag("long")
   void simulation_findsSnapshotsThatThrow() {
     Map<String, StateMachineSimulation<String, String, String, ? extends KeyValues>> planted =
         new TreeMap<>();
@@ -261,7 +258,6 @@ class PlantedSnapshotsTest {
 
   /** Only the restores of the replicas show it: a fresh instance has nothing to be added to. */
   @Test
-  @Tag("long")
   void simulation_findsARestoreThatAddsToTheOldState() {
     SimulationFailure failure =
         failureOf(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.raftactors.StateMachine;
 
 /** State machines that split or merge wrongly, and the words in which the simulation says so. */
 @ExtendWith(QuietLogs.class)
+@Tag("long")
 class PlantedSplitsTest {
 
   enum Bug {

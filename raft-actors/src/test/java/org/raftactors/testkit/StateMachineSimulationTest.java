@@ -17,6 +17,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 
 @ExtendWith(QuietLogs.class)
+@Tag("long")
 class StateMachineSimulationTest {
 
   private static <M extends KeyValues> StateMachineSimulation<String, String, String, M> of(
@@ -25,7 +26,6 @@ class StateMachineSimulationTest {
   }
 
   @Test
-  @Tag("long")
   void correctStateMachine_passesEveryCheck() {
     SimulationReport report =
         of(KeyValues::new)
@@ -50,7 +50,6 @@ class StateMachineSimulationTest {
   }
 
   @Test
-  @Tag("long")
   void otherClusterSizes_pass() {
     for (int replicas : new int[] {1, 2, 5}) {
       SimulationReport report =
@@ -87,7 +86,6 @@ class StateMachineSimulationTest {
   }
 
   @Test
-  @Tag("long")
   void wrongStateMachine_isFoundByItsModelAndAgainByTheSeed() {
     StateMachineSimulation<String, String, String, ForgetfulValues> simulation =
         of(ForgetfulValues::new).deterministicApply().replicasAgree();
@@ -149,7 +147,6 @@ class StateMachineSimulationTest {
   }
 
   @Test
-  @Tag("long")
   void simulation_findsSnapshotsOfLessOrMoreThanTheState() {
     for (Supplier<KeyValues> machines :
         List.<Supplier<KeyValues>>of(LeakyValues::new, HalfValues::new)) {

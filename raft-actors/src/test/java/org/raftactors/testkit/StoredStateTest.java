@@ -16,6 +16,7 @@ import org.raftactors.SnapshotReader;
 
 /** State machines that keep their state themselves, over crashes and restarts of their replicas. */
 @ExtendWith(QuietLogs.class)
+@Tag("long")
 class StoredStateTest {
 
   private static final int SEEDS = 60;
@@ -71,7 +72,6 @@ class StoredStateTest {
   }
 
   @Test
-  @Tag("long")
   void storedCommands_areNotAppliedAgain() {
     SimulationReport report = of(Stored::new).run();
 
@@ -80,7 +80,6 @@ class StoredStateTest {
   }
 
   @Test
-  @Tag("long")
   void simulation_findsAStateNewerThanItsIndex() {
     SimulationFailure failure =
         catchThrowableOfType(

@@ -30,6 +30,7 @@ import org.raftactors.backup.UnusableBackupException;
 import org.raftactors.cluster.storage.NodeDirectory;
 
 /** Whole nodes: a backup of one cluster, and what another one makes of it. */
+@Tag("long")
 class BackupAndRestoreTest {
 
   private static final PartitionId FIRST = new PartitionId(1);
@@ -142,7 +143,6 @@ class BackupAndRestoreTest {
   }
 
   @Test
-  @Tag("long")
   void cluster_doesNotStart_untilAllNodesAreRestored() throws Exception {
     restore("n1");
     restore("n2");
@@ -183,7 +183,6 @@ class BackupAndRestoreTest {
   }
 
   @Test
-  @Tag("long")
   void backupRestoredByVersionOne_isFoundBesideTheDirectory() throws Exception {
     TestCluster alone = new TestCluster(directory, "n1");
     try (alone) {
@@ -199,7 +198,6 @@ class BackupAndRestoreTest {
   }
 
   @Test
-  @Tag("long")
   void damagedBackup_keepsTheNodeFromStarting_untilItIsReplaced() throws Exception {
     TestCluster alone = new TestCluster(directory, "n1");
     try (alone) {
@@ -222,7 +220,6 @@ class BackupAndRestoreTest {
   }
 
   @Test
-  @Tag("long")
   void leftoverBackup_isIgnored_onceItWasTakenOver() throws Exception {
     TestCluster alone = new TestCluster(directory, "n1");
     try (alone) {
@@ -288,7 +285,6 @@ class BackupAndRestoreTest {
   }
 
   @Test
-  @Tag("long")
   void backup_isGivenUpWithTheReason_withoutALeader() throws Exception {
     cluster.up("n1");
     assertThatThrownBy(() -> cluster.get("n1").node().backup(LONG))

@@ -18,6 +18,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 
 /** Clusters whose replicas start when they are needed. */
+@Tag("long")
 class DeferredPartitionsTest {
 
   /** The background takes minutes to reach the last ones. */
@@ -29,7 +30,6 @@ class DeferredPartitionsTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("long")
   void clusterOfManyPartitions_startsOnlyThoseThatAreAsked() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
       List.of("n1", "n2", "n3").forEach(id -> cluster.up(id, MANY));

@@ -21,6 +21,7 @@ import org.raftactors.cluster.discovery.ScriptedDiscovery;
 import org.raftactors.cluster.settings.NodeSettings;
 
 /** Real nodes and clients whose only contact points come from Pekko Discovery. */
+@Tag("long")
 class DiscoveryTest {
   private static final String JOINS = "raft-actors.node { join = on, initial-nodes = [] }";
   private static final String NO_NODES = "raft-actors.remote.nodes = []";
@@ -53,7 +54,6 @@ class DiscoveryTest {
   }
 
   @Test
-  @Tag("long")
   void node_outwaitsUselessAnswersAndRestartsWithoutDiscovery() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "stranger")) {
       String id = done(cluster.founder("n1", List.of("n1")).started()).clusterId();
@@ -86,7 +86,6 @@ class DiscoveryTest {
   }
 
   @Test
-  @Tag("long")
   void node_isAdmittedByOneCluster_whenDiscoveryNamesTwo() {
     try (TestCluster cluster = new TestCluster(directory, "a", "b", "joiner")) {
       var founders =
@@ -105,7 +104,6 @@ class DiscoveryTest {
   }
 
   @Test
-  @Tag("long")
   void client_outwaitsUselessAnswersAndFindsAClusterThatHasMoved() {
     try (TestCluster before = new TestCluster(directory, "n1");
         TestCluster after = new TestCluster(directory, "n1")) {
@@ -142,7 +140,6 @@ class DiscoveryTest {
   }
 
   @Test
-  @Tag("long")
   void node_givesUpInsteadOfCreatingACluster_whenItFindsOnlyItself() {
     try (TestCluster cluster = new TestCluster(directory, "n1")) {
       var system =

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 
 /** Nodes that find no data, and are told that there should be some, or see it beside the store. */
+@Tag("long")
 class EmptyStartTest {
 
   private static final String OFF = "raft-actors.node.bootstrap = off";
@@ -81,7 +82,6 @@ class EmptyStartTest {
   }
 
   @Test
-  @Tag("long")
   void snapshotsWithoutTheirStore_areRefused() throws Exception {
     createdWithData();
     Path old = Files.move(directory.resolve("n1"), directory.resolve("elsewhere"));

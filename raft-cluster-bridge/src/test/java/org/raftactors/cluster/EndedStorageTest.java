@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -21,6 +22,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 
 /** All storage of a replica that has ended is deleted, and no later start deletes it again. */
+@Tag("long")
 class EndedStorageTest {
   private static final PartitionId SOURCE = new PartitionId(2);
 

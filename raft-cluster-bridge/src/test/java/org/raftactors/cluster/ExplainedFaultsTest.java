@@ -49,6 +49,7 @@ import org.slf4j.event.Level;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class ExplainedFaultsTest {
 
   private static final PartitionId P1 = new PartitionId(1);
@@ -229,7 +230,6 @@ class ExplainedFaultsTest {
   }
 
   @Test
-  @Tag("long")
   void oneWayCut_isNamedWithItsDirection() {
     firewallOfN2.blockUntil(repaired);
 
@@ -255,7 +255,6 @@ class ExplainedFaultsTest {
   }
 
   @Test
-  @Tag("long")
   void stateMachine_isSlowThenHung() {
     lead("n1");
     Semaphore steps = new Semaphore(0);
@@ -293,7 +292,6 @@ class ExplainedFaultsTest {
   }
 
   @Test
-  @Tag("long")
   void failedReplicaAndDeadNode_explainTheMissingLeader() {
     lead("n1");
     beforeApply.put(
@@ -324,7 +322,6 @@ class ExplainedFaultsTest {
 
   @Test
   @Order(Integer.MAX_VALUE)
-  @Tag("long")
   void fullDiskOlderReleaseAndLostDisk_areNamed() throws IOException {
     cluster.awaitIntroduced();
     done(at("n1").replicate(4));

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
@@ -18,6 +19,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 
 /** Mistakes of an application that stop a replica, and what {@code explain} says about each. */
+@Tag("long")
 class FailedApplicationTest {
   private static final long FACTORY_THROWS = 1;
   private static final long STORAGE_IS_AHEAD = 2;

@@ -28,6 +28,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 
 /** Operators who put back less than a node has promised: no acknowledged write is lost by it. */
+@Tag("long")
 class ForgottenDataTest {
 
   private static final PartitionId FIRST = new PartitionId(1);
@@ -86,7 +87,6 @@ class ForgottenDataTest {
   }
 
   @Test
-  @Tag("long")
   void nodeWithAnOlderCopyOfItsDisk_isRefusedAndTheOthersContinue() throws Exception {
     cluster.down("n2");
     copy(directory.resolve("n2"), directory.resolve("night"));
@@ -117,7 +117,6 @@ class ForgottenDataTest {
   }
 
   @Test
-  @Tag("long")
   void replicaWithAForgottenJournal_neverVotes() throws Exception {
     acknowledge250_then(
         () -> withTheStoreOfN2(cleanup -> done(cleanup.forget(clusterId + "|1|2"))));
@@ -139,7 +138,6 @@ class ForgottenDataTest {
 
   /** n1 has moved to another machine with a copy of its disk, and the old one is started again. */
   @Test
-  @Tag("long")
   void oneOfTwoCopies_serves_whileTheAddressOfTheNodeChanges() throws Exception {
     List<String> moved = new ArrayList<>(cluster.roster);
     moved.set(0, Ports.roster("n1").get(0));

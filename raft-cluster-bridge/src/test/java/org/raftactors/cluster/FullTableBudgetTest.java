@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
@@ -17,6 +18,7 @@ import org.raftactors.Rejection;
 import org.raftactors.monitoring.TableBudget;
 
 /** A node that only follows has too little memory for the request ids of its partitions. */
+@Tag("long")
 class FullTableBudgetTest {
   private static final Duration NEVER = Duration.ofHours(1);
 

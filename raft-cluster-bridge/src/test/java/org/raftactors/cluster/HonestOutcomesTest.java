@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
@@ -30,6 +31,7 @@ import org.raftactors.UnknownReason;
 import org.raftactors.core.Role;
 
 /** Answers to a client where trying again would not help, on one node as on many. */
+@Tag("long")
 class HonestOutcomesTest {
 
   private static final int ROOM = 16 << 20;

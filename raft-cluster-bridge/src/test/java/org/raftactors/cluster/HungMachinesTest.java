@@ -21,6 +21,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.cluster.client.StatusQuestion;
 
 /** A state machine that hangs stops its partition, and no other. */
+@Tag("long")
 class HungMachinesTest {
 
   private record Hanging(CountDownLatch gate, AtomicInteger hung)
@@ -98,7 +99,6 @@ class HungMachinesTest {
 
   /** A replica that can no longer tell its status sends no heartbeats either. */
   @Test
-  @Tag("long")
   void replicas_goOn_whenMoreStateMachinesHangThanALoopHasThreads() {
     int partitions = 132;
     try (TestCluster cluster = new TestCluster(directory, "n1")) {

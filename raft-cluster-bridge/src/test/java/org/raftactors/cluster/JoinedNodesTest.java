@@ -27,6 +27,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.NodeStanding;
 
 /** Real nodes that join a cluster that exists, and leave it. */
+@Tag("long")
 class JoinedNodesTest {
 
   @TempDir private Path directory;
@@ -84,7 +85,6 @@ class JoinedNodesTest {
 
   /** Pekko would wait for the lost one, and neither take in the new one nor let others out. */
   @Test
-  @Tag("long")
   void lostNode_leavesThePekkoCluster_whenAnotherOneReplacesIt() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
       List<String> first = List.of("n1", "n2", "n3");
@@ -119,7 +119,6 @@ class JoinedNodesTest {
   }
 
   @Test
-  @Tag("long")
   void nodeThatJoins_goesOn_afterItWasKilledAnywhere() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
       List<String> first = List.of("n1", "n2", "n3");
@@ -172,7 +171,6 @@ class JoinedNodesTest {
   }
 
   @Test
-  @Tag("long")
   void learner_servesReads_withoutAVote() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
       List<String> first = List.of("n1", "n2", "n3");

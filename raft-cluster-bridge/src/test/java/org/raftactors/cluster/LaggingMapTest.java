@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.pattern.Patterns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -17,6 +18,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 
 /** A node whose replica of the system partition gives it no map any more. */
+@Tag("long")
 class LaggingMapTest {
 
   /** A map of so many partitions takes several messages. */

@@ -15,6 +15,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.core.Role;
 
 /** Nodes that operators let go, or spare. */
+@Tag("long")
 class LeavingNodesTest {
 
   private static final List<String> FIRST = List.of("n1", "n2", "n3");
@@ -53,7 +54,6 @@ class LeavingNodesTest {
   }
 
   @Test
-  @Tag("long")
   void drainedNode_leadsNothing_untilItMayAgain() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
       FIRST.forEach(cluster::up);

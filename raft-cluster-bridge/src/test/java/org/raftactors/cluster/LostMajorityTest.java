@@ -42,6 +42,7 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.inspect.Finding;
 
 /** Recoveries of real stores, and the nodes that return afterwards. */
+@Tag("long")
 class LostMajorityTest {
 
   private static final List<String> FIRST = List.of("n1", "n2", "n3");
@@ -128,7 +129,6 @@ class LostMajorityTest {
   }
 
   @Test
-  @Tag("long")
   void oneOfThree_fencesTheOthersAndGrowsBack() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));
@@ -262,7 +262,6 @@ class LostMajorityTest {
   }
 
   @Test
-  @Tag("long")
   void twoOfFive_keepTheBestLogOfEachPartition() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
       List.of("n1", "n2", "n3", "n4", "n5").forEach(cluster::up);
@@ -328,7 +327,6 @@ class LostMajorityTest {
   }
 
   @Test
-  @Tag("long")
   void partitionWithoutSurvivor_beginsEmpty_onceThatIsAccepted() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
       List.of("n1", "n2").forEach(cluster::up);

@@ -13,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -27,6 +28,7 @@ import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Replicas that move while real nodes run. */
+@Tag("long")
 class MovedReplicaTest {
 
   @TempDir private Path directory;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 
 /** Votes, the notes of a node about itself and changes of the map may use the reserve of a disk. */
+@Tag("long")
 class NearlyFullDiskTest {
 
   private static final List<String> IDS = List.of("n1", "n2", "n3");
@@ -24,7 +25,6 @@ class NearlyFullDiskTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("long")
   void cluster_startsAgain_whileOnlyTheReserveIsLeft() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
       IDS.forEach(id -> cluster.up(id, ONE));
@@ -75,7 +75,6 @@ class NearlyFullDiskTest {
   }
 
   @Test
-  @Tag("long")
   void newNode_takesOverTheData_whileWritesAreRejected() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
       restartAlone(cluster, belowTheFloor());
@@ -89,7 +88,6 @@ class NearlyFullDiskTest {
   }
 
   @Test
-  @Tag("long")
   void namedPartition_isRemovedButNotCreated_whileWritesAreRejected() {
     try (TestCluster cluster = new TestCluster(directory, "n1")) {
       restartAlone(cluster, belowTheFloor());
@@ -104,7 +102,6 @@ class NearlyFullDiskTest {
   }
 
   @Test
-  @Tag("long")
   void changeOfTheCluster_isRefusedForTheDisk_whileOnlyTheReserveIsLeft() {
     try (TestCluster cluster = new TestCluster(directory, "n1")) {
       restartAlone(cluster, onlyTheReserve());

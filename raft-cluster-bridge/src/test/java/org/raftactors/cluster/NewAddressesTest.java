@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 
 /** Nodes come back at other addresses than the settings and the map of the other nodes have. */
+@Tag("long")
 class NewAddressesTest {
 
   private static final String ONE_PARTITION = "raft-actors.node.partitions = 1";
@@ -38,7 +39,6 @@ class NewAddressesTest {
   }
 
   @Test
-  @Tag("long")
   void grownCluster_serves_afterAllNodesHaveMoved() throws Exception {
     try (TestCluster before = new TestCluster(directory, "n1", "n2", "n3")) {
       startAroundTheFirst(before);
@@ -69,7 +69,6 @@ class NewAddressesTest {
   }
 
   @Test
-  @Tag("long")
   void copyOfACluster_leavesTheOriginalAlone_ifItsSettingsHaveOnlyNewAddresses() throws Exception {
     try (TestCluster original = new TestCluster(directory.resolve("original"), "n1", "n2");
         TestCluster copy = new TestCluster(directory.resolve("copy"), "n1", "n2")) {

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
 
 /** The directory that a real node has left, whole and damaged. */
+@Tag("long")
 class NodeDataTest {
 
   private static final PartitionId FIRST = new PartitionId(1);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -18,6 +19,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.SnapshotResult;
 
 /** All that a node keeps is in the directory that the user has configured. */
+@Tag("long")
 class NodeDirectoryTest {
 
   private static final PartitionId FIRST = new PartitionId(1);

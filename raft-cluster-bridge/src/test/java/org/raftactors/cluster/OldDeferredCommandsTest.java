@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
@@ -25,6 +26,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 
 /** A codec that no longer reads the command of a ticket or timer does not block the partition. */
+@Tag("long")
 class OldDeferredCommandsTest {
   private static final String SETTINGS = "raft-actors.node.partitions = 1";
 

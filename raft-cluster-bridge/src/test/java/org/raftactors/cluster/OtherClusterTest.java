@@ -16,6 +16,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 
 /** Another cluster, or another node, runs at the address of a dead node. */
+@Tag("long")
 class OtherClusterTest {
 
   private static final String ONE_PARTITION = "raft-actors.node.partitions = 1";
@@ -41,7 +42,6 @@ class OtherClusterTest {
   }
 
   @Test
-  @Tag("long")
   void otherCluster_isReportedAndServesNoRequest() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2");
         TestCluster other =
@@ -70,7 +70,6 @@ class OtherClusterTest {
   }
 
   @Test
-  @Tag("long")
   void restartedNode_waitsForItsOwnCluster_whenAnotherAnswersForADeadNode() {
     try (TestCluster cluster = new TestCluster(directory.resolve("own"), "n1", "n2");
         TestCluster other =
@@ -124,7 +123,6 @@ class OtherClusterTest {
   }
 
   @Test
-  @Tag("long")
   void nodeAtTheAddressOfADeadNode_isExplainedWithLeave() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2");
         TestCluster next =

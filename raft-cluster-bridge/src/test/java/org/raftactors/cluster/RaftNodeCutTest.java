@@ -18,6 +18,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 
 /** Nodes whose network is cut, and heals. */
+@Tag("long")
 class RaftNodeCutTest {
 
   @TempDir Path directory;
@@ -62,7 +63,6 @@ class RaftNodeCutTest {
   }
 
   @Test
-  @Tag("long")
   void isolatedNodeWithData_formsNoClusterAndTheOthersServe() {
     List.of("n1", "n2", "n3").forEach(cluster::up);
     cluster.awaitReady();
@@ -85,7 +85,6 @@ class RaftNodeCutTest {
   }
 
   @Test
-  @Tag("long")
   void isolatedLeader_refusesWritesAndComesBack() {
     List.of("n1", "n2", "n3").forEach(id -> cluster.up(id, Cut.ENABLED));
     cluster.awaitReady();

@@ -35,6 +35,7 @@ import org.raftactors.ReadLevel;
  * raft-node.conf} has it, and with one. With real processes and their exit codes: the examples'
  * {@code DownedNodesIT}.
  */
+@Tag("long")
 class RaftNodeDowningTest {
 
   private static final List<String> ALL = List.of("n1", "n2", "n3");
@@ -112,7 +113,6 @@ class RaftNodeDowningTest {
 
   @Test
   @DisplayName("80: unreachable and reachable again changes no quorum")
-  @Tag("long")
   void unreachableNode_comesBack_ifNobodyDownsIt() {
     Cut cut = cutOffTheLeader(Cut.ENABLED, SOON);
     othersServe("2");
@@ -130,7 +130,6 @@ class RaftNodeDowningTest {
 
   @Test
   @DisplayName("80: downing changes no quorum")
-  @Tag("long")
   void downedNode_takesPartAgain_inItsNextRun() {
     cutOffTheLeader(Cut.ENABLED, SOON, RESOLVER);
     CompletionStage<ProposalResult<String>> underWay =
@@ -144,7 +143,6 @@ class RaftNodeDowningTest {
 
   /** Without a resolver, it takes a message of those that have removed the node to tell it. */
   @Test
-  @Tag("long")
   void nodeDownedByAnOperator_ends_whenTheNetworkHeals() {
     Cut cut = cutOffTheLeader(Cut.ENABLED);
     await().atMost(LONG).until(() -> others.stream().noneMatch(id -> seenBy(id).reachable()));
@@ -160,7 +158,6 @@ class RaftNodeDowningTest {
 
   /** Each side drops all messages of the other, also those that would tell it so. */
   @Test
-  @Tag("long")
   void splitBrain_endsAsOneCluster_afterEachSideDownedTheOther() {
     cutOffTheLeader(Cut.ENABLED);
     Cluster minority = Cluster.get(cluster.get(cutOff).system());
@@ -203,7 +200,6 @@ class RaftNodeDowningTest {
 
   /** Remoting forgets a stopped node after an hour, and references from before stay dead. */
   @Test
-  @Tag("long")
   void stoppedNode_takesPartAgain_afterRemotingHasForgottenIt() {
     ALL.forEach(
         id ->

@@ -8,6 +8,7 @@ import static org.raftactors.cluster.TestCluster.done;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -20,6 +21,7 @@ import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 
 /** Leases and tokens on three nodes, before and after the leader is cut off. */
+@Tag("long")
 class ReadLevelsTest {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.raftactors.cluster.recovery.ClusterRecovery;
 
 /** An operator recovers as root, and the node then starts as the user of its service. */
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
+@Tag("long")
 class RecoveryAsRootTest {
 
   private static final int SERVICE = 65534;

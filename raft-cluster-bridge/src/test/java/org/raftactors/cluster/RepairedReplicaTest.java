@@ -7,6 +7,7 @@ import static org.raftactors.cluster.TestCluster.done;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -20,6 +21,7 @@ import org.raftactors.core.membership.ReplicaId;
  * Replicas whose journals are damaged, that of the system partition among them, in a cluster
  * without a node to spare.
  */
+@Tag("long")
 class RepairedReplicaTest {
 
   private static final String SOON = "raft-actors.node.repair-after = 3s";

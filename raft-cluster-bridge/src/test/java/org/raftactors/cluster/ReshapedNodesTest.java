@@ -22,6 +22,7 @@ import org.raftactors.cluster.GatedRegisters.Gate;
 import org.raftactors.cluster.system.PlanStep;
 
 /** Splits and merges on four nodes, led by their own controllers. */
+@Tag("long")
 class ReshapedNodesTest {
 
   private static final NodeId N3 = new NodeId("n3");
@@ -65,7 +66,6 @@ class ReshapedNodesTest {
   }
 
   @Test
-  @Tag("long")
   void merge_copiesTheSource_fromOtherNodes() {
     // Two voters, so the merge cannot do without n4, which has no replica of the source.
     keepVoters(p(2), 2);
@@ -81,7 +81,6 @@ class ReshapedNodesTest {
   }
 
   @Test
-  @Tag("long")
   void merge_addsVotersToItsSurvivor_beforeItBegins() {
     PartitionId child = cluster.complete(map -> map.split(p(1)));
     keepVoters(p(1), 1);
@@ -105,7 +104,6 @@ class ReshapedNodesTest {
   /** No plan begins without all its replicas. So n3 lags at first, and is down for their ends. */
   @Test
   @DisplayName("108, 112: a node that was down gets its children, and deletes what has gone")
-  @Tag("long")
   void node_catchesUp_afterItMissedSeveralReshapes() {
     Stream.of(p(4), p(5), p(6)).forEach(id -> cluster.gates("n3").close(id, Gate.SEED));
     cluster.gates("n3").close(p(8), Gate.RESTORE);

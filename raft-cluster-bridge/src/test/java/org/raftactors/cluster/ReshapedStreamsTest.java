@@ -18,6 +18,7 @@ import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.SinkQueueWithCancel;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Committed;
@@ -31,6 +32,7 @@ import org.raftactors.Token;
 import org.raftactors.backup.BackupFile;
 
 /** A slow consumer follows a key into a child and back. */
+@Tag("long")
 class ReshapedStreamsTest {
 
   @TempDir private Path directory = Path.of("");

@@ -17,6 +17,7 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 
 /** Nodes that come back to a cluster that has changed, and requests that meet each other. */
+@Tag("long")
 class ReturningNodesTest {
 
   private static final List<String> FIRST = List.of("n1", "n2", "n3");
@@ -48,7 +49,6 @@ class ReturningNodesTest {
   }
 
   @Test
-  @Tag("long")
   void nodeThatWasDown_comesBack_afterTheOthersWereExchanged() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));
@@ -83,7 +83,6 @@ class ReturningNodesTest {
 
   /** n1 does not know n4, and n4 cannot start without n1. */
   @Test
-  @Tag("long")
   void majority_starts_whenOneOfItsNodesMissedTheOthersJoin() {
     try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));

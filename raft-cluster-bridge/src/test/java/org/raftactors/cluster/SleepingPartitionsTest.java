@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.PoisonPill;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -22,6 +23,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.core.Role;
 
 /** Nothing here sends a request while it waits: a look at the status wakes nobody. */
+@Tag("long")
 class SleepingPartitionsTest {
   private static final PartitionId ONLY = new PartitionId(1);
   private static final List<String> ALL = List.of("n1", "n2", "n3");

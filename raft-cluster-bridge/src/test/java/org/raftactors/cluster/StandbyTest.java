@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.storage.NodeDirectory;
 
 /** A standby follows the backups of a real cluster, which is lost. */
+@Tag("long")
 class StandbyTest {
 
   private static final List<BackupLabel> LABELS = new ArrayList<>();

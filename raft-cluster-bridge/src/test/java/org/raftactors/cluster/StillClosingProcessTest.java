@@ -18,12 +18,14 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.storage.StoreOpening;
 import org.slf4j.LoggerFactory;
 
 /** The process before has left its ports, and still closes its store. */
+@Tag("long")
 class StillClosingProcessTest {
 
   /** Has the lock of a store, as a process that has it open, until its input ends. */

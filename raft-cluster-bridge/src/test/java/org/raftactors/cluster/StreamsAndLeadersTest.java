@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Committed;
@@ -33,6 +34,7 @@ import org.raftactors.ReadLog;
 import org.raftactors.SnapshotResult;
 
 /** Streams, waits for a leader and a leader's work, between nodes. */
+@Tag("long")
 class StreamsAndLeadersTest {
   @TempDir private Path directory = Path.of("");
 

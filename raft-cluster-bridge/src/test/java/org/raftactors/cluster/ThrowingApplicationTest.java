@@ -21,6 +21,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,6 +40,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.UnknownReason;
 
 /** A call into the application that changes no state harms only itself, whatever it throws. */
+@Tag("long")
 class ThrowingApplicationTest {
   private static final PartitionId FIRST = new PartitionId(1);
 

@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.monitoring.Monitor;
 
 /** Readiness and explanations name a disk that is unusable, even if no request has met it yet. */
+@Tag("long")
 class UnusableDisksTest {
 
   private static final String ONE_PARTITION = "raft-actors.node.partitions = 1";

@@ -14,6 +14,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
@@ -25,6 +26,7 @@ import org.raftactors.examples.process.FreePorts;
 import org.sqlite.SQLiteDataSource;
 
 /** The projection of src-docs/feeds.md, on SQLite. */
+@Tag("long")
 class DeskReportTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final RaftApplication<Tickets.Take, Tickets.Last, Long> APPLICATION =

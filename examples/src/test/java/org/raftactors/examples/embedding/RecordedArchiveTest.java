@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ApplyContext;
@@ -37,6 +38,7 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
 /** An archive of recorded entries is restored without any code of its applications. */
+@Tag("long")
 class RecordedArchiveTest {
 
   private static final Duration CEILING = Duration.ofMinutes(1);

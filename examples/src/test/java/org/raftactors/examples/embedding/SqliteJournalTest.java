@@ -57,6 +57,7 @@ import org.sqlite.SQLiteException;
  * log.db-wal} is part of the database. Deleted entries free space for reuse, but SQLite shrinks its
  * file only on {@code VACUUM}.
  */
+@Tag("long")
 class SqliteJournalTest {
 
   /** SQLite's codes for a damaged file, for one that is no database, and for missing tables. */
@@ -247,7 +248,6 @@ class SqliteJournalTest {
   }
 
   @Test
-  @Tag("long")
   void replicas_recover_withoutTheEventsThatSnapshotsReplace() throws Exception {
     createTables(url);
     VOTERS.forEach(this::spawn);
@@ -317,7 +317,6 @@ class SqliteJournalTest {
   }
 
   @Test
-  @Tag("long")
   void foreignFile_countsAsDamage() throws Exception {
     Files.writeString(file, "no database".repeat(1_000));
     spawn(VOTERS.get(0));

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ import org.raftactors.examples.ThrowAwayCa;
  * Whatever a connection to the HTTP port begins with, the server ends that connection and serves
  * the next client. Use {@code -Dfuzz.seed=N -Dfuzz.cases=N} for other and more inputs.
  */
+@Tag("long")
 class FuzzedFirstBytesTest {
 
   private static final long SEED = Long.getLong("fuzz.seed", 20261226);

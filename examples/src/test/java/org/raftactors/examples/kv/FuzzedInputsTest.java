@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.Codec;
 import org.raftactors.testkit.fuzz.DecoderFuzz;
@@ -12,6 +13,7 @@ import org.raftactors.testkit.fuzz.DecoderFuzz;
  * Commands, queries, results and bodies of requests, damaged: refused or read without harm, at a
  * bounded cost. {@code -Dfuzz.seed=N -Dfuzz.cases=N} for other cases and more.
  */
+@Tag("long")
 class FuzzedInputsTest {
 
   private static final long SEED = Long.getLong("fuzz.seed", 20261121);

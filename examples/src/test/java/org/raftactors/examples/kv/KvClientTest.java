@@ -22,6 +22,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
@@ -30,6 +31,7 @@ import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.examples.released.Released;
 
+@Tag("long")
 class KvClientTest {
 
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "client");

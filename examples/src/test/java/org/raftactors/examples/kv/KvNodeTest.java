@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.examples.process.FreePorts;
 
 /** The program as a process of its own: its last words, and the traces that it leaves. */
+@Tag("long")
 class KvNodeTest {
 
   private static final Duration LONG = Duration.ofSeconds(90);
@@ -87,7 +88,6 @@ class KvNodeTest {
   }
 
   @Test
-  @Tag("long")
   void orderlyStop_leavesNoNativeLibraryBehind() throws Exception {
     int port = FreePorts.find(1).get(0);
     int httpPort = FreePorts.find(1).get(0);

@@ -33,6 +33,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
@@ -42,6 +43,7 @@ import org.raftactors.UnknownReason;
 import scala.concurrent.duration.FiniteDuration;
 
 /** The server beneath the routes, as clients see it on their sockets. */
+@Tag("long")
 class KvServerTest {
 
   private static final int TIMEOUT_MILLIS = 60_000;

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +31,7 @@ import org.raftactors.examples.ThrowAwayCa;
 import org.raftactors.examples.process.FreePorts;
 
 /** Bad connections at the port of remoting of a node in this JVM, with and without TLS. */
+@Tag("long")
 class RemotingGateTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

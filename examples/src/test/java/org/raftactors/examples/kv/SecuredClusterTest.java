@@ -46,6 +46,7 @@ import org.raftactors.security.PeerEngine;
 import org.raftactors.security.Security;
 
 /** Nodes of the service with TLS and tokens, in this JVM. */
+@Tag("long")
 class SecuredClusterTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);
@@ -180,7 +181,6 @@ class SecuredClusterTest {
   }
 
   @Test
-  @Tag("long")
   void cluster_admitsOnlyCertifiedNodesAndClientsWithTokens() throws Exception {
     String[] founding = {"--partitions", "1", "--seeds", seed(1) + "," + seed(2) + "," + seed(3)};
     settings = OPERATORS + " = " + FreePorts.find(1).get(0);

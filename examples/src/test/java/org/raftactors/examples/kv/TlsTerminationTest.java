@@ -19,6 +19,7 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +28,7 @@ import org.raftactors.examples.ThrowAwayCa;
 import scala.Option;
 
 /** The end of an actor system whose remoting uses TLS. */
+@Tag("long")
 class TlsTerminationTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.Http;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import org.raftactors.examples.process.FreePorts;
 import org.raftactors.metrics.RaftMetrics;
 
 /** The server for operators on a node that waits for a second initial node. */
+@Tag("long")
 class OperatorServerTest {
 
   @TempDir private Path directory = Path.of("");

@@ -29,6 +29,7 @@ import org.raftactors.examples.released.Released;
  * Runs the scripts of {@code examples/bin} as a new user does. With {@code -Dscripts.tls=true}, it
  * also runs {@code kv-cluster --tls}.
  */
+@Tag("long")
 class ScriptsIT {
 
   private static final Path BIN = Path.of("bin").toAbsolutePath();
@@ -88,7 +89,6 @@ class ScriptsIT {
   }
 
   @Test
-  @Tag("long")
   void kvNode_loadsItsClassesFromTheArchiveOfTheBuild_unlessItIsToWriteOne() throws Exception {
     assertThat(run(Map.of("JAVA_OPTS", "-Xlog:class+load"), "kv-node", "--help").output())
         .contains("kv.KvNode source: shared objects file");
@@ -183,7 +183,6 @@ class ScriptsIT {
   }
 
   @Test
-  @Tag("long")
   void wallet_endsItsProcess_whenItsApplicationCannotBeMade() throws Exception {
     var badSetting = Map.of("JAVA_OPTS", "-Draft-actors.state.cache-size=much");
     String port = "" + FreePorts.findBlock(3);
@@ -195,7 +194,6 @@ class ScriptsIT {
   }
 
   @Test
-  @Tag("long")
   void wallet_keepsATransfer_throughTheStepsThatItPrints() throws Exception {
     int port = FreePorts.findBlock(9);
     Path output = ROOT.resolve("wallet-cluster.out");

@@ -49,6 +49,7 @@ import org.raftactors.state.simulation.SimulatedStore;
 
 /** Keys that end, and messages that are older than a forgotten pair, on a real node. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
+@Tag("long")
 class ForgottenPairsTest {
 
   private static final List<String> SENDERS = keysOf(1, 2);
@@ -172,7 +173,6 @@ class ForgottenPairsTest {
   }
 
   @Test
-  @Tag("long")
   void oldMessages_waitForTheOperator_afterAnUnevenRestore() throws Exception {
     start(
         "log-archive { every = 1s, directory = \"%s\" }"

@@ -56,6 +56,7 @@ import org.raftactors.state.StateStore;
 
 /** Messages between the keys of a state machine on disk, on real nodes. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
+@Tag("long")
 class KeyMessagesTest {
 
   private static final PartitionId P1 = new PartitionId(1);
@@ -281,7 +282,6 @@ class KeyMessagesTest {
   }
 
   @Test
-  @Tag("long")
   void tokenOfAnUndoneWrite_isRefused_afterTheNewLogHasPassedIt(@TempDir Path scratch)
       throws IOException {
     start(1);
@@ -375,7 +375,6 @@ class KeyMessagesTest {
   }
 
   @Test
-  @Tag("long")
   void fullBacklog_rejectsOnlyCallersThatSendToTheMissingTarget(@TempDir Path scratch)
       throws IOException {
     start(3);
@@ -432,7 +431,6 @@ class KeyMessagesTest {
   }
 
   @Test
-  @Tag("long")
   void messages_keepTheirOrder_throughSplitsMergesAndKills() {
     start(3);
     client = cluster.remote().client(Notes.CODECS);
@@ -501,7 +499,6 @@ class KeyMessagesTest {
   }
 
   @Test
-  @Tag("long")
   void pairs_areReportedAndRepaired_afterAnUnevenBackup(@TempDir Path scratch) throws IOException {
     start(1);
     for (int i = 0; i < 100; i++) {

@@ -29,6 +29,7 @@ import org.raftactors.testkit.Feature;
 import org.raftactors.testkit.LoadGenerator;
 import org.raftactors.testkit.Operation;
 
+@Tag("long")
 class ReservationsTest {
 
   static final Codecs<Command, String, Long> CODECS =
@@ -92,7 +93,6 @@ class ReservationsTest {
   }
 
   @Test
-  @Tag("long") // It starts a node.
   void reservations_expire_unlessTheyAreCaptured() {
     try (TestCluster cluster =
         TestCluster.builderPerSystem(ReservationsTest::application).nodes(1).start()) {

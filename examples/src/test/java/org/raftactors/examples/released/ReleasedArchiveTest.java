@@ -27,6 +27,7 @@ import org.raftactors.state.StateStore;
  * letter a was delivered, b was refused, and c and d wait behind b. The backup, the snapshots and
  * an early restore point lack d.
  */
+@Tag("long")
 class ReleasedArchiveTest {
 
   @TempDir private Path directory = Path.of("");
@@ -66,7 +67,6 @@ class ReleasedArchiveTest {
     }
   }
 
-  @Tag("long")
   @ParameterizedTest
   @ValueSource(strings = {"0.4.0", "0.5.0"})
   void node_continuesTheArchiveOfARelease_acrossARiseOfTheLevel(String release) throws Exception {

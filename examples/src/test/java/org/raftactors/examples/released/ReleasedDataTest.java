@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,7 @@ import org.raftactors.cluster.Restore;
  * Data that a release has stored opens completely, and the node continues from it: the store with
  * the node's record, journals and high-water mark, the snapshots, and the backups.
  */
+@Tag("long")
 class ReleasedDataTest {
 
   @TempDir private Path directory = Path.of("");

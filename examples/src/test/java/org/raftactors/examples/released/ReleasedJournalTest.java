@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.raftactors.cluster.Restore;
 import org.raftactors.examples.process.FreePorts;
 
 /** The events, tags, snapshots, deletions, durable states and leases of a release remain. */
+@Tag("long")
 class ReleasedJournalTest {
 
   /** A snapshot with this item is stored in several parts. */

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +31,7 @@ import org.raftactors.examples.released.Purses.Balance;
  * remain. The data has four payments. The first was credited, and the other credits became due
  * after the node had stopped. The backup, the snapshots and the projection have only two payments.
  */
+@Tag("long")
 class ReleasedRecordingTest {
 
   @TempDir private Path directory = Path.of("");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
 
 /** The rows and request ids of a release's state on disk remain. */
+@Tag("long")
 class ReleasedRowsTest {
 
   @TempDir private Path directory = Path.of("");

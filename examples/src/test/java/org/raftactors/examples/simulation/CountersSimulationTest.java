@@ -2,6 +2,7 @@ package org.raftactors.examples.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.examples.embedding.Counters;
 import org.raftactors.testkit.Operation;
@@ -9,6 +10,7 @@ import org.raftactors.testkit.SimulationReport;
 import org.raftactors.testkit.StateMachineSimulation;
 
 /** The example {@code Counters} keeps its promises, too. */
+@Tag("long")
 class CountersSimulationTest {
 
   @Test

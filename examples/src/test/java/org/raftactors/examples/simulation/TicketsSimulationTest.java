@@ -2,12 +2,14 @@ package org.raftactors.examples.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.examples.embedding.Tickets;
 import org.raftactors.testkit.Operation;
 import org.raftactors.testkit.SimulationReport;
 import org.raftactors.testkit.StateMachineSimulation;
 
+@Tag("long")
 class TicketsSimulationTest {
 
   @Test

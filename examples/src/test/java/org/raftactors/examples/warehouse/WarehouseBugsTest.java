@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +24,7 @@ import org.raftactors.state.DiskSimulation;
 import org.raftactors.testkit.SimulationFailure;
 
 /** Plants bugs in the source of the warehouse. The default simulation must find each of them. */
+@Tag("long")
 class WarehouseBugsTest {
 
   private static final String FOLDER = "org/raftactors/examples/warehouse/";

@@ -6,6 +6,7 @@ import static org.raftactors.examples.warehouse.Protocol.CODECS;
 
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.StateMachine;
 import org.raftactors.examples.warehouse.Protocol.Cancel;
@@ -27,6 +28,7 @@ import org.raftactors.state.DiskSimulation;
 import org.raftactors.testkit.Operation;
 
 /** The warehouse under races and faults. The page src-docs/testing.md quotes this class. */
+@Tag("long")
 class WarehouseSimulationTest {
 
   // #simulation

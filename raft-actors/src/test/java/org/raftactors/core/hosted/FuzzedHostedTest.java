@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.hosted.Outcome.Kind;
 import org.raftactors.core.log.EntryKind;
@@ -14,6 +15,7 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.post.Changes;
 import org.raftactors.testkit.fuzz.DecoderFuzz;
 
+@Tag("long")
 class FuzzedHostedTest {
   private static final int CASES = Integer.getInteger("fuzz.cases", 2_000);
   private static final long SEED = Long.getLong("fuzz.seed", 1);

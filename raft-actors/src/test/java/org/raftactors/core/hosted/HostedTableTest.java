@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.hosted.HostedEntry.CancelTimer;
 import org.raftactors.core.hosted.HostedEntry.Close;
@@ -115,6 +116,7 @@ class HostedTableTest {
   }
 
   @Test
+  @Tag("long")
   void fullTable_refusesAndEmptiesItself() {
     fill(16_384, Kind.OPENED, number -> new Open(100));
     fill(262_144, Kind.RESULT, number -> new Once(0, id(number), 0, 100, A));

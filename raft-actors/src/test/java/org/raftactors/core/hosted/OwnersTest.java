@@ -5,6 +5,7 @@ import static org.raftactors.core.hosted.Envelope.NO_OWNER;
 import static org.raftactors.core.hosted.TestTable.body;
 import static org.raftactors.core.hosted.TestTable.id;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.hosted.HostedEntry.CancelTimer;
 import org.raftactors.core.hosted.HostedEntry.Once;
@@ -87,6 +88,7 @@ class OwnersTest {
   }
 
   @Test
+  @Tag("long")
   void pendingTimer_canBeCancelled_whileIdsAreAtTheirBound() {
     log.apply(set("refund"));
     for (int i = 1; i < HostedTable.MAX_IDS; i++) {

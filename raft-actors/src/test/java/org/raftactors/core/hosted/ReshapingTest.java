@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.core.hosted.TestTable.body;
 import static org.raftactors.core.hosted.TestTable.id;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.hosted.HostedEntry.Numbered;
 import org.raftactors.core.hosted.HostedEntry.Once;
@@ -65,6 +66,7 @@ class ReshapingTest {
   }
 
   @Test
+  @Tag("long")
   void union_keepsAllTimersAndRefusesMore_beyondTheBound() {
     int each = HostedTable.MAX_TIMERS / 2 + 1;
     for (int i = 0; i < each; i++) {

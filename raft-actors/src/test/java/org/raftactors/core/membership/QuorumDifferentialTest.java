@@ -10,9 +10,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Majority arithmetic against a deliberately dumb model (after etcd's quorum quick-checks). */
+@Tag("long")
 class QuorumDifferentialTest {
 
   private static final int CASES = 50_000;

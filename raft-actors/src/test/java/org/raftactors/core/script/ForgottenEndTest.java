@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.Role;
 import org.raftactors.core.log.LogEntry;
@@ -16,6 +17,7 @@ import org.raftactors.core.membership.ReplicaId;
  * Disks that lose what was acknowledged last, at random: the cluster's checker, which judges every
  * step, finds no leader without what is committed, and all replicas trust their disks again.
  */
+@Tag("long")
 class ForgottenEndTest {
 
   private static final int SEEDS = Integer.getInteger("forgotten.seeds", 200);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -23,6 +24,7 @@ import org.raftactors.core.membership.ReplicaId;
  * The configurations of the log in memory, of the log that is replayed and of the journal's state,
  * against a search through a plain list of entries.
  */
+@Tag("long")
 class ConfigurationsDifferentialTest {
 
   private static final int OPERATIONS = 50_000;

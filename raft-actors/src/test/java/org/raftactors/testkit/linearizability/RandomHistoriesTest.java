@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Histories of a simulated register, as they are and with one answer falsified. */
+@Tag("long")
 class RandomHistoriesTest {
 
   private static final int TINY = 10_000;

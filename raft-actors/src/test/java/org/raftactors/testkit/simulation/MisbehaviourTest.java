@@ -18,6 +18,7 @@ import org.raftactors.testkit.simulation.world.Misbehaviour;
 
 /** A disk that lies is found out: the checks can fail. What they find is made small. */
 @SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
+@Tag("long")
 class MisbehaviourTest {
 
   private static final int SCHEDULES = 200;
@@ -55,7 +56,6 @@ class MisbehaviourTest {
 
   @Test
   @DisplayName("F2: a write that was synced and is lost is found by what it breaks")
-  @Tag("long")
   void lostWrite_isFound() {
     assertThat(found(Misbehaviour.LOSE_LAST))
         .contains(
@@ -86,7 +86,6 @@ class MisbehaviourTest {
   }
 
   @Test
-  @Tag("long")
   void explain_findsASmallerFailureOfTheSameProperty() {
     Plan failing = firstFailing();
     SimulationFailure failure = Simulation.explain(failing, Misbehaviour.FORGET_VOTE);

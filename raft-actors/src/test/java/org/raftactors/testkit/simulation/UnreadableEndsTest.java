@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts the schedules that combine the unreadable end of a journal with other faults. */
 @SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
+@Tag("long")
 class UnreadableEndsTest {
 
   private static final int SCHEDULES = 1_000;

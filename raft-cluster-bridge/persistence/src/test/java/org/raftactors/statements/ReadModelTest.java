@@ -45,6 +45,7 @@ import org.raftactors.statements.Cells.Edit;
 import org.raftactors.statements.Cells.Kind;
 
 /** Projections and listings of rows, with pages so small that changes meet the cursor. */
+@Tag("long")
 class ReadModelTest {
   private static final List<String> KEYS =
       List.of("", "a", "ab", "\u0000", "\u00fc", "\ud83d\ude00", "k");
@@ -216,7 +217,6 @@ class ReadModelTest {
   }
 
   @Test
-  @Tag("long")
   void runnerOfANamedApplication_keepsTheModel_untilTheMachineRecordsAgain() {
     try (var nodes =
         JournalNodes.beside(

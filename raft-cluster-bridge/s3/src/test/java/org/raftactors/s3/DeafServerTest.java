@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.backup.BackupStore;
 
 /** Servers that accept a connection and then stop reading, which no socket timeout notices. */
+@Tag("long")
 class DeafServerTest extends WithScriptedServer {
 
   private static final String PASSWORD = "changeit";

@@ -15,12 +15,14 @@ import java.nio.file.FileSystemException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Throttling, broken connections, silence and wrong answers. */
+@Tag("long")
 class FailingServerTest extends WithScriptedServer {
 
   private static final int PART = Upload.SMALLEST_PART;

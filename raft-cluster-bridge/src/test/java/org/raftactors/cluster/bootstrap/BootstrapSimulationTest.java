@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Crashes everywhere, loss, repetition and disorder; the world checks safety after each step. */
+@Tag("long")
 class BootstrapSimulationTest {
 
   /** One orderly bootstrap; before step number {@code crashAt} a node crashes and comes back. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.raftactors.planted.BuggyCode;
@@ -13,6 +14,7 @@ import org.raftactors.planted.Patch;
 import org.raftactors.planted.PlantedBug;
 
 /** Bugs in the rules of waking that belong to the node, and the scenario that finds each. */
+@Tag("long")
 class PlantedWakeBugsTest {
 
   static List<PlantedBug> bugs() {

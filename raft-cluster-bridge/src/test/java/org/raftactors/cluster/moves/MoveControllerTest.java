@@ -20,6 +20,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Describe;
@@ -55,6 +56,7 @@ import org.raftactors.core.membership.ReplicaId;
  * Moves of real replicas in one process. Each of the nodes n1 to n4 has a controller; the test runs
  * the replicas that the newest map lists. Partition 1 has a state machine like the system's.
  */
+@Tag("long")
 class MoveControllerTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

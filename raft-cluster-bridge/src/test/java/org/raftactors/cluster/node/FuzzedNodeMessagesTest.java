@@ -22,6 +22,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.backup.LendingMessage;
 import org.raftactors.cluster.bootstrap.Greeting;
@@ -46,6 +47,7 @@ import org.raftactors.testkit.fuzz.DecoderFuzz;
  * Messages and notes of nodes, damaged: each is refused or read without harm, at a bounded cost.
  * {@code -Dfuzz.seed=N -Dfuzz.cases=N} for other cases and more.
  */
+@Tag("long")
 class FuzzedNodeMessagesTest {
 
   private static final long SEED = Long.getLong("fuzz.seed", 20261121);

@@ -34,6 +34,7 @@ import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Bootstrap and formation over real remoting and real stores; the replicas are dummies. */
+@Tag("long")
 class NodeActorTest {
 
   private static final Duration LONG = Duration.ofSeconds(60);
@@ -211,7 +212,6 @@ class NodeActorTest {
   }
 
   @Test
-  @Tag("long")
   void isolatedNode_formsNoClusterAndTheOthersJoinTheLeader() {
     TestNode n1 = up("n1");
     n1.leads.set(1);
@@ -258,7 +258,6 @@ class NodeActorTest {
   }
 
   @Test
-  @Tag("long")
   void smallerPekkoCluster_givesWay_despiteItsLeader() {
     TestNode n1 = up("n1");
     TestNode n2 = up("n2", "raft-actors.node.form-cluster = off");

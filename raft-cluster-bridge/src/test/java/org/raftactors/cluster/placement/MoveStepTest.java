@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
@@ -177,6 +178,7 @@ class MoveStepTest {
    * requests come late, twice, or never.
    */
   @Test
+  @Tag("long")
   void moves_endAndKeepWhoIsNeeded_throughCrashesAndLateMessages() {
     for (int run = 0; run < RUNS; run++) {
       random.setSeed(run);

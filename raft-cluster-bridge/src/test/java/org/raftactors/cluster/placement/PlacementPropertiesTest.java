@@ -7,6 +7,7 @@ import static org.raftactors.cluster.system.Fleet.node;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
@@ -20,6 +21,7 @@ import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.SystemCommand;
 
 /** The planner from random states to rest; {@code -Dplacement.seeds} runs more of them. */
+@Tag("long")
 class PlacementPropertiesTest {
   private static final int SEEDS = Integer.getInteger("placement.seeds", 100);
 

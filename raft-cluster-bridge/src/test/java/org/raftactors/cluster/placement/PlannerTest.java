@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
@@ -263,6 +264,7 @@ class PlannerTest {
 
   /** At most one node of the three at least that hold a partition is dead at a time. */
   @Test
+  @Tag("long")
   void partitions_haveAllTheirVotersOnLivingNodes() {
     for (int run = 0; run < RUNS; run++) {
       random.setSeed(run);

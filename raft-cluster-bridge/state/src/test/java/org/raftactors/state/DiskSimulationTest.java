@@ -3,6 +3,7 @@ package org.raftactors.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.StateMachine;
 import org.raftactors.testkit.Feature;
@@ -11,6 +12,7 @@ import org.raftactors.testkit.Operation;
 import org.raftactors.testkit.StateMachineSimulation;
 
 /** The property {@code recording.seeds} runs more seeds. */
+@Tag("long")
 class DiskSimulationTest {
 
   private static final int SEEDS = Integer.getInteger("recording.seeds", 2);

@@ -6,6 +6,7 @@ import static org.raftactors.PlainCodecs.TEXT;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
@@ -148,6 +149,7 @@ class MachineTestKitTest {
   }
 
   @Test
+  @Tag("long")
   void endlessCommands_failTheTest() {
     assertThatThrownBy(() -> kit.run("a loop")).hasMessageContainingAll("without end", "a loop");
   }

@@ -18,6 +18,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
@@ -30,6 +31,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.Token;
 
+@Tag("long")
 class LoadGeneratorTest {
 
   private static final Token TOKEN = new Token(new PartitionId(1), 1, 1, 1);

@@ -3,11 +3,13 @@ package org.raftactors.examples.tools;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.examples.process.Programs;
 
 /** The scripts that need the jar of this module find it, and end with the released statuses. */
+@Tag("long")
 class ToolScriptsIT {
 
   @ParameterizedTest

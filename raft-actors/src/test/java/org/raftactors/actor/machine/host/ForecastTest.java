@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.apply.HostedState;
 import org.raftactors.core.hosted.Body;
@@ -24,6 +25,7 @@ import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
 
 /** Random rounds of all kinds of requests meet the real table. */
+@Tag("long")
 class ForecastTest {
 
   private static final ActorTestKit KIT = ActorTestKit.create();

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The limits of the port for operators, with the server's own settings. */
+@Tag("long")
 class AdminPortTest {
 
   /** Less than the time after which any idle connection is closed. */
@@ -111,7 +112,6 @@ class AdminPortTest {
   }
 
   @Test
-  @Tag("long")
   void head_isLimitedInTimeUnlikeAnAnswer() throws IOException {
     Socket busy = send(SLOW);
     Socket used = send(GET + "\r\n");

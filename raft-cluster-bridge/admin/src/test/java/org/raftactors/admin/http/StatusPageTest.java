@@ -52,6 +52,7 @@ import org.raftactors.monitoring.Histogram.Bucket;
 
 /** The status page in a real browser. Pictures of it are left in {@code target/screenshots}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class StatusPageTest {
 
   private static final String MARKUP =
@@ -256,7 +257,6 @@ class StatusPageTest {
   }
 
   @Test
-  @Tag("long")
   void page_marksItsDataAsStale_untilTheNodeAnswersAgain() throws IOException {
     browser.get(address);
     shows("#freshness", "Live");

@@ -22,6 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.raftactors.journal.streams.FakeCluster;
 import org.raftactors.journal.testing.Entity;
 
 /** If a move through real plugins matches, each entity recovers the same state from both sides. */
+@Tag("long")
 class MovedEntitiesTest {
 
   private static final String JOURNAL = "quirky";

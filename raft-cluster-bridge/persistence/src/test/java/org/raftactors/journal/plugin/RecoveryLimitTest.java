@@ -15,6 +15,7 @@ import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.persistence.RecoveryCompleted;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import org.raftactors.journal.testing.TypedEntities;
 import scala.jdk.javaapi.FutureConverters;
 
 /** Pekko's limit on concurrent recoveries holds for entities, but not for the node's actors. */
+@Tag("long")
 class RecoveryLimitTest {
 
   private static final String LIMIT = "pekko.persistence.max-concurrent-recoveries = ";

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ import org.raftactors.cluster.nodesim.store.LastBatch;
 import org.raftactors.state.storage.Database;
 
 /** Counts what the start of a recording node reads, with the default intervals. */
+@Tag("long")
 class BoundedStartTest {
   private static final int COMMAND_BYTES = 8 << 10;
 

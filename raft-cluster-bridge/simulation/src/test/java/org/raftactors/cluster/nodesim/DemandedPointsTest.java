@@ -20,6 +20,7 @@ import org.raftactors.cluster.nodesim.schedule.Guests;
 import org.raftactors.cluster.nodesim.schedule.Shape;
 
 /** The restore points that operators and stopping nodes ask for. */
+@Tag("long")
 class DemandedPointsTest {
 
   @SuppressWarnings("NullAway.Init") // JUnit sets it.
@@ -58,7 +59,6 @@ class DemandedPointsTest {
   }
 
   @Test
-  @Tag("long")
   void demandedBases_replaceAllEarlierObjects_whenTheArchiverIsLost() throws IOException {
     try (var archived = startWithAnUnarchivedWrite()) {
       archived.demandPoint(true);
@@ -83,7 +83,6 @@ class DemandedPointsTest {
   }
 
   @ParameterizedTest
-  @Tag("long")
   @CsvSource({"true, true", "true, false", "false, true", "false, false"})
   void stopInTurn_storesALastPoint(boolean isFirstTheArchiver, boolean isSecondTheArchiver)
       throws IOException {

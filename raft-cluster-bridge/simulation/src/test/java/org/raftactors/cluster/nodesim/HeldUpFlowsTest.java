@@ -11,6 +11,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftFlow;
@@ -19,6 +20,7 @@ import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 
 /** Flows with ids whose commands stay unacknowledged for several times the life of an id. */
+@Tag("long")
 class HeldUpFlowsTest {
   private static final int LIFE_SECONDS = 60;
   private static final List<String> COMMANDS = List.of("first a", "second b", "third c");

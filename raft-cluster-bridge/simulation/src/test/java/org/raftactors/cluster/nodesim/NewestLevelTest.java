@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.format.Feature;
 
 /** Only the creation of an empty cluster, or an operator, brings a cluster to the newest level. */
+@Tag("long")
 class NewestLevelTest {
 
   private static final int NEWEST = Feature.NEWEST_LEVEL;

@@ -30,6 +30,7 @@ import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.Spills;
 
 /** Shows that the runs with transfers between accounts reach the situations that are judged. */
+@Tag("long")
 class PaymentScenariosTest {
 
   /** A few seeds are usually enough. */
@@ -49,7 +50,6 @@ class PaymentScenariosTest {
   }
 
   @Test
-  @Tag("long")
   void money_keepsItsSum_whenSpilledBatchesAreRefusedBesideOtherWrites() {
     settings.put(Spills.SETTING, true);
     settings.putAll(ApplicationFault.THREADS_THAT_MAY_HANG);
@@ -62,7 +62,6 @@ class PaymentScenariosTest {
   }
 
   @Test
-  @Tag("long")
   void operator_dropsOrPermitsRefusedMessages() {
     add(8_000, ProcessFault.KILL);
 
@@ -75,7 +74,6 @@ class PaymentScenariosTest {
   }
 
   @Test
-  @Tag("long")
   void pairsThatDoNotFit_areReportedAndRepaired_afterARestore() {
     add(12_000, BackupAction.BACKUP);
     add(17_000, LossFault.LOSE_ALL);
@@ -84,7 +82,6 @@ class PaymentScenariosTest {
   }
 
   @Test
-  @Tag("long")
   void pairsThatDoNotFit_areReportedAndRepaired_afterARecovery() {
     add(13_000, NetworkFault.PARTIAL_CUT);
     add(15_000, LossFault.LOSE_MAJORITY);
@@ -93,7 +90,6 @@ class PaymentScenariosTest {
   }
 
   @Test
-  @Tag("long")
   void accounts_areJudged_afterARecoveryThatLosesASplitPartition() {
     add(1_000, Opening.REPLICATE_ONCE);
     add(8_000, PartitionCall.SPLIT);
@@ -105,7 +101,6 @@ class PaymentScenariosTest {
   }
 
   @Test
-  @Tag("long")
   void readModel_getsEachRowOnce_whenItIsRebuiltAmidCrashesSplitsAndMerges() {
     settings.put(Recording.SETTING, true);
     add(3_000, PartitionCall.SPLIT);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.Applied;
 import org.raftactors.PartitionId;
@@ -24,6 +25,7 @@ import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ProjectionDelays;
 
 /** A projection that is stuck, dead or in the wrong cluster says so. */
+@Tag("long")
 class ProjectionHealthTest
     implements OffsetStore<List<String>>, RaftProjection.Rebuild<List<String>, String> {
   private List<String> lines = List.of();

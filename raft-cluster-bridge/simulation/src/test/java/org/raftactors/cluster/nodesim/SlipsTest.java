@@ -3,8 +3,10 @@ package org.raftactors.cluster.nodesim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class SlipsTest {
   @Test
   void slipOnAnotherNode_isLoggedAndExplained() {

@@ -18,6 +18,7 @@ import org.raftactors.cluster.nodesim.machine.RemoteProcess;
 import org.raftactors.cluster.nodesim.network.Network;
 
 /** A client that writes far more than the line to a node carries. */
+@Tag("long")
 class SlowLinesTest {
   private static final int COMMAND_BYTES = 50_000;
   private static final int BYTES_PER_SECOND = 400_000;
@@ -45,7 +46,6 @@ class SlowLinesTest {
   /** Each partition alone would stay within the line. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("long")
   void overload_keepsTheLineBusyWithWritesThatSucceed(boolean withIds) {
     try (CountingCluster cluster =
         new CountingCluster(1, Map.of("raft-actors.node.partitions", 8))) {
@@ -71,7 +71,6 @@ class SlowLinesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("long")
   void writesThatWaitForAFullLine_followTheNextLeader(boolean withIds) {
     try (CountingCluster cluster =
         new CountingCluster(3, Map.of("raft-actors.node.partitions", 6))) {

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ import org.raftactors.testkit.actors.SlicedTask;
 
 /** The commands "add" of the key "shop" are slow or hang, in virtual time. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
+@Tag("long")
 class SuspendedKeysTest {
 
   private static final int ENDLESS = 100_000;

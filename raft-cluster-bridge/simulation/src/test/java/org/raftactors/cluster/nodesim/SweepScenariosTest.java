@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 
 /** The pace at which the leaders of three nodes forget the pairs of orders that have no rows. */
+@Tag("long")
 class SweepScenariosTest {
 
   private static RecordingNode start(String quiet) {

@@ -14,6 +14,7 @@ import org.raftactors.cluster.nodesim.state.DiskLedger;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 
 /** Replicas with state on disk start at different indexes, so they cannot compare at once. */
+@Tag("long")
 class UnevenRestartsTest {
 
   private static final Map<String, Object> SETTINGS =
@@ -46,7 +47,6 @@ class UnevenRestartsTest {
   }
 
   @Test
-  @Tag("long")
   void replicasThatAllDiffer_goOn_afterRestartsBesideADeadNode() {
     Map<String, Object> settings = Map.of(StateDisk.SETTING, true, DiskLedger.CHANGED, true);
     try (CountingCluster cluster = new CountingCluster(3, settings)) {

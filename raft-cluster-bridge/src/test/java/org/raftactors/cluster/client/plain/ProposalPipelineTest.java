@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposalResult.Committed;
@@ -359,6 +360,7 @@ public class ProposalPipelineTest extends PipelineFixture {
    * it by being sent again.
    */
   @Test
+  @Tag("long")
   void pipeline_repeatsOnlyRejectedAttemptsInOrder() {
     for (long seed = 0; seed < 3_000; seed++) {
       new PipelineSchedule(seed).run();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.OldForm;
@@ -24,6 +25,7 @@ class BatchEndTest {
   @TempDir Path directory;
 
   @Test
+  @Tag("long")
   void endOfEveryBatch_isFound_acrossBlocks() throws IOException {
     try (TestStore store = new TestStore(directory, UNSYNCED)) {
       store.written("p", "w", 1, "first");

@@ -17,6 +17,7 @@ import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
@@ -52,6 +53,7 @@ class CleanupTest {
   }
 
   @Test
+  @Tag("long")
   void deleteEventsTo_returnsTheSpaceAndLeavesTheRest() {
     store.close();
     open("raft-actors.persistence.rocksdb.store.reclaim-after = 16 MiB");

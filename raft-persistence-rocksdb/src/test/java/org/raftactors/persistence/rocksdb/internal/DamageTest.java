@@ -15,6 +15,7 @@ import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.OldForm;
@@ -31,6 +32,7 @@ import scala.jdk.javaapi.FutureConverters;
  * word.
  */
 @OldForm
+@Tag("long")
 class DamageTest {
 
   private static final int EVENTS = 100;

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.OldForm;
@@ -35,6 +36,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /** A real disk that is really full, or does not let itself be written to. */
+@Tag("long")
 class DiskFullTest {
 
   private static final String SMALL =

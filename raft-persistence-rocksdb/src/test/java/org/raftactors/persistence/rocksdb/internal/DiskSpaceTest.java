@@ -21,6 +21,7 @@ import org.raftactors.persistence.rocksdb.TestSystems;
 import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 
 /** A log whose beginning is deleted as it grows: the disk has room for all of it, for ever. */
+@Tag("long")
 class DiskSpaceTest {
 
   private static final long MIB = 1 << 20;
@@ -46,7 +47,6 @@ class DiskSpaceTest {
   @TempDir Path directory;
 
   @Test
-  @Tag("long")
   void endlessLog_staysWithinItsBound_whileItsBeginningIsDeleted() {
     Random random = new Random(7);
     String[] texts = IntStream.range(0, BATCH).mapToObj(i -> text(random)).toArray(String[]::new);

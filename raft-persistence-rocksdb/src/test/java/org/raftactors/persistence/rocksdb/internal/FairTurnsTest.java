@@ -10,6 +10,7 @@ import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.persistence.rocksdb.TestSystems;
 
 /** Counts the turns that busy logs get while a quiet log waits, in both forms of the store. */
+@Tag("long")
 class FairTurnsTest {
   private static final String STORE = "raft-actors.persistence.rocksdb.store.";
   private static final int CHUNK = 10;

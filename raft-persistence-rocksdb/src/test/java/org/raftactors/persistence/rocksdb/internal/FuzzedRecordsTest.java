@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
@@ -41,6 +42,7 @@ import org.rocksdb.RocksDBException;
  * case: refused by name or read without harm, at a bounded cost. {@code -Dfuzz.seed=N
  * -Dfuzz.cases=N} for other cases and more.
  */
+@Tag("long")
 class FuzzedRecordsTest {
 
   private static final long SEED = Long.getLong("fuzz.seed", 20261121);

@@ -11,6 +11,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.UUID;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
@@ -23,6 +24,7 @@ import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
 import org.raftactors.persistence.rocksdb.internal.format.StoreIdentity;
 import org.raftactors.persistence.rocksdb.internal.format.StorePosition;
 
+@Tag("long")
 class HighWaterMarkTest {
 
   private static final UUID STORE = new UUID(1, 2);

@@ -12,6 +12,7 @@ import java.util.UUID;
 import org.apache.pekko.actor.ActorSystem;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
@@ -27,6 +28,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import scala.jdk.javaapi.FutureConverters;
 
+@Tag("long")
 class OpeningTest {
 
   @TempDir Path directory;

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.JournalDamage;
@@ -21,6 +22,7 @@ import org.raftactors.persistence.rocksdb.TestSystems;
 import org.raftactors.persistence.rocksdb.internal.format.StoreKeys;
 import scala.jdk.javaapi.FutureConverters;
 
+@Tag("long")
 class ScrubTest {
 
   private static final int EVENTS = 50;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.rocksdb.FlushOptions;
 
 /** Damage when two write-ahead logs are alive, because one column family still needs the older. */
 @OldForm
+@Tag("long")
 class SeveralLogsTest {
 
   private static final int EVENTS = 100;

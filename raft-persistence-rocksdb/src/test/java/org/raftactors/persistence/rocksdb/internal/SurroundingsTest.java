@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
@@ -35,6 +36,7 @@ class SurroundingsTest {
   }
 
   @Test
+  @Tag("long")
   void killedProcess_leavesNoNativeLibraryInTheTemporaryFolder() throws IOException {
     assumeThat(NativeLibrary.MAPPED).exists();
     NativeLibrary.load();

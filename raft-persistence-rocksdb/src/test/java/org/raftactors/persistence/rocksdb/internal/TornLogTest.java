@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.OldForm;
@@ -26,6 +27,7 @@ import org.raftactors.persistence.rocksdb.internal.files.TornEnds;
  * but not all of its pages, which are zeros then, or what was on the disk before.
  */
 @OldForm
+@Tag("long")
 class TornLogTest {
 
   private static final int PAGE = 4096;

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
@@ -25,6 +26,7 @@ import org.raftactors.persistence.rocksdb.TestSystems;
 import org.raftactors.persistence.rocksdb.internal.database.DirectoryCheck;
 import org.rocksdb.RocksDBException;
 
+@Tag("long")
 class WriteFailureTest {
 
   /** Long, so that a test sees the store closed; {@code awaitOpen} does not wait for it. */

@@ -27,6 +27,7 @@ import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.WriteEventAdapter;
 import org.apache.pekko.serialization.JSerializer;
 import org.apache.pekko.testkit.CallingThreadDispatcher;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import scala.NotImplementedError;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Checks which messages answer the write of one event, with the settings of a node's journal. */
+@Tag("long")
 class OneAnswerTest {
 
   private static final String JOURNAL = "raft-actors.persistence.rocksdb.journal.";

@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Shows that the model keeps the contract, and answers random operations as the real store does.
  */
+@Tag("long")
 class ModelStoreContractTest extends StoreContract {
 
   ModelStoreContractTest() {

@@ -1,6 +1,9 @@
 package org.raftactors.cluster.nodesim.store;
 
+import org.junit.jupiter.api.Tag;
+
 /** Shows that the contract describes the real store. */
+@Tag("long")
 class RealStoreContractTest extends StoreContract {
 
   RealStoreContractTest() {

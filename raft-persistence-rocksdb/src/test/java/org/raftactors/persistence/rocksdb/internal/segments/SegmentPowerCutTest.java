@@ -25,6 +25,7 @@ import org.rocksdb.RocksDBException;
  * not synced then. The writer also writes in the middle of the keeper's work. Some of the openings
  * after a cut are cut themselves. {@code -Dsegments.seeds=N} plays more histories.
  */
+@Tag("long")
 class SegmentPowerCutTest {
 
   /** One opening in so many is cut, too. */
@@ -44,7 +45,6 @@ class SegmentPowerCutTest {
   }
 
   @Test
-  @Tag("long")
   void powerCut_losesNothingAcknowledged_inMoreHistories() throws Exception {
     for (int seed = 2; seed < 2 + Integer.getInteger("segments.seeds", 6); seed++) {
       play(seed, true);
