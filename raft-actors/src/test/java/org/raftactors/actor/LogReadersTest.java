@@ -165,8 +165,15 @@ class LogReadersTest {
     LogPage page = read(partition, only, "all", 1, Duration.ZERO);
     assertThat(page.outcome()).isEqualTo(LogPage.Outcome.COMPACTED);
     assertThat(page.nextIndex()).isGreaterThan(200);
-    assertThat(read(partition, only, "all", page.nextIndex(), Duration.ZERO).outcome())
-        .isEqualTo(LogPage.Outcome.READ);
+    // A snapshot that was still being written can compact the log once more.
+    while (page.outcome() == LogPage.Outcome.COMPACTED) {
+      long first = page.nextIndex();
+      page = read(partition, only, "all", first, Duration.ZERO);
+      if (page.outcome() == LogPage.Outcome.COMPACTED) {
+        assertThat(page.nextIndex()).isGreaterThan(first);
+      }
+    }
+    assertThat(page.outcome()).isEqualTo(LogPage.Outcome.READ);
     partition.stopAll();
   }
 

@@ -204,7 +204,7 @@ class MonitoredClusterTest {
             .filter(line -> line.matches("(# \\w+ )?raft_.*"))
             .collect(Collectors.joining("\n", "", "\n"));
     assertThat(Prometheus.promtool(own, "check", "metrics")).isEmpty();
-    Set<String> documented = matches("(?<=`)raft_\\w+", read("../../src-docs/metrics.md"));
+    Set<String> documented = matches("(?<=`)raft_\\w+", read("../../../src-docs/metrics.md"));
     await(
         () -> {
           Set<String> exported = new TreeSet<>();
