@@ -1,12 +1,14 @@
 package org.raftactors.state.rows;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.core.step.StepBound;
 
 /**
  * The changes of one or more batches, which wait on the heap until they are written. A changed row
@@ -28,10 +30,22 @@ final class Overlay {
   /** What a change takes on the heap in addition to its address and value. */
   private static final int OVERHEAD = 144;
 
+  /** Fewer rows are searched quickly, and would not justify the 4 KiB of a filter. */
+  static final StepBound ROWS_THAT_GET_A_FILTER =
+      new StepBound("changed rows that get a filter", 256, 1);
+
+  private static final int FILTER_HASH_BITS = 15;
+
   private final NavigableMap<byte[], Change> rows = new TreeMap<>(Layout::compare);
 
   /** The end of each deleted range by its start. The ranges neither overlap nor touch. */
   private final NavigableMap<byte[], byte[]> ranges = new TreeMap<>(Layout::compare);
+
+  /**
+   * A Bloom filter of the changed rows, with one bit for each key and section. Most reads are of
+   * unchanged rows, and it saves their search.
+   */
+  private @Nullable BitSet filter;
 
   private List<Runnable> undo = new ArrayList<>();
   private @Nullable EmptyRanges emptied;
@@ -43,6 +57,11 @@ final class Overlay {
   void begin(boolean beginsEntry) {
     if (beginsEntry) {
       undo.clear();
+      // Within an entry, undoing could bring back a change that a new filter has not seen.
+      if (filter == null && rows.size() >= ROWS_THAT_GET_A_FILTER.get()) {
+        filter = new BitSet(1 << FILTER_HASH_BITS);
+        rows.keySet().forEach(this::addToFilter);
+      }
     }
     command++;
     hash = 0;
@@ -128,6 +147,7 @@ final class Overlay {
   }
 
   private void change(byte[] address, @Nullable Change change) {
+    addToFilter(address);
     Change earlier = replace(rows, address, change);
     if (earlier != null && earlier.command() == command) {
       hash -= earlier.hash();
@@ -148,7 +168,18 @@ final class Overlay {
   }
 
   @Nullable Change changeOf(byte[] address) {
-    return rows.get(address);
+    return filter == null || filter.get(bitOf(address)) ? rows.get(address) : null;
+  }
+
+  private void addToFilter(byte[] address) {
+    if (filter != null) {
+      filter.set(bitOf(address));
+    }
+  }
+
+  private static int bitOf(byte[] address) {
+    long mixed = (Layout.positionOf(address) ^ Layout.spaceOf(address)) * 0x9e3779b97f4a7c15L;
+    return (int) (mixed >>> (Long.SIZE - FILTER_HASH_BITS));
   }
 
   /** Finds the nearest changed row that lies beyond an address, or at it if that is included. */
@@ -186,6 +217,7 @@ final class Overlay {
   /** Forgets all changes, which the database has taken over. Call it between two commands. */
   void clear() {
     rows.clear();
+    filter = null;
     ranges.clear();
     undo.clear();
     emptied = null;

@@ -38,6 +38,34 @@ class OverlayReaderTest {
     }
   }
 
+  @Test
+  void get_findsEveryChange_beforeAndAfterTheFilterIsMade() {
+    Overlay overlay = new Overlay();
+    Reader reader = new OverlayReader(new TestNode().database, overlay);
+    int count = 2 * Overlay.ROWS_THAT_GET_A_FILTER.get();
+    byte[] first = Layout.prefix(1, 0);
+    overlay.begin(true);
+    overlay.put(first, first);
+
+    // This entry hides the first row, outgrows the bound, and is then undone.
+    overlay.begin(true);
+    overlay.deleteRange(first, Layout.after(first));
+    for (int position = 1; position < count; position++) {
+      overlay.begin(false);
+      overlay.put(Layout.prefix(2, position), first);
+    }
+    overlay.undoEntry();
+
+    for (int position = 1; position < count; position++) {
+      overlay.begin(true);
+      overlay.put(Layout.prefix(1, position), Layout.prefix(1, position));
+    }
+    for (int position = 0; position < count; position++) {
+      assertThat(reader.get(Layout.prefix(1, position))).isEqualTo(Layout.prefix(1, position));
+      assertThat(reader.get(Layout.prefix(2, position))).isNull();
+    }
+  }
+
   private static void scan(
       TestNode node, Overlay overlay, NavigableSet<Integer> model, SplittableRandom random) {
     int start = random.nextInt(ROWS / 2);
