@@ -52,7 +52,7 @@ class OverlayReaderTest {
     overlay.deleteRange(first, Layout.after(first));
     for (int position = 1; position < count; position++) {
       overlay.begin(false);
-      overlay.put(Layout.prefix(2, position), first);
+      overlay.put(Layout.prefix(1, count + position), first);
     }
     overlay.undoEntry();
 
@@ -62,7 +62,7 @@ class OverlayReaderTest {
     }
     for (int position = 0; position < count; position++) {
       assertThat(reader.get(Layout.prefix(1, position))).isEqualTo(Layout.prefix(1, position));
-      assertThat(reader.get(Layout.prefix(2, position))).isNull();
+      assertThat(reader.get(Layout.prefix(1, count + position))).isNull();
     }
   }
 
