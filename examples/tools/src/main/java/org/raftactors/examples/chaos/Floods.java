@@ -17,6 +17,10 @@ import java.util.stream.IntStream;
  * The full load. Each node runs a flood: closed loops of writes in its session, over keys of its
  * own. A thread for each node keeps that going, and collects its reports. After a failed write or a
  * missing report, a flood with new keys follows. Thread-safe.
+ *
+ * <p>Each write must be applied once and in order, and must be answered within two minutes after
+ * the load. Only a full disk or a fault of its own node may make it fail. After a kill, the flood's
+ * keys must hold every write that the node had reported.
  */
 final class Floods {
 

@@ -14,7 +14,42 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** One run with the journal as its workload: load and faults, healing, and the verdict. */
+/**
+ * One run with the journal as its workload: load and faults, healing, and the verdict.
+ *
+ * <p>The entities are <i>accounts</i> under Cluster Sharding. Some accounts take snapshots and
+ * delete events by retention, some delete all their events on request, and most accounts keep their
+ * events. A projection follows all events by slices. It keeps its read model and its offset in the
+ * runner, and resumes at the next node whenever its stream breaks.
+ *
+ * <p>Two further members have no disk. They run accounts, too, and the four sharded instances of a
+ * {@code JdbcProjection.exactlyOnce}, which writes to an H2 database in the runner. Each of these
+ * members shares the network links of a node.
+ *
+ * <p>At the end, all nodes are killed and started again, each account recovers, and a query reads
+ * all stored events. One member without a disk is paused during that restart, and then wakes up in
+ * the old Pekko cluster.
+ *
+ * <p>The run checks these promises:
+ *
+ * <ul>
+ *   <li><b>No event is lost or doubled.</b> Each answer has the number of the account's events and
+ *       a hash of them. It must equal the last answer, continued by at most one of the open
+ *       requests.
+ *   <li><b>The projection neither repeats nor skips.</b> Offsets rise, and each event continues its
+ *       account's hash. An event may be missing only if the account may have deleted it. In the
+ *       end, the read model has each account's last answer.
+ *   <li><b>The sharded projection handles each event once.</b> Its table has no event twice, and
+ *       has every acknowledged event that cannot have been deleted. The member that was left behind
+ *       stops.
+ *   <li><b>The stored events are whole.</b> The last query is judged like the projection. An
+ *       event's bytes follow from its random token, and are compared at each read.
+ *   <li><b>No node runs out of memory.</b> No log has an {@code OutOfMemoryError}, and a node ends
+ *       by itself only after Pekko has downed it.
+ *   <li><b>The cluster recovers.</b> Within {@code --patience} after each fault, all nodes are
+ *       ready and are members of the Pekko cluster.
+ * </ul>
+ */
 final class JournalChaos {
 
   /** These faults leave every leader working, so requests are expected to succeed during them. */

@@ -22,6 +22,23 @@ import org.raftactors.Token;
  * The clients of all that is promised exactly once: increments with ids, trials, floods and
  * streams. The run's own thread starts, stops, settles and judges them, in this order. Streams go
  * on to the end.
+ *
+ * <p>The run checks these promises:
+ *
+ * <ul>
+ *   <li>The counter is exact, no two increments get the same value, and an increment that is
+ *       repeated up to two minutes later gets the same answer.
+ *   <li>A session has up to eight additions in flight. A committed addition is applied once, a
+ *       rejected one never, and any other at most once, all in the order in which they were sent.
+ *       The same holds for a batch, of which all or nothing is applied.
+ *   <li>A ticket is decided twice, committed at about its expiry, or abandoned. The first decision
+ *       counts. The command is applied once if an outcome says so, and never after a rollback,
+ *       after expiry or without a decision.
+ *   <li>A timer is left alone, or is cancelled or set anew at about its time. It fires once, not
+ *       before it is due, and not if it was cancelled in time.
+ *   <li>All streams of a partition are alike, are in order, and reach the end. They have every
+ *       acknowledged write, and nothing that had no effect.
+ * </ul>
  */
 final class OnceLoad implements AutoCloseable {
 

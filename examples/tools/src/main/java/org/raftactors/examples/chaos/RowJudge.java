@@ -20,6 +20,13 @@ import org.rocksdb.RocksIterator;
 /**
  * Checks that ended replicas have left nothing in the state stores. It stops each node in order and
  * reads the database itself, so it does not depend on the bookkeeping that it judges.
+ *
+ * <p>The rows are a cache, so a node whose folder {@code state} is damaged must rebuild every
+ * replica. Only {@code damage} and {@code full} excuse a replica's restart after a {@code
+ * StorageFailure}.
+ *
+ * <p>This check follows a restart, so it misses rows that each start deletes. It does not count the
+ * rows of a node with a failed replica.
  */
 final class RowJudge {
 

@@ -18,6 +18,30 @@ import org.raftactors.examples.process.Reply;
 /**
  * One run that ages a cluster of the warehouse, with deployments and a suspended key. The stock and
  * the read model must be exact, the live state must level off, and deleted orders must vanish.
+ *
+ * <p>Each order has two articles. About half of the orders are paid, 30 % expire, 10 % are
+ * cancelled and 10 % are sold out. Each order is then deleted, and one key in ten is used again
+ * later. The times scale with {@code --seconds}. In an hour, {@code forget-pairs-after} is one
+ * minute, orders expire after two minutes, and request ids after three. A rolling deployment comes
+ * every 15 minutes, and the node {@code n3} skips the second and the third.
+ *
+ * <p>After six minutes, one article gets a message that takes 12 s, while {@code command-timeout}
+ * is 5 s. So that key is suspended again and again, and one order in a hundred waits for it. After
+ * 18 more minutes, the runner finds the key with {@code explain}, and resumes it with more time.
+ *
+ * <p>The run checks these promises:
+ *
+ * <ul>
+ *   <li><b>The stock is exact.</b> After the load, no article holds units for an order, and exactly
+ *       the confirmed payments were shipped.
+ *   <li><b>The read model is exact.</b> It must show each order's final status before that order is
+ *       deleted. The whole table is compared before and after the last orders are deleted.
+ *   <li><b>Only the bad key is suspended.</b> Each sample asks {@code explain}.
+ *   <li><b>The live state levels off.</b> Its median may rise by 10 % from the second third to the
+ *       last. A run below 600 seconds skips this check.
+ *   <li><b>Deleted orders leave nothing.</b> In the end, a backup names no order, and is at most 16
+ *       KiB larger than before the load.
+ * </ul>
  */
 final class WarehouseChaos {
 

@@ -1,6 +1,60 @@
 /**
  * Real chaos: nodes of the key-value service in JVMs of their own, struck by faults under load, and
  * a verdict about everything that the clients were told.
+ *
+ * <h2>Checks of the key-value service</h2>
+ *
+ * <ul>
+ *   <li><b>Linearizability of every key.</b> Values are unique. A 504, a 410 or a lost answer
+ *       leaves a write open; a 503 means that it did not happen. The last read of each key, after
+ *       the kill of all nodes, belongs to the history.
+ *   <li><b>One log per partition explains every answer.</b> Each answer names its place in the log.
+ *       No two writes share a place, no place changes its term, and an operation that began after
+ *       an answer stands behind it.
+ *   <li><b>Ranges tile the key space</b> in each map that a node shows. Each answer comes from the
+ *       partition that holds its key, and none from a former owner once the next one has answered.
+ *       All plans end after the last fault.
+ *   <li><b>No request of a session fails</b> because of {@code reshape}. Another fault may outlast
+ *       its deadline of 25 s; earlier, only a full disk or a fault of its own node may end it.
+ *       {@code sessionFailed} counts all such calls, and stderr shows the first.
+ *   <li><b>Reads under a lease</b> are held to the order of the log, too. Each node is sent one
+ *       every 150 ms, even while it is paused or cut off.
+ *   <li><b>Reads with a token</b> reach that token, which is of the last answer that any node gave
+ *       for the key.
+ *   <li><b>Stale reads keep their bound</b> of 1 s, plus 5 s of grace. What a fault held up may be
+ *       as old as the beginning of that fault.
+ *   <li><b>No acknowledged write is lost, none applied twice</b>, by the number of commands in the
+ *       logs.
+ *   <li><b>Replicas are equal</b> after healing and after the restart, and there is one leader per
+ *       term, as far as asking twice a second shows.
+ *   <li><b>Every request of the ordinary clients is answered</b> within 4 s plus 10 s of grace;
+ *       time in which its node was paused does not count.
+ *   <li><b>All nodes are ready</b> two minutes after the last fault ({@code --patience} for a busy
+ *       machine). A damaged node may stay unready, but only because of replicas whose journals are
+ *       damaged.
+ *   <li><b>Changes of members end</b>, at the latest two minutes after the last fault, and each
+ *       partition has three replicas then.
+ *   <li><b>Nodes end only with status 75</b>, because the cluster has let them go, or because their
+ *       files are damaged and they say so. {@code losses} names the nodes that no original file has
+ *       helped.
+ *   <li><b>No replica fails</b>, by the nodes' logs, except on a damaged node, or where a pause
+ *       came within a write.
+ *   <li><b>A full disk passes</b>: the node is ready again without a restart.
+ * </ul>
+ *
+ * <h2>Faults</h2>
+ *
+ * <p>A narrow link carries 0.5 to 4 MiB a second, and a disk hangs for 3 to 12 s. {@code reshape}
+ * keeps between two and six partitions, and the load goes on until there was a split and a merge. A
+ * split or merge needs all its replicas, and the cluster's map changes slowly on busy processors.
+ * So under full load, {@code reshape} uses six to twelve partitions, switches the balancing of
+ * replicas off, and asks only for changes that can succeed. Other faults come one at a time, and a
+ * run needs half a minute for each kind.
+ *
+ * <p>{@code damage} changes one to three files, first the frames of a log segment. A node that
+ * refuses its files gets one original back after each refusal ({@code filesPutBack}), unless it has
+ * changed that file. All nodes write their high-water mark with each write ({@code mark-interval =
+ * 0}), since the last second of a log could otherwise be cut off unseen.
  */
 @NullMarked
 package org.raftactors.examples.chaos;

@@ -34,7 +34,14 @@ import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
 import org.raftactors.journal.testing.Entity;
 
-/** The workload of the journal's heavy runs: entities whose histories exceed the bounds. */
+/**
+ * The workload of the journal's heavy runs: entities whose histories exceed the bounds.
+ *
+ * <p>In a heavy run, 48 entities recover at once with slow event handlers, slow queries read all
+ * events, and an entity deletes many events while a node is down. Only heavy runs lower the 1,000
+ * events that one deletion removes, because a longer deletion is atomic only with a format level,
+ * which an absent node can prevent.
+ */
 final class Crowd implements HeavyRun.Workload {
 
   enum Load implements Action {

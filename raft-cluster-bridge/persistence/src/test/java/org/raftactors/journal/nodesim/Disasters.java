@@ -33,6 +33,11 @@ import org.raftactors.journal.nodesim.Points.Copy;
 /**
  * Takes backups, and replaces a lost cluster as the manual says. What the new cluster has is judged
  * first, and then becomes the beginning of each history, so that all other judges go on.
+ *
+ * <p>Any run recovers its cluster if it must, so every run ends with its final checks. After a
+ * restore, each projection resumes from the last offset that it had stored before the point's
+ * instant or the backup's beginning. After a recovery that may lose writes, it is rebuilt. Each
+ * backup, and up to six points of each storm, are also judged without a cluster.
  */
 final class Disasters {
 

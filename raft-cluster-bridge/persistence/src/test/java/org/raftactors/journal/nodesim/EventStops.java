@@ -34,6 +34,9 @@ import scala.jdk.javaapi.FutureConverters;
 /**
  * The stops of a tour for events and snapshots. They use the read journal for Scala, which passes
  * each call on to that for Java. Their entity types and tags are not those of the other judges.
+ *
+ * <p>They check the bounds of queries and recoveries, the calls for single values, foreign offsets,
+ * live ids, and deleted snapshots.
  */
 record EventStops(Visit visit) {
 

@@ -23,7 +23,12 @@ import org.raftactors.cluster.nodesim.schedule.Trigger;
 import org.raftactors.cluster.settings.ArchiveSettings;
 import org.raftactors.testkit.actors.Randoms;
 
-/** What only some schedules have. The property {@code journal.with} gives it to all of them. */
+/**
+ * What only some schedules have. The property {@code journal.with} gives it to all of them.
+ *
+ * <p>Three runs in ten have the archive, one has backups, and two have a recovery. Erasures and
+ * imports each come in a third of the runs.
+ */
 enum Feature {
   /** The log archive. All machines are lost, unless the schedule has a recovery. */
   ARCHIVE,

@@ -30,7 +30,21 @@ import org.raftactors.cluster.nodesim.state.StateFault;
 import org.raftactors.journal.connection.JournalSettings;
 import org.raftactors.testkit.actors.Randoms;
 
-/** Draws the schedules for the journal. */
+/**
+ * Draws the schedules for the journal.
+ *
+ * <p>A seed draws the usual faults and calls of the operator, and adds splits and merges to each
+ * storm. Most runs use the mode {@code alone}. A sixth of the runs use the mode {@code beside}, and
+ * add moves instead. Half of the runs also have processes in the mode {@code client}. Entities
+ * persist events and durable states, save snapshots, delete with and without a snapshot, and move
+ * between processes. Each entity deliberately runs twice at times. Projections read by persistence
+ * id, by tag and by slices, with live and current queries, and resume from their stored offsets in
+ * any process. Commands, the steps of deletions and the buffers of the queries are very small, so
+ * that snapshots have several parts, deletions need sweeps, and pages fill up.
+ *
+ * <p>Two thirds of the runs also try to lose a disk, a machine, a replica or the snapshots of a
+ * node, or kill processes just after a split or merge. A lost node is replaced.
+ */
 final class JournalSchedules {
 
   static final String MODE = JournalSettings.PATH + ".mode";

@@ -16,7 +16,11 @@ import org.raftactors.journal.connection.Leases;
 import org.raftactors.journal.lease.LeaseAnswer;
 import org.raftactors.journal.lease.LeaseCommand;
 
-/** The stops of a tour for the lease. Each stop has a lease of its own. */
+/**
+ * The stops of a tour for the lease. Each stop has a lease of its own.
+ *
+ * <p>They check grant numbers, releases, late commands and the report of a loss.
+ */
 record LeaseStops(Visit visit) {
 
   /** More than the {@code heartbeat-timeout} of the schedules. */

@@ -21,7 +21,12 @@ import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.pekko.PluginProtocol;
 import org.raftactors.journal.testing.Entity;
 
-/** The stops of a tour in which a second call overtakes a request of an entity. */
+/**
+ * The stops of a tour in which a second call overtakes a request of an entity.
+ *
+ * <p>A recovery or a save that a deletion or an erasure overtakes fails or stays whole. An actor's
+ * batches wait for each other.
+ */
 record RaceStops(Visit visit) {
 
   private static final int EVENTS = 20;

@@ -25,7 +25,11 @@ import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.StaleWriterException;
 import org.raftactors.journal.machine.Slices;
 
-/** The stops of a tour for durable state. The store for Java passes most calls on to Scala's. */
+/**
+ * The stops of a tour for durable state. The store for Java passes most calls on to Scala's.
+ *
+ * <p>They check revisions, changed tags, failed deletions and the store's own queries.
+ */
 record StateStops(Visit visit) {
 
   @SuppressWarnings("unchecked") // A class literal has no type argument.

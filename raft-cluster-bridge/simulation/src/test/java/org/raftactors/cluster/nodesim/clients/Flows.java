@@ -25,6 +25,10 @@ import org.raftactors.cluster.nodesim.machine.RemoteProcess;
  * The consumer that sends the commands of one queue after another through flows, in any process of
  * one cluster. It resumes a queue with ids from its last acknowledgement, which may be older than
  * its last outcome. It gives up the rest of a queue without ids when the stream ends.
+ *
+ * <p>A third of the clusters have this consumer. A flow must send a command only after the earlier
+ * commands for its key are applied. It may fail only at its deadline or after a final rejection. In
+ * a calm without a lasting fault, the running flow must end and a further flow must succeed.
  */
 public final class Flows {
 

@@ -22,6 +22,13 @@ import org.raftactors.format.Feature;
  * Judges that a bad command harms only its own key. The command gets some time to hold up its
  * partition. After that, another key of that partition must be served promptly, although nobody has
  * fixed anything. That key gets requests from the same caller, and messages from the same sender.
+ *
+ * <p>After the final healing, this judge sends one more bad command, which nobody fixes. After 7 s
+ * for a request of a few seconds, and otherwise after 28 s, another key of the same partition must
+ * get eight of twelve plain requests, requests with an id, and messages within 900 ms. A slow
+ * message must then arrive with the time that the operator grants. The judge leaves out what the
+ * manual does not promise: slow and hanging commands below format level 7, and a hanging command
+ * that a sole voter cannot abort.
  */
 public final class HealthyKeys {
 

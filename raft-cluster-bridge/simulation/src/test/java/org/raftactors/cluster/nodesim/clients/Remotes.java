@@ -25,6 +25,11 @@ import org.raftactors.cluster.nodesim.schedule.Site;
  * The clients without a replica of one cluster; half of the clusters have any. During the storms
  * they come and go, crash, pause and are cut off. These faults are not steps of the schedule, since
  * they cannot harm the nodes, and would make the faults of the nodes rarer.
+ *
+ * <p>A cluster has up to three such clients. They make half of the requests and streams, which are
+ * judged like those of the nodes. After the final healing, each client that still runs must be able
+ * to write and read every key, unless neither its settings nor its map has the address of a running
+ * node.
  */
 public final class Remotes {
 

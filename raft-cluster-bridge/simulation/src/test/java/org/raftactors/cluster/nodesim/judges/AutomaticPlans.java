@@ -17,6 +17,8 @@ import org.raftactors.cluster.system.Plan;
 /**
  * Judges that a healed cluster splits a busy partition and merges quiet neighbours by itself, if
  * its settings say so. All other judges apply to such plans as they do to those of the operator.
+ *
+ * <p>One run in sixteen has such settings, with limits that the clients cross.
  */
 public final class AutomaticPlans {
 

@@ -12,7 +12,15 @@ import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.process.World;
 
-/** Judges that the commands of one caller are applied in the order of their calls. */
+/**
+ * Judges that the commands of one caller are applied in the order of their calls.
+ *
+ * <p>The commands of a session must be applied in the order of their calls for each key, and plain
+ * proposals for each partition. A plain proposal may be overtaken only by a proposal whose outcome
+ * the caller already has, as after a retried rejection, or across a split or merge that it has
+ * waited a second for. Two keys also have no order in the first second after a merge has joined
+ * them.
+ */
 public final class CallOrder {
 
   public static final String JUDGE = "order";

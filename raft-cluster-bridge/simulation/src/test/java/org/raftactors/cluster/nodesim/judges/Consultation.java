@@ -31,6 +31,18 @@ import org.raftactors.cluster.system.ReplicaRole;
  * else. The operator draws one of the alternatives in the remedy. If the same finding is still
  * there afterwards, the advice was wrong. If another finding has taken its place, the operator goes
  * on.
+ *
+ * <p>A consultation begins after 60 s of a calm. The run fails if the same finding is still there
+ * 60 s later, if the advice to wait stays the same for 60 s, or if no finding concerns the change.
+ * A plan that has its majorities must have a way out that needs no repair. A repair without a spare
+ * node and a drain without another leader must have a finding, which the operator follows in a
+ * fifth of the calms.
+ *
+ * <p>A single piece of advice may fail while a network loses or delays messages, or a disk lags or
+ * is at the edge of its reserve. The operator then tries the other alternatives. The advice to add
+ * a node may also come twice, if the first new node has replaced a voter that is down or has a bad
+ * disk, while the leaving voter works or only lacks room. {@code OperatorScenariosTest} follows the
+ * alternatives one by one.
  */
 final class Consultation {
 

@@ -31,6 +31,13 @@ import org.raftactors.cluster.nodesim.schedule.Site.Mark;
 /**
  * Judges that {@code explain} names each lasting cause in a calm and reports nothing false, and
  * that the cluster can do without the nodes for which {@code readiness} says so.
+ *
+ * <p>The table from causes to codes is {@code Causes.Kind}. A false finding fails the run if it
+ * lasts or keeps returning for 45 s. {@code ClaimsTest} fails for a code that has no rule in {@code
+ * Claims}. A remedy must offer {@code recover} or {@code remove} only for a majority that is gone
+ * for good, and never while the majorities work. The judge also asks {@code readiness} whether one
+ * or two nodes may stop. If the answer is yes, it stops these nodes, and each partition must still
+ * serve.
  */
 public final class Explanations {
 

@@ -26,6 +26,12 @@ import org.raftactors.core.write.Written;
  *
  * <p>This class passes the events to the {@link MapHistory} of their cluster. It adds no task and
  * draws no random number, so it does not change the course of a run.
+ *
+ * <p>The ranges must hold each key once, and the generation of a key must grow when its range
+ * changes. A replica id is given only once, and a replica is deleted only after it has left the
+ * map. A log changes its voters only as the open move wants. A move or plan may close only when a
+ * majority of the disks has its result. The judge also checks the guards of a split, and that a
+ * merge ends only after a majority has saved the merged state.
  */
 public final class Maps {
 

@@ -22,7 +22,12 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.ReplicaRole;
 
-/** Judges that joins and leaves end in a calm. */
+/**
+ * Judges that joins and leaves end in a calm.
+ *
+ * <p>A joining node must get in. A leaving node must leave if enough other nodes work. A node that
+ * has left must end as soon as it knows the address of another node.
+ */
 final class Members {
 
   private static final String REPLACES = "raft-actors.node.replaces";

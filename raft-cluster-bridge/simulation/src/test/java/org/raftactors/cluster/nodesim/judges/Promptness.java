@@ -26,6 +26,10 @@ import org.raftactors.core.Role;
  * Judges what clients see in a calm. While a partition is led within a working majority, nearly all
  * requests of every client must succeed promptly. That includes the nodes without a replica, the
  * nodes with a bad disk, and the clients outside the cluster.
+ *
+ * <p>This is judged at the leader of one random partition, for every caller with a sound network to
+ * the leader, unless the caller or the leader has a slow connection. At least six of a caller's
+ * eight writes, and of its eight reads of each level, must succeed within 900 ms.
  */
 public final class Promptness {
 

@@ -45,6 +45,10 @@ import org.raftactors.state.simulation.SimulatedStore;
  * Judges one recovery. Each key must keep the newest committed write that any survivor holds, and
  * the plan must not report less loss than there is. The state that the recovery has written becomes
  * the first state of a new history, so the other judges hold the running nodes to that state.
+ *
+ * <p>The judge excuses a log of which {@code RangeChoice} says that it cannot be used. The recovery
+ * plan must not say {@code NONE} if any committed write is lost, and it must say {@code PARTIAL} or
+ * {@code TOTAL} if a write is lost that a survivor holds.
  */
 public final class Recoveries {
 

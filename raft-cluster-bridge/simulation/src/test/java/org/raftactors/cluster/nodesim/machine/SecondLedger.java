@@ -14,6 +14,8 @@ import org.raftactors.cluster.nodesim.process.World;
 /**
  * The named application that some schedules run beside the main application. It is a {@link Ledger}
  * with keys of its own, so the same judges can follow the keys of both applications.
+ *
+ * <p>A third of the runs have it, with two partitions. No key may reach the other application.
  */
 public final class SecondLedger {
 

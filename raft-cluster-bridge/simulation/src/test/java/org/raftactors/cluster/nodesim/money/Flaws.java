@@ -4,7 +4,17 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The bad commands of one cluster. */
+/**
+ * The bad commands of one cluster.
+ *
+ * <p>Half of the recording runs have <i>bad commands</i>, which take a few seconds, take twelve
+ * seconds, hang, or throw late. They come as requests with or without an id, as messages, and as
+ * scheduled commands. Such a command pauses its thread in virtual time, and meanwhile heeds an
+ * interrupt, reads rows, or notices nothing ({@code Flaw}). It is fixed when its storm ends. Half
+ * of these runs set a {@code command-timeout}. The operator resumes the keys that {@code explain}
+ * names, and only a key that has had a bad command may be among them. Ordinary commands also pause
+ * briefly, so that deliveries are divided.
+ */
 public final class Flaws {
 
   private final Map<String, Flaw> unfixed = new HashMap<>();

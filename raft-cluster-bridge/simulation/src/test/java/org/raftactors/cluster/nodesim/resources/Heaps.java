@@ -20,6 +20,15 @@ import org.raftactors.cluster.nodesim.schedule.Site;
  * Judges what each process really holds on its heap. The bounds of the {@link Pool}s are those of
  * limits.md, {@code LargeMessages}, requests.md, {@code DiskMachine} and the settings' own
  * descriptions.
+ *
+ * <p>It measures the objects that a process can reach from its actor system and its timers, as a
+ * garbage collector would. It takes a sample after each 2 MiB of work, and just before a large
+ * batch of rows is written. It divides the bytes into pools, such as open batches, waiting rows,
+ * replicas, clients, mailboxes and the queues of remoting, and holds each {@code Pool} to what
+ * follows from those bounds. Everything else must fit into 1.5 MiB. A failure names the classes
+ * that hold the most bytes, and the trace of a passed run ends with the peak of each pool. At the
+ * end of a run, no rows may wait to be written. The files {@code planted-bugs/nodes/resources.txt}
+ * of the node and the journal have seven faults that fill or hold a heap, and it finds them all.
  */
 public final class Heaps implements Heap.Judge {
 

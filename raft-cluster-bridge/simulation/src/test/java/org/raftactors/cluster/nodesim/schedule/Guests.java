@@ -8,7 +8,13 @@ import java.util.stream.IntStream;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.testkit.actors.Randoms;
 
-/** Makes the nodes guests in a Pekko cluster that the application forms from seed nodes. */
+/**
+ * Makes the nodes guests in a Pekko cluster that the application forms from seed nodes.
+ *
+ * <p>This happens in a quarter of the runs. Models of Pekko's seed nodes and, in most of these
+ * runs, of its split brain resolver then form and divide the Pekko cluster. A guest must never join
+ * or down anything itself, and may end if a resolver has downed it. All modelled members are nodes.
+ */
 public final class Guests {
 
   private Guests() {}

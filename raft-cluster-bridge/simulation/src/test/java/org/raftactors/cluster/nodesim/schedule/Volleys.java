@@ -14,6 +14,11 @@ import org.raftactors.testkit.actors.Randoms;
  * aim only the few kinds of faults that their schedule also has elsewhere. That leaves many pairs
  * of a fault and a trigger untried in thousands of schedules, above all if the fault can happen
  * only once in a run, since the other step has mostly used it up.
+ *
+ * <p>Some of the steps that wait for a joint configuration, a plan or a recovery come with a
+ * <i>volley</i> of three further faults, which are drawn from all kinds. At these triggers, a step
+ * tries each machine on which the trigger has come, until a machine allows the fault. Volleys are
+ * most frequent at the rarest triggers.
  */
 public final class Volleys {
 

@@ -6,7 +6,12 @@ import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.testkit.actors.Randoms;
 
-/** Draws the format level of a schedule's cluster. */
+/**
+ * Draws the format level of a schedule's cluster.
+ *
+ * <p>Two thirds of the clusters begin at the newest format level, as new clusters do. The others
+ * begin as upgraded clusters, and in half of those the operator raises the level during the storms.
+ */
 public final class Levels {
 
   /** The operator tries to raise the level in each storm if the settings have this path. */

@@ -18,6 +18,9 @@ import org.raftactors.testkit.actors.SlicedTask;
  * Treats entries with several commands as if they were huge. Their rows <i>spill</i>, which means
  * that they reach the database before the entry ends. The other replicas of the node go on between
  * two commands, as they do on real threads.
+ *
+ * <p>In half of the runs with transfers, clients send atomic batches, some of which are refused at
+ * their last command.
  */
 public final class Spills {
 

@@ -6,6 +6,10 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 /**
  * Calls the parts of the public API that the random requests leave out. The tour follows all other
  * judges of a run, so it meets whatever cluster the faults have left, and changes no schedule.
+ *
+ * <p>Heavy runs have no tour. Cheap stops are made in every tour, and the others in a fraction of
+ * the tours. A stop has four attempts. Runs with automatic splits leave out the checks that need
+ * fixed ranges.
  */
 public final class Tour {
 
