@@ -60,7 +60,6 @@ public final class Catalog implements DiskMachine<Catalog.Change, Catalog.Listin
     return RaftApplication.of(CODECS, StateStore.get(system).recording(new Catalog()));
   }
 
-  // #change
   @Override
   public Result apply(ApplyContext context, Change change, DiskState state) {
     Rows tenant = state.of(change.tenant());
@@ -79,8 +78,6 @@ public final class Catalog implements DiskMachine<Catalog.Change, Catalog.Listin
     }
     return new Result(true, revision, List.of());
   }
-
-  // #change
 
   private static boolean isExpected(Rows tenant, Edit edit) {
     long version = tenant.get(ITEM + edit.path(), Item.class).map(Item::version).orElse(0L);

@@ -145,7 +145,6 @@ public final class Orders implements DiskMachine<Orders.Command, Orders.Query, O
         order -> step(client, warehouse, order));
   }
 
-  // #step
   private static CompletionStage<Boolean> step(
       RaftClient<Command, Query, Result> client, Warehouse warehouse, Order order) {
     String id = order.id();
@@ -160,8 +159,6 @@ public final class Orders implements DiskMachine<Orders.Command, Orders.Query, O
         .thenCompose(done -> client.proposeOnce(new StepDone(id, order.stage()), request))
         .thenApply(outcome -> !outcome.resultOrThrow().orders().contains(order));
   }
-
-  // #step
 
   // #apply
   @Override

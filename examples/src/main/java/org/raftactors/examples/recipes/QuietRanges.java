@@ -21,7 +21,6 @@ import org.raftactors.cluster.PartitionUsage;
  */
 public record QuietRanges(int fewestRanges, long belowRequests, long belowBytes) {
 
-  // #merge
   /** Merges one pair of quiet neighbours, and gives the end of that merge, or empty for no pair. */
   public CompletionStage<Optional<PartitionChange>> mergeOnePair(ClusterPartitions partitions) {
     return partitions
@@ -36,8 +35,6 @@ public record QuietRanges(int fewestRanges, long belowRequests, long belowBytes)
                         .thenCompose(partitions::whenDone)
                         .thenApply(Optional::of));
   }
-
-  // #merge
 
   /** Returns the first two quiet neighbours, or nothing. The list is sorted by position. */
   List<PartitionId> choose(List<ClusterPartition> all, Map<PartitionId, PartitionUsage> usage) {

@@ -30,7 +30,6 @@ import org.raftactors.StorageFailure;
  */
 public final class StoredCounters implements StateMachine<String, String, Long> {
 
-  // #factory
   /** Opens and deletes the databases in a directory that belongs to one node. */
   public record Factory(Path directory) implements StateMachineFactory<String, String, Long> {
     @Override
@@ -49,8 +48,6 @@ public final class StoredCounters implements StateMachine<String, String, Long> 
       }
     }
   }
-
-  // #factory
 
   private static final int SNAPSHOT_VERSION = 1;
 

@@ -100,7 +100,6 @@ public final class Transfers
   /** Shows after a restore whether both sides of a pair fit together. */
   public record Numbers(Outbox.Numbers numbers) implements Result {}
 
-  // #relayed
   /** Carries the packets of the relay. Never accept this command from your own callers. */
   public record Relayed(OutboxPacket packet) implements Command, Query, Result {
     @Override
@@ -111,8 +110,6 @@ public final class Transfers
 
   public static final OutboxRelay<Command, Query, Result> RELAY =
       OutboxRelay.of(Relayed::new, Relayed::new, result -> ((Relayed) result).packet());
-
-  // #relayed
 
   /** The application, which must be the main application if its partitions are to split. */
   public static final RaftApplication<Command, Query, Result> APPLICATION =
@@ -162,7 +159,6 @@ public final class Transfers
 
   // #transfer
 
-  // #apply
   @Override
   public Result apply(ApplyContext context, Command command) {
     if (command instanceof Relayed relayed) {
@@ -185,8 +181,6 @@ public final class Transfers
     return balanceOf(query.account());
   }
 
-  // #apply
-
   private Status open(Open open) {
     if (open.balance() < 0 || balances.get(open.account()) != null) {
       return Status.REFUSED;
@@ -204,7 +198,6 @@ public final class Transfers
     return requireNonNullElse(balances.get(account), new Balance(0, 0));
   }
 
-  // #snapshot
   @Override
   public SnapshotView snapshot() {
     return balances.snapshot(PlainCodecs.TEXT, BALANCE).andThen(outbox.snapshot());
@@ -215,8 +208,6 @@ public final class Transfers
     balances.restore(in.state(), PlainCodecs.TEXT, BALANCE);
     outbox.restore(in.state());
   }
-
-  // #snapshot
 
   @Override
   public boolean isDivisible() {

@@ -84,9 +84,7 @@ class TransfersTest {
   }
 
   private static void runRelays(RaftNode node) {
-    // #relay
     Transfers.RELAY.run(node, "relay", Transfers.APPLICATION);
-    // #relay
     Transfers.RELAY.run(node, "rival", Transfers.APPLICATION);
   }
 
@@ -116,10 +114,8 @@ class TransfersTest {
 
   private void assertBalances(TestCluster cluster, RaftClient<Command, Query, Result> client) {
     for (int retry = 0; retry < 2; retry++) {
-      // #send
       var id = RequestId.of("pay-17", "1 to account-2");
       var sent = client.proposeOnce(new Send("account-1", "account-2", 1), id);
-      // #send
       Outcome outcome = (Outcome) cluster.await(sent).resultOrThrow();
       if (retry == 0) {
         note(new Send("account-1", "account-2", 1), outcome);
