@@ -45,7 +45,7 @@ class ConfigurationPageTest {
       """
       # Configuration
 
-      This page names every setting with its default, and describes those that you are most likely to change. The other settings
+      This page names every setting with its default, and describes those that most deployments must consider. The other settings
       are described in the `reference.conf` to which their section links, and which is also in the jar of its module.
       A node needs only a few of these settings, which
       [Deploying](deploying.md#configuration) shows.
@@ -164,16 +164,11 @@ class ConfigurationPageTest {
   private static final List<String> DESCRIBED =
       List.of(
           """
-          node.node-id node.zone initial-nodes node.join node.replaces repair-after node.partitions
-          node.bootstrap node.cluster-id form-cluster service-name changed-values linger
-          id-time-to-live remote.cluster-id election-timeout-min preferred-zone max-entry-bytes
-          replication-link.port heap.memory tables.memory snapshots-kept snapshot-growth
-          snapshot-after-bytes log-kept-for-readers-bytes send-bytes-per-second sleep.after
-          command-timeout apply-stall-timeout determinism.mode background-work.enabled
-          forget-pairs-after max-moves merge-max-bytes automatic.split automatic.merge server.port
-          server.interface periodic-backups.directory periodic-backups.every periodic-backups.keep
-          log-archive.directory log-archive.keep base-every tls.certificate tls.key tls.ca tls.crl
-          security.tokens plain-text store.directory min-free-disk replicated.mode exit-grace
+          node.node-id node.zone initial-nodes node.join repair-after node.partitions node.bootstrap
+          node.cluster-id id-time-to-live election-timeout-min max-entry-bytes replication-link.port
+          heap.memory command-timeout server.port server.interface periodic-backups.directory
+          periodic-backups.every periodic-backups.keep log-archive.directory log-archive.keep
+          base-every store.directory min-free-disk
           """
               .split("\\s", 0));
 
@@ -290,10 +285,6 @@ class ConfigurationPageTest {
     StringBuilder text = new StringBuilder();
     text.append(
         section.isEmpty() ? "\n### Settings with their full names\n" : "\n### `" + section + "`\n");
-    String comment = sections.remove(section); // A section can recur in several chapters.
-    if (comment != null) {
-      text.append("\n" + prose(comment) + "\n");
-    }
     StringBuilder rows = new StringBuilder();
     Map<Path, List<String>> others = new LinkedHashMap<>();
     for (Entry entry : entries) {
@@ -310,6 +301,10 @@ class ConfigurationPageTest {
       }
     }
     if (!rows.isEmpty()) {
+      String comment = sections.remove(section); // A section can recur in several chapters.
+      if (comment != null) {
+        text.append("\n" + prose(comment) + "\n");
+      }
       text.append("\n| Setting | Default | Description |\n|---|---|---|\n").append(rows);
     }
     others.forEach(
