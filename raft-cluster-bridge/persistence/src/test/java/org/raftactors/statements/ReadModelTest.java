@@ -21,6 +21,20 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.Awaitility;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.raftactors.Describe;
+import org.raftactors.PartitionStatus;
+import org.raftactors.RaftPartition;
+import org.raftactors.TakeSnapshot;
+import org.raftactors.TransferLeadership;
+import org.raftactors.cluster.group.Groups;
+import org.raftactors.core.Role;
+import org.raftactors.core.membership.ReplicaId;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -270,28 +284,124 @@ class ReadModelTest {
     }
   }
 
-  @Test
-  void runnerOfAWipedGroup_leavesTheModelAlone(@TempDir Path data) {
-    for (String directory : List.of("first", "empty")) {
-      ActorTestKit kit = actorsIn(data.resolve(directory));
-      try {
-        var group = RaftGroup.of(kit.system(), "cells", 1, Cells.application(kit.system()));
-        kit.spawn(group.replica(1));
-        var runner = model.of(group.client(), "r/").start(kit.system());
-        if (directory.equals("first")) {
-          List.of("a", "b", "c", "d", "e").forEach(key -> put(group.client(), key, "r/1", "1"));
-        } else {
-          patiently()
-              .until(
-                  () -> runner.whenEnded().toCompletableFuture().isDone() || model.rows.isEmpty());
-          assertThat(runner.lastFailure().orElseThrow())
-              .hasMessageContaining("deleted or replaced");
-        }
-        assertModel("r/", "clear", "copied");
-      } finally {
-        ActorTestKit.shutdown(kit.system(), JournalNodes.PATIENCE);
+  @ParameterizedTest
+  @CsvSource({"1, false", "60, false", "60, true"})
+  void runnerOfAWipedGroup_leavesTheModelAlone(int writes, boolean compacts, @TempDir Path data) {
+    fillFromAGroup(data.resolve("first"), 1);
+    ActorTestKit kit = actorsIn(data.resolve("empty"));
+    try {
+      var group = RaftGroup.of(kit.system(), "cells", 1, Cells.application(kit.system()));
+      var replica = kit.spawn(group.replica(1));
+      writeStrayRows(group.client(), writes);
+      if (compacts) {
+        compact(kit, group.client(), replica);
       }
+
+      assertRefused(model.of(group.client(), "r/").start(kit.system()));
+    } finally {
+      ActorTestKit.shutdown(kit.system(), JournalNodes.PATIENCE);
     }
+  }
+
+  @Test
+  void runner_leavesTheModelAlone_whenItsGroupIsReplacedWhileItRuns(@TempDir Path data) {
+    ActorTestKit kit = actorsIn(data);
+    try {
+      var own = RaftGroup.of(kit.system(), "own", 1, Cells.application(kit.system()));
+      var other = RaftGroup.of(kit.system(), "other", 1, Cells.application(kit.system()));
+      var first = kit.spawn(own.replica(1));
+      var second = kit.spawn(other.replica(1));
+      put(own.client(), "a", "r/1", "1");
+      writeStrayRows(other.client(), 60);
+      var runner = model.of(own.client(), "r/").start(kit.system());
+      assertModel("r/", "clear", "copied");
+
+      // An actor system has only one directory, so the other replica stands in for a wiped one.
+      kit.stop(first, JournalNodes.PATIENCE);
+      var key = Groups.get(kit.system()).named("own", 1).directory().key(new ReplicaId(1));
+      kit.system().receptionist().tell(Receptionist.register(key, second));
+
+      assertRefused(runner);
+    } finally {
+      ActorTestKit.shutdown(kit.system(), JournalNodes.PATIENCE);
+    }
+  }
+
+  @Test
+  void group_isRecognised_whenItsLeaderHasBegunWithASnapshot(@TempDir Path data) {
+    fillFromAGroup(data, 3);
+    ActorTestKit kit = actorsIn(data);
+    try {
+      var group = RaftGroup.of(kit.system(), "cells", 3, Cells.application(kit.system()));
+      var founders = List.of(kit.spawn(group.replica(1)), kit.spawn(group.replica(2)));
+      KEYS.forEach(key -> put(group.client(), key, "r/2", "2"));
+      founders.forEach(replica -> compact(kit, group.client(), replica));
+      var newcomer = kit.spawn(group.replica(3));
+      var transfer =
+          new TransferLeadership(Optional.of(new ReplicaId(3)), kit.system().ignoreRef());
+      patiently()
+          .until(
+              () -> {
+                founders.forEach(replica -> replica.tell(transfer));
+                return statusOf(kit, newcomer).role() == Role.LEADER;
+              });
+
+      model.of(group.client(), "r/").start(kit.system());
+
+      assertModel("r/", "clear", "copied", "clear", "copied");
+    } finally {
+      ActorTestKit.shutdown(kit.system(), JournalNodes.PATIENCE);
+    }
+  }
+
+  /** Runs a bare majority of the group "cells", until the model has its rows. */
+  private void fillFromAGroup(Path data, int replicas) {
+    ActorTestKit kit = actorsIn(data);
+    try {
+      var group = RaftGroup.of(kit.system(), "cells", replicas, Cells.application(kit.system()));
+      for (int number = 1; number <= replicas / 2 + 1; number++) {
+        kit.spawn(group.replica(number));
+      }
+      KEYS.forEach(key -> put(group.client(), key, "r/1", "1"));
+      var runner = model.of(group.client(), "r/").start(kit.system());
+      assertModel("r/", "clear", "copied");
+      await(runner.stop());
+    } finally {
+      ActorTestKit.shutdown(kit.system(), JournalNodes.PATIENCE);
+    }
+  }
+
+  private static void writeStrayRows(RaftClient<Edit, String, String> client, int count) {
+    for (int i = 0; i < count; i++) {
+      Cells.send(client, new Edit("stray", Kind.PUT, "r/" + i, "1"));
+    }
+  }
+
+  private void assertRefused(RaftProjection.Running runner) {
+    patiently()
+        .until(
+            () ->
+                runner.whenEnded().toCompletableFuture().isDone()
+                    || !model.rows.equals(expected("r/")));
+    assertThat(model.rows).isEqualTo(expected("r/"));
+    assertThat(runner.lastFailure().orElseThrow()).hasMessageContaining("deleted or replaced");
+  }
+
+  /** Compacts a replica's log beyond the model's offset, which ends with an index. */
+  private void compact(ActorTestKit kit, RaftClient<Edit, String, String> client, ActorRef<RaftPartition.Command> replica) {
+    long handled = Long.parseLong(model.offset.substring(model.offset.lastIndexOf('.') + 1));
+    patiently()
+        .until(
+            () -> {
+              // A new leader keeps its log for absent followers, so later snapshots may be needed.
+              put(client, "a", "unprojected", "1");
+              replica.tell(TakeSnapshot.upToDate(kit.system().ignoreRef()));
+              return statusOf(kit, replica).snapshots().baseIndex() > handled;
+            });
+  }
+
+  private static PartitionStatus statusOf(ActorTestKit kit, ActorRef<RaftPartition.Command> replica) {
+    return await(AskPattern.ask(replica, Describe::new, JournalNodes.PATIENCE, kit.scheduler()));
   }
 
   /** An early page would be followed by older values, and a late page would lose a newer value. */
@@ -326,7 +436,7 @@ class ReadModelTest {
   }
 
   private static ActorTestKit actorsIn(Path data) {
-    var settings = Map.of("raft-actors.persistence.rocksdb.store.directory", data.toString());
+    var settings = Map.of("raft-actors.persistence.rocksdb.store.directory", data.toString(), "raft-actors.partition.snapshots-kept", "1", "raft-actors.partition.log-kept-entries", "1");
     return ActorTestKit.create(ConfigFactory.parseMap(settings));
   }
 

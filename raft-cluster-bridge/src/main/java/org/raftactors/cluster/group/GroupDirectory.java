@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -72,6 +73,7 @@ public final class GroupDirectory implements Routes, ClientHost {
   private final ClusterMap map;
   private final Duration deadline;
   private final Map<ReplicaId, Listed> listed = new ConcurrentHashMap<>();
+  private final AtomicLong epoch = new AtomicLong(1);
 
   GroupDirectory(String name, int replicas, Duration deadline) {
     this.name = name;
@@ -83,6 +85,11 @@ public final class GroupDirectory implements Routes, ClientHost {
 
   public List<ReplicaId> voters() {
     return voters;
+  }
+
+  /** Returns a positive number that rises before a new actor, which may have other data, is used. */
+  public long epoch() {
+    return epoch.get();
   }
 
   public GroupNumbers numbers() {
@@ -172,7 +179,13 @@ public final class GroupDirectory implements Routes, ClientHost {
             .sorted()
             .findFirst()
             .ifPresentOrElse(
-                ref -> listed.put(id, new Listed(ref, !reachable.isEmpty())),
+                ref -> {
+                  if (!find(id).equals(Optional.of(ref))) {
+                    listed.remove(id); // The old actor must not answer in the new epoch.
+                    epoch.incrementAndGet();
+                  }
+                  listed.put(id, new Listed(ref, !reachable.isEmpty()));
+                },
                 () -> listed.remove(id));
   }
 

@@ -15,6 +15,7 @@ import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.group.GroupDirectory;
+import org.raftactors.cluster.group.GroupId;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemMachine;
@@ -95,6 +96,17 @@ public final class ClientLogs implements ProjectedLogs {
   @Override
   public ClusterMarks marks() {
     return new ClusterMarks(cluster.clusterIds(), cluster.restoredCluster().isPresent());
+  }
+
+  @Override
+  public long groupEpoch() {
+    return cluster instanceof GroupDirectory group ? group.epoch() : 0;
+  }
+
+  @Override
+  public CompletionStage<ClusterMarks> groupMarks() {
+    return GroupId.read(cluster, engine.internal())
+        .thenApply(id -> new ClusterMarks(List.of(cluster.clusterIds().get(0) + "#" + id), false));
   }
 
   @Override

@@ -10,7 +10,7 @@ import org.raftactors.cluster.settings.ClusterKind;
  * family}, and whose lower half is a hash of its id. Offsets store marks, so this never changes.
  *
  * @param ids the clusters that recoveries have replaced, and last the runner's cluster; for a
- *     group, its name
+ *     group, its name with its {@link org.raftactors.cluster.group.GroupId}
  * @param isRestored true if a restore or a recovery has made the runner's cluster
  */
 public record ClusterMarks(List<String> ids, boolean isRestored) {
@@ -60,8 +60,9 @@ public record ClusterMarks(List<String> ids, boolean isRestored) {
     if (isReplaced || !isRelated || !isRestored) {
       throw new IllegalArgumentException(
           ("the runner has reached cluster %s, but the stored offset belongs to %s. Nothing was"
-                  + " changed. Check the addresses of the cluster and of the offset store. To fill"
-                  + " the projection from this cluster, delete its stored offset")
+                  + " changed. Check the addresses of the cluster and of the offset store, and"
+                  + " whether the cluster's data was deleted or replaced. To fill the projection"
+                  + " from this cluster, delete its stored offset")
               .formatted(id(), isReplaced ? "a restored copy of it" : "another cluster"));
     }
   }

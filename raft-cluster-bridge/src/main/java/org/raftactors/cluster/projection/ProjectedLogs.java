@@ -16,6 +16,12 @@ public interface ProjectedLogs {
   /** Identifies the cluster, once {@link #lineage} is known. */
   ClusterMarks marks();
 
+  /** Returns 0 for a cluster. For a group, it rises whenever the data may have been replaced. */
+  long groupEpoch();
+
+  /** Asks a group for the marks that include its id, since {@link #marks} has only its name. */
+  CompletionStage<ClusterMarks> groupMarks();
+
   /**
    * Returns the replicas that serve streams of a partition.
    *

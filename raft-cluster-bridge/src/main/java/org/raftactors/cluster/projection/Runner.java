@@ -99,6 +99,11 @@ public final class Runner {
   private String stored = "";
   private boolean mustLoad = true;
 
+  /** What a group has said about itself, and the epoch in which it was asked. */
+  private @Nullable ClusterMarks groupMarks;
+
+  private long groupEpoch;
+
   /** True if the offset was loaded again after a gap was found: another runner may be past it. */
   private boolean gapChecked;
 
@@ -221,6 +226,8 @@ public final class Runner {
     Optional<Target.Rebuilder> rebuilder = setup.target().rebuilder();
     if (lineage == null) {
       return;
+    } else if (groupEpoch != setup.logs().groupEpoch()) {
+      identifyGroup(setup.logs().groupEpoch());
     } else if (mustLoad) {
       call(setup.target()::load, this::loaded);
     } else if (isOfAnotherCluster()) {
@@ -240,8 +247,23 @@ public final class Runner {
     }
   }
 
+  private void identifyGroup(long epoch) {
+    await(
+        setup.logs().groupMarks(),
+        found -> {
+          groupMarks = found;
+          groupEpoch = epoch;
+          mustLoad = true;
+        },
+        false);
+  }
+
+  private ClusterMarks marks() {
+    return groupMarks == null ? setup.logs().marks() : groupMarks;
+  }
+
   private boolean isOfAnotherCluster() {
-    return setup.logs().marks().isForeign(offset.clusters());
+    return marks().isForeign(offset.clusters());
   }
 
   private void handleBacklog(Lineage lineage) {
@@ -302,16 +324,19 @@ public final class Runner {
   private void loaded(String text) {
     mustLoad = false;
     page = null;
+    Offset found = Offset.parse(text);
+    marks().check(found.clusters());
     if (!text.equals(stored)) {
-      Offset found = Offset.parse(text);
-      setup.logs().marks().check(found.clusters());
       feeds.clear();
       moved(rows == null ? found.withoutRows() : found, text);
     }
   }
 
   private void commit(Target.Commit commit, Offset reached, Runnable done) {
-    Offset next = reached.in(setup.logs().marks().after(offset.clusters()));
+    if (groupEpoch != setup.logs().groupEpoch()) {
+      return; // The work may come from another group, which the next step finds out.
+    }
+    Offset next = reached.in(marks().after(offset.clusters()));
     String expected = stored;
     String text = next.asText();
     call(
@@ -390,12 +415,13 @@ public final class Runner {
   private void gapFound(Lineage lineage, RuntimeException gap) {
     if (!gapChecked) {
       gapChecked = true;
+      groupEpoch = 0; // A group is asked again before its gap may clear anything.
       call(setup.target()::load, this::loaded);
       return;
     }
     boolean wouldClear = rows != null || setup.target().rebuilder().isPresent();
     if (wouldClear && gap.getCause() instanceof ForeignTokenException) {
-      setup.logs().marks().checkOtherHistory(offset.clusters());
+      marks().checkOtherHistory(offset.clusters());
     }
     if (rows == null) {
       beginRebuild(lineage, setup.target().rebuilder().orElseThrow(() -> gap));

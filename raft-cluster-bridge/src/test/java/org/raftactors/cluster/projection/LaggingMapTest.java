@@ -131,6 +131,16 @@ class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
   }
 
   @Override
+  public long groupEpoch() {
+    return 0;
+  }
+
+  @Override
+  public CompletionStage<ClusterMarks> groupMarks() {
+    throw new AssertionError("a cluster is no group");
+  }
+
+  @Override
   public Runnable watch(Runnable listener) {
     return () -> {};
   }
