@@ -127,10 +127,26 @@ public final class RaftCluster {
    * @param pair only its partition, its keys and {@link StalledPair#sent} count
    * @return fails with an {@link IllegalArgumentException} if the pair is not stalled, or if its
    *     next message uses a number again and is above {@code sent}, so that the caller has not seen
-   *     it. Also fails if a partition does not answer; a retry is safe
+   *     it. It fails in the same way if that message needs {@link #redeliverOld}. Also fails if a partition does not answer; a retry is safe
    */
   public CompletionStage<Done> redeliver(StalledPair pair) {
-    return post.redeliver(pair)
+    return resumePair(pair, 0);
+  }
+
+  /**
+   * Works like {@link #redeliver}, but also delivers messages that are {@linkplain
+   * StalledPair#tooOld so old} that the target may have received and forgotten them. Check first
+   * that the target lacks the effects of the pair's waiting messages, or it applies them twice.
+   *
+   * @param pair only its partition, its keys and {@link StalledPair#sent} count
+   * @return completes when the pair goes on, and fails for the other reasons of {@link #redeliver}
+   */
+  public CompletionStage<Done> redeliverOld(StalledPair pair) {
+    return resumePair(pair, pair.sent());
+  }
+
+  private CompletionStage<Done> resumePair(StalledPair pair, long confirmed) {
+    return post.redeliver(pair, confirmed)
         .thenApply(
             stalled -> {
               if (!stalled) {

@@ -217,8 +217,8 @@ public final class NodePost {
   }
 
   /** See {@link Pairs#redeliver}. */
-  public CompletionStage<Boolean> redeliver(StalledPair pair) {
-    return repair(pair, Pairs::redeliver, "delivered again");
+  public CompletionStage<Boolean> redeliver(StalledPair pair, long confirmed) {
+    return repair(pair, (pairs, it) -> pairs.redeliver(it, confirmed), "delivered again");
   }
 
   /** See {@link Pairs#drop}. */

@@ -238,29 +238,33 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                                 stalls.isEmpty() ? 0 : stalls.get(0).number())));
   }
 
-  /** Lets a pair go on with its next letter. Gives false if the pair needs no operator. */
-  CompletionStage<Boolean> redeliver(StalledPair pair) {
+  /**
+   * Lets a pair go on with its next letter. Gives false if the pair needs no operator.
+   *
+   * @param confirmed the highest number that is delivered even if the target may have forgotten it
+   */
+  CompletionStage<Boolean> redeliver(StalledPair pair, long confirmed) {
     return standing(pair)
         .thenCompose(
             now -> {
               if (!now.needsOperator()) {
                 return completedStage(false);
               } else if (now.nextIsDropped()) {
-                return resume(now.next).thenCompose(done -> redeliver(pair)).thenApply(any -> true);
+                return resume(now.next).thenCompose(done -> redeliver(pair, confirmed)).thenApply(any -> true);
               } else if (now.reusesNumber() && now.next.number() > pair.sent()) {
                 throw new IllegalArgumentException(
                     ("the target has received %d messages, and message %d waits again. It may be a"
                             + " retry of a lost command, which the target would apply twice. Drop"
                             + " it with drop-message, or deliver it with redeliver --reused")
                         .formatted(now.mark.number(), now.next.number()));
-              } else if (isInDoubt(now.mark, now.next) && now.next.number() > pair.sent()) {
+              } else if (isInDoubt(now.mark, now.next) && now.next.number() > confirmed) {
                 throw new IllegalArgumentException(
                     ("message %d is so old that the target may have received it before a restore or"
                          + " a recovery, and would then apply it twice. Drop it with drop-message,"
-                         + " or deliver it with redeliver --reused")
+                         + " or deliver it with redeliver --reused (RaftCluster.redeliverOld)")
                         .formatted(now.next.number()));
               }
-              return move(now.mark, now.next, () -> redeliver(pair));
+              return move(now.mark, now.next, () -> redeliver(pair, confirmed));
             });
   }
 

@@ -100,7 +100,8 @@ record MessageRoutes(RaftCluster cluster) {
   }
 
   private CompletionStage<HttpResponse> redeliver(Parameters given) {
-    return answer(cluster.redeliver(pair(given, 0)).thenApply(done -> true));
+    // Without the parameter "reused", the pair names no sent message, so none is confirmed.
+    return answer(cluster.redeliverOld(pair(given, 0)).thenApply(done -> true));
   }
 
   private CompletionStage<HttpResponse> drop(Parameters given) {

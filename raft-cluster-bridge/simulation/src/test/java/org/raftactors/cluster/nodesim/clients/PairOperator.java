@@ -185,7 +185,7 @@ final class PairOperator {
             at,
             call,
             cluster ->
-                drops ? cluster.dropMessage(item) : cluster.redeliver(item).thenApply(any -> true))
+                drops ? cluster.dropMessage(item) : redeliver(cluster, item).thenApply(any -> true))
         .thenAccept(
             answer ->
                 answer.ifPresent(
@@ -197,6 +197,11 @@ final class PairOperator {
                       }
                       pair.answered(number, done);
                     }));
+  }
+
+  /** The operator has looked for the effect of each message that was not merely refused. */
+  private static CompletionStage<?> redeliver(RaftCluster cluster, StalledPair item) {
+    return item.refused() ? cluster.redeliver(item) : cluster.redeliverOld(item);
   }
 
   /** Resumes the keys that a node reports as suspended, and gives these keys. */
