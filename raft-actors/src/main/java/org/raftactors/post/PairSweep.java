@@ -78,7 +78,7 @@ public final class PairSweep {
   private boolean hasPermit;
   private boolean closed;
 
-  /** Makes a sweep that does nothing until {@link #awaitPass}. */
+  /** Makes a sweep that does nothing until {@link #start}. */
   public PairSweep(
       Host host, Post post, Carrier carrier, Posts shared, Duration quiet, int maxEntryBytes) {
     this.host = host;
@@ -89,8 +89,27 @@ public final class PairSweep {
     this.maxEntryBytes = maxEntryBytes;
   }
 
-  /** Waits for the time of the next pass. */
-  public void awaitPass() {
+  /**
+   * Soon continues an interrupted pass, or else waits for the next pass. Otherwise a pass that takes
+   * longer than a leadership would never reach the last marks.
+   *
+   * @param reached empty, or the {@link #cursor()} of an earlier sweep over the same key range
+   */
+  public void start(List<Letter> reached) {
+    cursor = reached;
+    beginWithin(reached.isEmpty() ? quietMillis / 2 : retryMillis());
+  }
+
+  /** Returns the last mark that the present pass has read, or nothing between passes. */
+  public List<Letter> cursor() {
+    return cursor;
+  }
+
+  private long retryMillis() {
+    return Math.min(PERMIT_PERIOD_MILLIS, quietMillis / 10);
+  }
+
+  private void awaitPass() {
     releasePermit();
     beginWithin(quietMillis / 2);
   }
@@ -122,7 +141,7 @@ public final class PairSweep {
       hasPermit = true;
       nextPage();
     } else {
-      beginWithin(Math.min(PERMIT_PERIOD_MILLIS, quietMillis / 10));
+      beginWithin(retryMillis());
     }
   }
 

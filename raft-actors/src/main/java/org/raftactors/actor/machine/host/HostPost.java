@@ -72,6 +72,9 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
   private @Nullable PairSweep sweep;
   private @Nullable Cancellable sweepTimer;
 
+  /** The cursor at which this replica continues its sweep when it leads again. */
+  private List<Letter> swept = List.of();
+
   /** Null unless this replica has searched it as a leader. */
   private Post.@Nullable Schedule searched;
 
@@ -113,7 +116,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
       shell.tell(ShellMessage.UsesMessages.INSTANCE);
     }
     if (held || standsStill || !leads()) {
-      stop();
+      pause();
       return;
     }
     int maxEntryBytes = blueprint.settings().core().maxEntryBytes();
@@ -122,7 +125,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
         && post.recorder().records()
         && !equals(carrier)) {
       sweep = new PairSweep(this, post, carrier, shared, forgetsAfter.get(), maxEntryBytes);
-      sweep.awaitPass();
+      sweep.start(swept);
     }
     if (backlog.messages() == 0) {
       stopRelay();
@@ -205,8 +208,14 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
 
   /** Ends the relay and the sweep, which must not outlive their keys or their state machine. */
   void stop() {
+    pause();
+    swept = List.of();
+  }
+
+  private void pause() {
     stopRelay();
     if (sweep != null) {
+      swept = sweep.cursor();
       sweep.close();
       sweep = null;
       Objects.requireNonNull(sweepTimer).cancel();
@@ -266,7 +275,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
     if (leads()) {
       next.run();
     } else {
-      stop();
+      pause();
     }
   }
 

@@ -399,7 +399,7 @@ final class ForgettingRun implements Carrier {
       relay = new Relay(this, replica.post(), carrier, shared, true, 1 << 16);
       sweep =
           new PairSweep(this, replica.post(), carrier, shared, Duration.ofMillis(QUIET), 1 << 16);
-      sweep.awaitPass();
+      sweep.start(List.of());
       later(0, this::scan);
     }
 

@@ -1,0 +1,116 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.raftactors.KeySpace;
+import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.nodesim.operator.Recovering;
+import org.raftactors.cluster.nodesim.state.Recording;
+import org.raftactors.core.step.StepBound;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.Monitor;
+
+/** Forgets pairs of keys on simulated nodes. The verb "send" sends the rest of its command. */
+class ForgettingScenariosTest {
+  private static final KeySpace KEYS = new KeySpace(SteeredCluster.PARTITIONS.size());
+
+  /** Keys of the first partition, in the order in which a sweep visits them. */
+  private static final List<String> TARGETS =
+      IntStream.range(0, 900)
+          .mapToObj(i -> "k" + i)
+          .filter(key -> KEYS.initialPartition(KEYS.position(key)).value() == 1)
+          .sorted(Comparator.comparingLong(KEYS::position))
+          .toList();
+
+  private boolean refuses;
+
+  private RecordingNode start(int nodes, String quiet) {
+    var node =
+        new RecordingNode(
+            nodes,
+            Map.of(Recording.FORGET_AFTER, quiet, "raft-actors.node.begin-at-newest-level", true));
+    node.code =
+        (context, key, verb, state) -> {
+          if (verb.startsWith("send ")) {
+            List.of(verb.substring("send ".length()).split(",")).forEach(state.of(key)::send);
+          } else if (refuses && verb.equals("add")) {
+            throw new IllegalStateException("closed");
+          }
+        };
+    return node;
+  }
+
+  private static long forgotten(RecordingNode node) {
+    return node.cluster.site.machines().stream()
+        .mapToLong(each -> Monitor.get(each.process().system()).total(Counter.FORGOTTEN_PAIRS))
+        .sum();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1s, 1", "off, 0"})
+  void endedPair_isForgotten_unlessThatIsOff(String quiet, long pairs) {
+    try (var node = start(1, quiet)) {
+      node.propose("order", "send stock add").resultOrThrow();
+      node.cluster.pass(20);
+
+      assertThat(node.countOf("stock")).isOne();
+      assertThat(forgotten(node)).isEqualTo(pairs);
+    }
+  }
+
+  @Test
+  void oldMessage_needsAnExplicitConfirmation_afterARecovery() throws IOException {
+    try (var node = start(1, "1s")) {
+      SteeredCluster cluster = node.cluster;
+      refuses = true;
+      node.propose("early", "send stock add").resultOrThrow();
+      cluster.pass(2);
+      node.propose("late", "send stock look").resultOrThrow();
+      node.machine.kill();
+      new Recovering(cluster.site, List.of(node.machine), cluster.world.random("operator")).recover();
+      cluster.start().pass(10);
+      assertThat(forgotten(node)).isOne();
+      refuses = false;
+      StalledPair pair = cluster.ask(node.machine, at -> at.cluster().stalledPairs()).get(0);
+      assertThat(pair.tooOld()).isTrue();
+
+      assertThatThrownBy(() -> cluster.ask(node.machine, at -> at.cluster().redeliver(pair)))
+          .hasMessageContaining("redeliverOld");
+      cluster.pass(70);
+      assertThat(node.countOf("stock")).isZero();
+
+      cluster.ask(node.machine, at -> at.cluster().redeliverOld(pair));
+      cluster.pass(10);
+      assertThat(node.countOf("stock")).isOne();
+      assertThat(forgotten(node)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void lastPair_isForgotten_whenEachLeadershipIsShorterThanAPass() {
+    try (var node = start(3, "5s")) {
+      node.propose("bank", "add").resultOrThrow();
+      // Only the last target gets no row.
+      node.propose("bank", "send " + String.join(" add,", TARGETS) + " look").resultOrThrow();
+      StepBound.lowerAll(bound -> bound.name().equals("marks in a page of a sweep") ? bound.least() : bound.usual());
+
+      for (int turn = 0; turn < 60 && forgotten(node) == 0; turn++) {
+        node.cluster.transfer(1, 1, "n" + (1 + turn % 3));
+        node.cluster.pass(2);
+      }
+
+      assertThat(forgotten(node)).isOne();
+    } finally {
+      StepBound.lowerAll(null);
+    }
+  }
+}
