@@ -77,8 +77,8 @@ public final class ProjectionDelays implements Extension {
   }
 
   /** Keeps the last report of a runner that has failed, for its successor. */
-  public void ended(Report report, boolean wasRestarted) {
-    put(report.name(), report, wasRestarted ? RESTARTED_WITHIN : Long.MAX_VALUE);
+  public void ended(Report report, boolean isSupervised) {
+    put(report.name(), report, isSupervised ? RESTARTED_WITHIN : Long.MAX_VALUE);
   }
 
   /** Returns the delay of a projection whose last runner in this process has failed. */

@@ -455,7 +455,7 @@ public final class RaftProjection<C, Q, R, T> {
     LeaderWork work =
         led ->
             led.partition().equals(feed.logs().homeOf(feed.name()))
-                ? behavior()
+                ? behavior(true)
                 : Behaviors.stopped();
     return node.leaders().run(feed.name(), feed.logs().application(), work);
   }
@@ -467,6 +467,10 @@ public final class RaftProjection<C, Q, R, T> {
    * @return the handle of the runner
    */
   public Running start(ActorSystem<?> system) {
+    return start(system, false);
+  }
+
+  private Running start(ActorSystem<?> system, boolean moves) {
     CompletableFuture<Done> ended = new CompletableFuture<>();
     AtomicReference<@Nullable Throwable> trouble = new AtomicReference<>();
     String name = feed.name();
@@ -478,6 +482,7 @@ public final class RaftProjection<C, Q, R, T> {
             batchSize,
             hold,
             feed.outcomes(),
+            moves,
             (reached, cause) -> new ProjectionGapException(name, reached, cause),
             trouble::set,
             ended);
@@ -493,9 +498,13 @@ public final class RaftProjection<C, Q, R, T> {
    * @return a behavior that stops its runner, and then itself, when it receives {@code Done}
    */
   public Behavior<Done> behavior() {
+    return behavior(false);
+  }
+
+  private Behavior<Done> behavior(boolean moves) {
     return Behaviors.<Object>setup(
             context -> {
-              Running running = start(context.getSystem());
+              Running running = start(context.getSystem(), moves);
               context.pipeToSelf(running.ended, (done, failure) -> running);
               return Behaviors.receive(Object.class)
                   .onMessage(Running.class, any -> afterEnd(running))

@@ -77,12 +77,12 @@ final class Delay {
     hindered = false;
   }
 
-  void ended(@Nullable Throwable failure) {
+  void ended(@Nullable Throwable failure, boolean moves) {
     if (failure == null) {
       forgetPredecessor();
     } else {
       reports.ended(
-          report(0, String.valueOf(LogText.redact(failure).getMessage()), true), isRestart);
+          report(0, String.valueOf(LogText.redact(failure).getMessage()), true), isRestart || moves);
     }
     reports.forget(this);
   }

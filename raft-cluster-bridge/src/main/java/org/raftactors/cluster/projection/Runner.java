@@ -62,6 +62,7 @@ public final class Runner {
   /**
    * A projection, and what its runner tells the application.
    *
+   * @param moves true if a failed runner is sure to get a successor, perhaps in another process
    * @param gap makes the exception for lost entries, from the stream's position and failure
    * @param trouble is told each failure that is retried, and null when the offset has advanced
    * @param ended is completed when the runner has ended
@@ -73,6 +74,7 @@ public final class Runner {
       int batchSize,
       Duration hold,
       boolean outcomes,
+      boolean moves,
       BiFunction<Token, Throwable, RuntimeException> gap,
       Consumer<@Nullable Throwable> trouble,
       CompletableFuture<Done> ended) {}
@@ -194,7 +196,7 @@ public final class Runner {
 
   private Behavior<Runnable> stopped() {
     unwatch.run();
-    delay.ended(fatal);
+    delay.ended(fatal, setup.moves());
     feeds.clear();
     if (fatal == null) {
       setup.ended().complete(Done.getInstance());

@@ -103,6 +103,7 @@ class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
                 1,
                 Duration.ofMinutes(10),
                 false,
+                false,
                 (at, cause) -> new IllegalArgumentException(cause),
                 any -> {},
                 new CompletableFuture<>())));

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedStage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -163,6 +164,25 @@ class ProjectionHealthTest
       cluster.ask(any -> work.stop());
       cluster.pass(1);
       assertThat(ProjectionDelays.get(at.system()).all()).isEmpty();
+    }
+  }
+
+  @Test
+  void failedRunner_isForgotten_whenItsWorkLeavesTheNodeBeforeARestart() {
+    try (var cluster = new ApplicationCluster(1, Map.of()).start()) {
+      var at = cluster.any();
+      var reports = ProjectionDelays.get(at.system());
+      offset = "v1 4 1.1.99.1";
+      var work = cluster.call(at, () -> projection(at).runOn(at.node()));
+      cluster.world.runUntil(
+          () -> reports.all().stream().anyMatch(ProjectionDelays.Report::ended),
+          Duration.ofMinutes(1));
+      cluster.ask(any -> work.stop());
+      assertThat(reports.all()).hasSize(1);
+
+      cluster.pass(190);
+
+      assertThat(reports.all()).isEmpty();
     }
   }
 
