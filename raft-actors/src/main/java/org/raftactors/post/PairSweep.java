@@ -90,8 +90,8 @@ public final class PairSweep {
   }
 
   /**
-   * Soon continues an interrupted pass, or else waits for the next pass. Otherwise a pass that takes
-   * longer than a leadership would never reach the last marks.
+   * Soon continues an interrupted pass, or else waits for the next pass. Otherwise a pass that
+   * takes longer than a leadership would never reach the last marks.
    *
    * @param reached empty, or the {@link #cursor()} of an earlier sweep over the same key range
    */

@@ -127,7 +127,8 @@ public final class RaftCluster {
    * @param pair only its partition, its keys and {@link StalledPair#sent} count
    * @return fails with an {@link IllegalArgumentException} if the pair is not stalled, or if its
    *     next message uses a number again and is above {@code sent}, so that the caller has not seen
-   *     it. It fails in the same way if that message needs {@link #redeliverOld}. Also fails if a partition does not answer; a retry is safe
+   *     it. It fails in the same way if that message needs {@link #redeliverOld}. Also fails if a
+   *     partition does not answer; a retry is safe
    */
   public CompletionStage<Done> redeliver(StalledPair pair) {
     return resumePair(pair, 0);

@@ -59,7 +59,8 @@ import org.raftactors.stream.FollowedCommand;
  * that cluster counts as a gap. In any other cluster, the runner changes nothing, and ends with an
  * {@link IllegalArgumentException}. A {@link RaftGroup} whose data was deleted counts as another
  * cluster. A runner asks a group for its id at the start, and whenever a replica is spawned. That
- * appends 13 entries without commands to the log, so the runner waits until the group accepts writes.
+ * appends 13 entries without commands to the log, so the runner waits until the group accepts
+ * writes.
  *
  * <p><b>Holds.</b> A runner makes every replica keep its log from the stored offset on, even while
  * the handler fails. This includes the logs of partitions whose split the projection has not

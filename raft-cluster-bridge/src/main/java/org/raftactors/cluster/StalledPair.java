@@ -43,8 +43,8 @@ public record StalledPair(
   /**
    * Tells whether the pair's first message is so old that its target may have received it, and
    * forgotten the pair, before a restore or a recovery. That also holds for the pair's other
-   * waiting messages. {@link RaftCluster#redeliver} refuses such a pair. If the target lacks
-   * their effects, pass it to {@link RaftCluster#redeliverOld}.
+   * waiting messages. {@link RaftCluster#redeliver} refuses such a pair. If the target lacks their
+   * effects, pass it to {@link RaftCluster#redeliverOld}.
    *
    * @return true if an operator must decide whether the waiting messages are delivered
    */

@@ -11,20 +11,26 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
+import org.apache.pekko.actor.typed.receptionist.Receptionist;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.awaitility.Awaitility;
-import java.util.Optional;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.apache.pekko.actor.typed.receptionist.Receptionist;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.Describe;
@@ -32,15 +38,6 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.TransferLeadership;
-import org.raftactors.cluster.group.Groups;
-import org.raftactors.core.Role;
-import org.raftactors.core.membership.ReplicaId;
-import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.KeyedRow;
 import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.OffsetStore;
@@ -50,6 +47,9 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.RaftRemote;
+import org.raftactors.cluster.group.Groups;
+import org.raftactors.core.Role;
+import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.testing.JournalNodes;
@@ -388,7 +388,10 @@ class ReadModelTest {
   }
 
   /** Compacts a replica's log beyond the model's offset, which ends with an index. */
-  private void compact(ActorTestKit kit, RaftClient<Edit, String, String> client, ActorRef<RaftPartition.Command> replica) {
+  private void compact(
+      ActorTestKit kit,
+      RaftClient<Edit, String, String> client,
+      ActorRef<RaftPartition.Command> replica) {
     long handled = Long.parseLong(model.offset.substring(model.offset.lastIndexOf('.') + 1));
     patiently()
         .until(
@@ -400,7 +403,8 @@ class ReadModelTest {
             });
   }
 
-  private static PartitionStatus statusOf(ActorTestKit kit, ActorRef<RaftPartition.Command> replica) {
+  private static PartitionStatus statusOf(
+      ActorTestKit kit, ActorRef<RaftPartition.Command> replica) {
     return await(AskPattern.ask(replica, Describe::new, JournalNodes.PATIENCE, kit.scheduler()));
   }
 
@@ -436,7 +440,14 @@ class ReadModelTest {
   }
 
   private static ActorTestKit actorsIn(Path data) {
-    var settings = Map.of("raft-actors.persistence.rocksdb.store.directory", data.toString(), "raft-actors.partition.snapshots-kept", "1", "raft-actors.partition.log-kept-entries", "1");
+    var settings =
+        Map.of(
+            "raft-actors.persistence.rocksdb.store.directory",
+            data.toString(),
+            "raft-actors.partition.snapshots-kept",
+            "1",
+            "raft-actors.partition.log-kept-entries",
+            "1");
     return ActorTestKit.create(ConfigFactory.parseMap(settings));
   }
 

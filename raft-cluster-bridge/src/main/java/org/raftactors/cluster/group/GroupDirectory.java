@@ -87,7 +87,9 @@ public final class GroupDirectory implements Routes, ClientHost {
     return voters;
   }
 
-  /** Returns a positive number that rises before a new actor, which may have other data, is used. */
+  /**
+   * Returns a positive number that rises before a new actor, which may have other data, is used.
+   */
   public long epoch() {
     return epoch.get();
   }

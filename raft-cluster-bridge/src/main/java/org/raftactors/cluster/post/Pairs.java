@@ -250,7 +250,9 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
               if (!now.needsOperator()) {
                 return completedStage(false);
               } else if (now.nextIsDropped()) {
-                return resume(now.next).thenCompose(done -> redeliver(pair, confirmed)).thenApply(any -> true);
+                return resume(now.next)
+                    .thenCompose(done -> redeliver(pair, confirmed))
+                    .thenApply(any -> true);
               } else if (now.reusesNumber() && now.next.number() > pair.sent()) {
                 throw new IllegalArgumentException(
                     ("the target has received %d messages, and message %d waits again. It may be a"

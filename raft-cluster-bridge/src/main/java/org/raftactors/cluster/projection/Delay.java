@@ -82,7 +82,8 @@ final class Delay {
       forgetPredecessor();
     } else {
       reports.ended(
-          report(0, String.valueOf(LogText.redact(failure).getMessage()), true), isRestart || moves);
+          report(0, String.valueOf(LogText.redact(failure).getMessage()), true),
+          isRestart || moves);
     }
     reports.forget(this);
   }

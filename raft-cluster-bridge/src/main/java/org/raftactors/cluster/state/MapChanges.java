@@ -104,7 +104,19 @@ public final class MapChanges {
             step ->
                 step instanceof SystemAnswer.Done
                     ? raise(level, features, within.minusNanos(process.nanoTime() - began))
-                    : CompletableFuture.completedStage(step));
+                    : CompletableFuture.completedStage(explained(step)));
+  }
+
+  /** A restored map has no addresses, and takes a node's level only together with its address. */
+  private SystemAnswer explained(SystemAnswer answer) {
+    return answer instanceof SystemAnswer.Refused refused
+            && refused.reason() == SystemAnswer.Reason.INVALID
+            && refused.text().contains("its host")
+        ? new SystemAnswer.Refused(
+            refused.reason(),
+            "a node has not reported its address since the restore or recovery. Try again when all"
+                + " nodes are ready")
+        : answer;
   }
 
   /** A command, and the version of the map for which it was made. */

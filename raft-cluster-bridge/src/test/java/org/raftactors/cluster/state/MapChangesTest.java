@@ -17,6 +17,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeBatch;
 import org.raftactors.RaftPartition;
+import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.NodeConfigs;
 import org.raftactors.cluster.client.ClientEngine;
@@ -26,6 +27,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Fleet;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.SystemCommand;
+import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.process.ProcessEnvironment;
 
@@ -60,6 +62,23 @@ class MapChangesTest {
         .usingRecursiveComparison()
         .isEqualTo(first.commands());
     assertThat(answer).isNotDone();
+  }
+
+  @Test
+  void raise_advisesARetry_whileARestoredNodeHasNoAddress() {
+    ClusterMap usual = new Fleet(1, "a").map.withVersion(1);
+    ClusterMap restored = usual.withLevel(0).with(usual.nodes().get(0).at("", 0, 0));
+    state.follow(restored);
+    var client = new ClientEngine(kit.system(), settings.client(), new ToTheLeader(), 10_000);
+    var answer = new MapChanges(state, client, kit.system()).raise(1, "formats", PATIENCE);
+    ProposeBatch batch = leader.expectMessageClass(ProposeBatch.class, PATIENCE);
+
+    SystemCommand step = state.releases().gate().next(restored, 1).orElseThrow();
+    byte[] refusal = SystemMachine.CODECS.result().encode(SystemMachine.answer(restored, step));
+    var result = new ProposalResult.Committed<>(refusal, new Token(ClusterMap.SYSTEM, 1, 1, 2));
+    batch.replyTo().tell(new BatchResults(batch.id(), 0, List.of(result)));
+
+    assertThat(answer).succeedsWithin(PATIENCE).asString().contains("Try again");
   }
 
   private final class ToTheLeader implements Routes {

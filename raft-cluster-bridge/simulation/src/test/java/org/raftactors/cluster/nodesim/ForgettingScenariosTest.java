@@ -76,7 +76,8 @@ class ForgettingScenariosTest {
       cluster.pass(2);
       node.propose("late", "send stock look").resultOrThrow();
       node.machine.kill();
-      new Recovering(cluster.site, List.of(node.machine), cluster.world.random("operator")).recover();
+      new Recovering(cluster.site, List.of(node.machine), cluster.world.random("operator"))
+          .recover();
       cluster.start().pass(10);
       assertThat(forgotten(node)).isOne();
       refuses = false;
@@ -101,7 +102,9 @@ class ForgettingScenariosTest {
       node.propose("bank", "add").resultOrThrow();
       // Only the last target gets no row.
       node.propose("bank", "send " + String.join(" add,", TARGETS) + " look").resultOrThrow();
-      StepBound.lowerAll(bound -> bound.name().equals("marks in a page of a sweep") ? bound.least() : bound.usual());
+      StepBound.lowerAll(
+          bound ->
+              bound.name().equals("marks in a page of a sweep") ? bound.least() : bound.usual());
 
       for (int turn = 0; turn < 60 && forgotten(node) == 0; turn++) {
         node.cluster.transfer(1, 1, "n" + (1 + turn % 3));
