@@ -1,7 +1,7 @@
 package org.raftactors.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.process.Await.get;
+import static org.raftactors.fixtures.Await.get;
 
 import com.typesafe.config.Config;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package org.raftactors.examples.embedding;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.examples.process.Await.get;
+import static org.raftactors.fixtures.Await.get;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package org.raftactors.examples.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.process.Await.get;
+import static org.raftactors.fixtures.Await.get;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

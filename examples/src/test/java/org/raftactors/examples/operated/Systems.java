@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.raftactors.examples.process.Await;
+import org.raftactors.fixtures.Await;
 
 /** The actor systems of one test, none of which may end the JVM. */
 final class Systems implements AutoCloseable {

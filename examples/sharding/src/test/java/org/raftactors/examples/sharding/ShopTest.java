@@ -31,6 +31,7 @@ import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.sharding.Orders.Order;
+import org.raftactors.fixtures.Await;
 
 /** Three guests and five members without a node, with the settings that the manual shows. */
 @Tag("long")
@@ -86,7 +87,7 @@ class ShopTest {
 
     assertThat(List.copyOf(confirmed)).isNotEmpty().allMatch(this::exists);
     Explanation explanation =
-        RaftNode.get(member(1).system()).cluster().explain().toCompletableFuture().join();
+        Await.done(RaftNode.get(member(1).system()).cluster().explain());
     assertThat(explanation.findings()).map(Finding::code).noneMatch(code -> code.contains("pekko"));
     assertThat(explanation.events())
         .map(Explanation.Event::text)
@@ -140,7 +141,7 @@ class ShopTest {
           if (place < GUESTS) {
             RaftNode node = RaftNode.get(each.system());
             await(
-                "node " + node.id() + " is ready", () -> node.ready().toCompletableFuture().join());
+                "node " + node.id() + " is ready", () -> Await.done(node.ready()));
           }
         });
     before.forEach(
