@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.RejectReason;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 import org.raftactors.memory.HeapShare;
 import org.raftactors.memory.HeapUse;
 import org.raftactors.memory.MemoryPlan;
@@ -38,7 +39,7 @@ class BacklogMemoryTest {
       var unused = partition.describe(ONE); // The replica has now seen all proposals.
       gate.open();
 
-      assertThat(TestPartition.join(last))
+      assertThat(Await.done(last))
           .hasFieldOrPropertyWithValue("reason", RejectReason.OVERLOADED);
     } finally {
       partition.stopAll();
@@ -59,7 +60,7 @@ class BacklogMemoryTest {
       TestPartition.await(() -> backlog.used() == 0);
     } finally {
       gate.open();
-      TestPartition.join(stopped);
+      Await.done(stopped);
     }
   }
 }

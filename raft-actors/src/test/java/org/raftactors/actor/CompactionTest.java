@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 import org.raftactors.testkit.InMemorySnapshots;
 
 /**
@@ -51,7 +52,7 @@ class CompactionTest {
       }
       outcomes.forEach(
           (command, outcome) -> {
-            if (partition.tookEffect(command, TestPartition.join(outcome))) {
+            if (partition.tookEffect(command, Await.done(outcome))) {
               committed.add(command);
             }
           });

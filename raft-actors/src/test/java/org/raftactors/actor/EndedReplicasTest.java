@@ -17,6 +17,7 @@ import org.raftactors.PartitionStatus.State;
 import org.raftactors.RaftPartition;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.Written;
+import org.raftactors.fixtures.Await;
 import org.raftactors.testkit.InMemorySnapshots;
 
 /** A replica that has left is whole or ended, never an empty one that could vote once more. */
@@ -69,7 +70,7 @@ class EndedReplicasTest {
   }
 
   private static void end(TestPartition partition, LogStore store) {
-    TestPartition.join(
+    Await.done(
         RaftPartition.end(kit.system(), partition.settings(), partition.spec(THREE), store));
   }
 

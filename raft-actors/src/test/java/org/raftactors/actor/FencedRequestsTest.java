@@ -53,6 +53,7 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.Span;
+import org.raftactors.fixtures.Await;
 
 /** Requests and readers of a real replica whose key range changes. */
 class FencedRequestsTest {
@@ -285,7 +286,7 @@ class FencedRequestsTest {
     List<Token> seen = new ArrayList<>();
     assertThatThrownBy(
             () ->
-                TestPartition.join(
+                Await.done(
                     streams
                         .fromStart(P1)
                         .take(3)
@@ -296,7 +297,7 @@ class FencedRequestsTest {
     assertThat(seen).isEqualTo(written.subList(0, 2));
 
     List<LogEvent<String>> events =
-        TestPartition.join(streams.eventsFromStart(P1).take(5).runWith(Sink.seq(), kit.system()));
+        Await.done(streams.eventsFromStart(P1).take(5).runWith(Sink.seq(), kit.system()));
     assertThat(events)
         .filteredOn(Committed.class::isInstance)
         .map(LogEvent::token)
@@ -304,7 +305,7 @@ class FencedRequestsTest {
     RangeChange split = ((LogEvent.RangeChanged<String>) events.get(3)).change();
     assertThat(split.keys()).hasValue(KeyRange.of(MOVED));
     assertThat(split.childStart()).hasValue(new Token(new PartitionId(2), 4, 1, 1));
-    assertThat(TestPartition.join(streams.after(split.token()).runWith(Sink.head(), kit.system())))
+    assertThat(Await.done(streams.after(split.token()).runWith(Sink.head(), kit.system())))
         .isEqualTo(events.get(4));
   }
 

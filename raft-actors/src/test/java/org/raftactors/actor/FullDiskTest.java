@@ -15,6 +15,7 @@ import org.raftactors.ReadLog;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 
 /** Replicas whose disks are full or nearly so. */
 @Tag("long")
@@ -99,12 +100,12 @@ class FullDiskTest {
 
     partition.brimful(leader, true);
 
-    assertThat(TestPartition.join(waiting))
+    assertThat(Await.done(waiting))
         .isInstanceOfSatisfying(
             ProposalResult.Rejected.class,
             rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.NO_SPACE));
     partition.ids().forEach(id -> partition.brimful(id, false));
-    assertThat(TestPartition.join(appended)).isInstanceOf(ProposalResult.Committed.class);
+    assertThat(Await.done(appended)).isInstanceOf(ProposalResult.Committed.class);
     assertThat(partition.awaitConverged()).contains("a", "b").doesNotContain("never");
     partition.stopAll();
   }

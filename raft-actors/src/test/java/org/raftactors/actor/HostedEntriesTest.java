@@ -54,6 +54,7 @@ import org.raftactors.core.hosted.ResultList;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 import org.slf4j.LoggerFactory;
@@ -426,7 +427,7 @@ class HostedEntriesTest {
         .ref(ONE)
         .tell(Read.of(PlainCodecs.TEXT, "", ReadLevel.LINEARIZABLE, kit.system().ignoreRef()));
     try {
-      TestPartition.join(entered);
+      Await.done(entered);
       partition
           .ref(ONE)
           .tell(

@@ -16,6 +16,7 @@ import org.raftactors.PlainCodecs;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReadLog;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 
 /** Applications that follow the log, and hold it. */
 class LogReadersTest {
@@ -49,7 +50,7 @@ class LogReadersTest {
       long from,
       int maxBytes,
       Duration holdFor) {
-    return TestPartition.join(
+    return Await.done(
         AskPattern.<RaftPartition.Command, LogPage>ask(
             partition.ref(at),
             replyTo -> new ReadLog(reader, from, maxBytes, holdFor, replyTo),
@@ -141,7 +142,7 @@ class LogReadersTest {
     assertThat(readAll(partition, leader, 1)).isEqualTo(all);
 
     partition.stop(leader);
-    TestPartition.join(lonely);
+    Await.done(lonely);
     partition.stopAll();
   }
 

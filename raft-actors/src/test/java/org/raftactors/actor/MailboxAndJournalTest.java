@@ -36,6 +36,7 @@ import org.raftactors.core.message.VoteRequest;
 import org.raftactors.core.message.VoteResponse;
 import org.raftactors.core.write.HardState;
 import org.raftactors.core.write.Written;
+import org.raftactors.fixtures.Await;
 
 /** One real replica with its mailbox and its journal; the test speaks for its peers. */
 class MailboxAndJournalTest {
@@ -224,7 +225,7 @@ class MailboxAndJournalTest {
     assertThat(answer).isNotDone();
 
     store.release();
-    assertThat(TestPartition.join(answer)).isInstanceOf(ProposalResult.Committed.class);
+    assertThat(Await.done(answer)).isInstanceOf(ProposalResult.Committed.class);
     partition.stopAll();
   }
 
@@ -312,7 +313,7 @@ class MailboxAndJournalTest {
   }
 
   private static TransferOutcome transfer(TestPartition partition) {
-    return TestPartition.join(
+    return Await.done(
         AskPattern.<RaftPartition.Command, TransferOutcome>ask(
             partition.ref(ONE),
             replyTo -> new TransferLeadership(Optional.of(TWO), replyTo),

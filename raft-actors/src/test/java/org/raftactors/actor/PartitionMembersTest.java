@@ -23,6 +23,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.message.HeartbeatAck;
+import org.raftactors.fixtures.Await;
 
 /** Members come and go while the others work; all messages go through bytes. */
 @Tag("long")
@@ -73,7 +74,7 @@ class PartitionMembersTest {
 
     int stop() {
       stopped.set(true);
-      return TestPartition.join(committed);
+      return Await.done(committed);
     }
   }
 
@@ -117,7 +118,7 @@ class PartitionMembersTest {
     partition.changeMembers(ids(1, 2), ids(4));
     partition.changeMembers(ids(1, 2, 4), List.of());
     int count = load.stop();
-    TestPartition.join(
+    Await.done(
         RaftPartition.end(
             kit.system(), partition.settings(), partition.spec(lost), failure -> false));
     for (int i = 0; i < 2; i++) {
@@ -148,7 +149,7 @@ class PartitionMembersTest {
     assertThat(read).isNotDone();
     partition.store(learner).release();
 
-    assertThat(TestPartition.join(read)).contains("second");
+    assertThat(Await.done(read)).contains("second");
     assertThat(partition.describe(learner).learners()).containsExactly(learner);
     ids(1, 2, 3).forEach(partition::stop);
     assertThat(partition.read(learner, ReadLevel.LINEARIZABLE)).isInstanceOf(Rejection.class);

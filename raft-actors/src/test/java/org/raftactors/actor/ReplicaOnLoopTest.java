@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.ProposalResult;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 import org.raftactors.loop.Loops;
 import org.raftactors.testkit.actors.LaneExecutor;
 
@@ -65,8 +66,8 @@ class ReplicaOnLoopTest {
             () -> Stream.of("a", "b", "c").map(each -> partition.propose(leader, each)).toList(),
             kit.system().executionContext());
 
-    assertThat(TestPartition.join(answers))
-        .map(TestPartition::join)
+    assertThat(Await.done(answers))
+        .map(Await::done)
         .allMatch(ProposalResult.Committed.class::isInstance);
     assertThat(partition.events(leader))
         .map(

@@ -20,6 +20,7 @@ import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 import org.raftactors.snapshot.Snapshots;
 
 /** Snapshots on request, of real replicas: each request gets one answer, whatever happens. */
@@ -55,7 +56,7 @@ class RequestedSnapshotsTest {
       ReplicaId leader = partition.awaitLeader();
       ProposalResult.Committed<String> last = partition.commit("b" + round);
       for (ReplicaId id : partition.ids()) {
-        SnapshotResult result = TestPartition.join(ask(partition, id, TakeSnapshot::upToDate));
+        SnapshotResult result = Await.done(ask(partition, id, TakeSnapshot::upToDate));
         assertThat(stored(result).index())
             .as("%s of %s, leader %s", result, id, leader)
             .isGreaterThanOrEqualTo(last.token().index());
@@ -69,8 +70,8 @@ class RequestedSnapshotsTest {
     TestPartition partition = TestPartition.started(kit, 1);
     ReplicaId only = partition.ids().get(0);
     partition.commit("a");
-    SnapshotResult first = TestPartition.join(ask(partition, only, TakeSnapshot::asItIs));
-    SnapshotResult second = TestPartition.join(ask(partition, only, TakeSnapshot::asItIs));
+    SnapshotResult first = Await.done(ask(partition, only, TakeSnapshot::asItIs));
+    SnapshotResult second = Await.done(ask(partition, only, TakeSnapshot::asItIs));
     assertThat(first).isInstanceOf(SnapshotResult.Taken.class);
     assertThat(second).isEqualTo(new SnapshotResult.NothingNew(stored(first)));
     assertThat(partition.describe(only).snapshots().newestIndex()).isEqualTo(stored(first).index());
@@ -78,7 +79,7 @@ class RequestedSnapshotsTest {
     partition.stopAll();
     partition.start(only);
     partition.awaitLeader();
-    SnapshotResult third = TestPartition.join(ask(partition, only, TakeSnapshot::upToDate));
+    SnapshotResult third = Await.done(ask(partition, only, TakeSnapshot::upToDate));
     assertThat(stored(third).index()).isGreaterThan(stored(first).index()); // the leader's entry
     partition.stopAll();
   }
@@ -89,7 +90,7 @@ class RequestedSnapshotsTest {
     ReplicaId only = partition.ids().get(0);
     for (int round = 0; round < 10; round++) {
       partition.commit("a" + round);
-      assertThat(TestPartition.join(ask(partition, only, TakeSnapshot::asItIs)))
+      assertThat(Await.done(ask(partition, only, TakeSnapshot::asItIs)))
           .isInstanceOf(SnapshotResult.Taken.class);
     }
     assertThat(partition.describe(only).snapshots().baseIndex()).isZero();
@@ -108,11 +109,11 @@ class RequestedSnapshotsTest {
     ReplicaId left = partition.awaitLeader();
     List.copyOf(partition.ids()).stream().filter(id -> !id.equals(left)).forEach(partition::stop);
     TestPartition.await(() -> partition.describe(left).leader().isEmpty());
-    assertThat(TestPartition.join(ask(partition, left, TakeSnapshot::upToDate)))
+    assertThat(Await.done(ask(partition, left, TakeSnapshot::upToDate)))
         .isInstanceOfSatisfying(
             SnapshotResult.NotTaken.class,
             no -> assertThat(no.reason()).isEqualTo(SnapshotResult.Reason.NO_LEADER));
-    assertThat(TestPartition.join(ask(partition, left, TakeSnapshot::asItIs)))
+    assertThat(Await.done(ask(partition, left, TakeSnapshot::asItIs)))
         .isInstanceOf(SnapshotResult.Taken.class);
     partition.stopAll();
   }
@@ -184,7 +185,7 @@ class RequestedSnapshotsTest {
     partition.start(only);
     partition.commit("a");
     for (int i = 0; i < 2; i++) {
-      assertThat(TestPartition.join(ask(partition, only, TakeSnapshot::asItIs)))
+      assertThat(Await.done(ask(partition, only, TakeSnapshot::asItIs)))
           .isInstanceOfSatisfying(
               SnapshotResult.NotTaken.class,
               no -> assertThat(no.reason()).isEqualTo(SnapshotResult.Reason.UNSUPPORTED));

@@ -31,6 +31,7 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.core.reshape.Span;
+import org.raftactors.fixtures.Await;
 
 /** Nodes with the partitions 1 and 2. The first splits off the third, or absorbs the second. */
 final class ReshapingCluster implements AutoCloseable {
@@ -144,7 +145,7 @@ final class ReshapingCluster implements AutoCloseable {
   <T> T ask(
       ActorRef<RaftPartition.Command> replica,
       Function<ActorRef<T>, RaftPartition.Command> request) {
-    return TestPartition.join(
+    return Await.done(
         AskPattern.<RaftPartition.Command, T>ask(
             replica, request::apply, TestPartition.CEILING, kit.scheduler()));
   }

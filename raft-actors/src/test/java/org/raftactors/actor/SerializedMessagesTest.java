@@ -18,6 +18,7 @@ import org.raftactors.ReadResult;
 import org.raftactors.TransferLeadership;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 
 /** As between nodes: whatever replicas and clients say to each other goes through bytes. */
 class SerializedMessagesTest {
@@ -56,7 +57,7 @@ class SerializedMessagesTest {
             replyTo -> new TransferLeadership(Optional.of(leader), replyTo),
             TestPartition.CEILING,
             kit.scheduler());
-    assertThat(TestPartition.join(outcome))
+    assertThat(Await.done(outcome))
         .isIn(TransferOutcome.ALREADY_LEADER, TransferOutcome.NOT_LEADER);
     CompletionStage<LogPage> page =
         AskPattern.<RaftPartition.Command, LogPage>ask(
@@ -64,7 +65,7 @@ class SerializedMessagesTest {
             replyTo -> new ReadLog("test", 1, 100_000, Duration.ofMinutes(1), replyTo),
             TestPartition.CEILING,
             kit.scheduler());
-    assertThat(TestPartition.join(page).commands())
+    assertThat(Await.done(page).commands())
         .extracting(command -> command.decoded(PlainCodecs.TEXT))
         .startsWith("c0", "c1", "c2");
     partition.stopAll();

@@ -2,7 +2,7 @@ package org.raftactors.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.raftactors.actor.TestPartition.join;
+import static org.raftactors.fixtures.Await.done;
 
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +67,7 @@ class StreamsTest {
             kit.scheduler());
     long next = partition.commit("b").token().index();
 
-    assertThat(join(page).entries()).extracting(FollowedEntry::index).containsExactly(next);
+    assertThat(done(page).entries()).extracting(FollowedEntry::index).containsExactly(next);
     partition.stopAll();
   }
 
@@ -90,9 +90,9 @@ class StreamsTest {
         .tell(
             new FollowedPage(request.number(), FollowedPage.Outcome.READ, 9, 1, List.of(entry), 1));
 
-    var applied = join(first).commands().get(0);
+    var applied = done(first).commands().get(0);
     assertThat(applied.command()).isEqualTo("b");
-    assertThat(applied.timestamp()).isEqualTo(join(first).timestamp());
+    assertThat(applied.timestamp()).isEqualTo(done(first).timestamp());
     assertThat(applied.hasOutcome()).isFalse();
     assertThatThrownBy(applied::changes).hasMessageContaining("StateStore.recording");
     partition.stopAll();
@@ -114,10 +114,10 @@ class StreamsTest {
     List<String> applied = partition.awaitConverged();
     List<String> all = applied.subList(0, applied.indexOf("end") + 1);
 
-    assertThat(join(live)).isEqualTo(all);
+    assertThat(done(live)).isEqualTo(all);
     assertThat(partition.crashes()).isNotEmpty();
     for (ReplicaId id : partition.ids()) {
-      assertThat(join(until(streams(partition, List.of(id)).after(first), "end")))
+      assertThat(done(until(streams(partition, List.of(id)).after(first), "end")))
           .isEqualTo(all.subList(all.lastIndexOf("first") + 1, all.size()));
     }
     partition.stopAll();
@@ -137,7 +137,7 @@ class StreamsTest {
             new Token(id, 1, 0, -1),
             new Token(id, 2, real.term(), real.index()),
             new Token(new PartitionId(id.value() + 1), 1, real.term(), real.index()))) {
-      assertThatThrownBy(() -> join(until(streams.after(foreign), "a")))
+      assertThatThrownBy(() -> done(until(streams.after(foreign), "a")))
           .rootCause()
           .isInstanceOf(ForeignTokenException.class)
           .hasMessageContaining(foreign.asText());
@@ -152,13 +152,13 @@ class StreamsTest {
     RaftStreams<String> streams = streams(partition, partition.ids());
     Token first = partition.commit("first").token();
     var slow = streams.fromStart(first.partition()).runWith(Sink.queue(), kit.system());
-    assertThat(join(slow.pull()).orElseThrow().token()).isEqualTo(first);
+    assertThat(done(slow.pull()).orElseThrow().token()).isEqualTo(first);
     int count = 0;
     while (partition.describe(only).snapshots().newestIndex() < 150) {
       partition.commit("a" + count++);
     }
     for (int i = 0; i < count; i++) {
-      assertThat(join(slow.pull()).orElseThrow().commands()).containsExactly("a" + i);
+      assertThat(done(slow.pull()).orElseThrow().commands()).containsExactly("a" + i);
     }
     slow.cancel();
     Token behind = partition.commit("b").token();
@@ -168,7 +168,7 @@ class StreamsTest {
           return partition.describe(only).snapshots().baseIndex() > behind.index();
         });
 
-    assertThatThrownBy(() -> join(until(streams.after(behind), "c")))
+    assertThatThrownBy(() -> done(until(streams.after(behind), "c")))
         .rootCause()
         .isInstanceOfSatisfying(
             LogCompactedException.class,
@@ -186,7 +186,7 @@ class StreamsTest {
           partition.commit("new");
           return seen.isDone();
         });
-    assertThat(join(seen)).containsExactly("new");
+    assertThat(done(seen)).containsExactly("new");
     partition.stopAll();
   }
 }

@@ -1,5 +1,7 @@
 package org.raftactors.actor;
 
+import static org.raftactors.fixtures.Await.done;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -58,7 +60,6 @@ import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.Written;
-import org.raftactors.fixtures.Await;
 import org.raftactors.link.ReplicaLinks;
 import org.raftactors.snapshot.SnapshotLimits;
 
@@ -291,7 +292,7 @@ public final class TestPartition {
 
   MembersResult askForMembers(ReplicaId at, List<ReplicaId> voters, List<ReplicaId> learners) {
     long index = describe(at).membersIndex();
-    return join(
+    return done(
         AskPattern.<RaftPartition.Command, MembersResult>ask(
             ref(at),
             replyTo -> new ChangeMembers(index, voters, learners, replyTo),
@@ -414,7 +415,7 @@ public final class TestPartition {
   }
 
   public PartitionStatus describe(ReplicaId id) {
-    return join(
+    return done(
         AskPattern.<RaftPartition.Command, PartitionStatus>ask(
             ref(id), Describe::new, CEILING, kit.scheduler()));
   }
@@ -468,7 +469,7 @@ public final class TestPartition {
   }
 
   public ProposalResult<String> proposed(ReplicaId at, String command) {
-    return join(propose(at, command));
+    return done(propose(at, command));
   }
 
   /**
@@ -512,7 +513,7 @@ public final class TestPartition {
   }
 
   ReadResult<String> read(ReplicaId at, String query, ReadLevel level) {
-    return join(
+    return done(
         AskPattern.<RaftPartition.Command, ReadResult<String>>ask(
             ref(at),
             replyTo -> Read.of(PlainCodecs.TEXT, query, level, replyTo),
@@ -543,9 +544,5 @@ public final class TestPartition {
                   == 1;
         });
     return ledger(replicas.keySet().iterator().next()).applied();
-  }
-
-  static <T> T join(CompletionStage<T> stage) {
-    return Await.done(stage);
   }
 }

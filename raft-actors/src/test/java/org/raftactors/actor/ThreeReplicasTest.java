@@ -23,6 +23,7 @@ import org.raftactors.RejectReason;
 import org.raftactors.TransferLeadership;
 import org.raftactors.core.TransferOutcome;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 
 /** Three replicas in one actor system, without a cluster. */
 class ThreeReplicasTest {
@@ -138,7 +139,7 @@ class ThreeReplicasTest {
                   replyTo -> Propose.encoded(PlainCodecs.TEXT.encode("x"), replyTo),
                   TestPartition.CEILING,
                   kit.scheduler());
-          return TestPartition.join(proposed) instanceof ProposalResult.Committed<byte[]> done
+          return Await.done(proposed) instanceof ProposalResult.Committed<byte[]> done
               && Integer.parseInt(new String(done.result(), StandardCharsets.UTF_8)) >= 1;
         });
     TestPartition.await(
@@ -150,7 +151,7 @@ class ThreeReplicasTest {
                       Read.encoded(PlainCodecs.TEXT.encode("all"), ReadLevel.LINEARIZABLE, replyTo),
                   TestPartition.CEILING,
                   kit.scheduler());
-          return TestPartition.join(read) instanceof ReadResult.Answered<byte[]> answered
+          return Await.done(read) instanceof ReadResult.Answered<byte[]> answered
               && new String(answered.result(), StandardCharsets.UTF_8).startsWith("x");
         });
     partition.stopAll();
@@ -170,7 +171,7 @@ class ThreeReplicasTest {
                   replyTo -> new TransferLeadership(Optional.of(target), replyTo),
                   TestPartition.CEILING,
                   kit.scheduler());
-          TransferOutcome ended = TestPartition.join(outcome);
+          TransferOutcome ended = Await.done(outcome);
           return ended == TransferOutcome.ALREADY_LEADER
               || (ended == TransferOutcome.DONE && partition.awaitLeader().equals(target));
         });

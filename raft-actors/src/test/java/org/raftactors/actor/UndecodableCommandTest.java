@@ -12,6 +12,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 
 /** Committed commands that one replica cannot read: a node with an older version, for instance. */
 class UndecodableCommandTest {
@@ -86,7 +87,7 @@ class UndecodableCommandTest {
     partition.start(one);
     TestPartition.await(() -> partition.describe(one).detail().contains("blocked at entry"));
 
-    assertThat(TestPartition.join(partition.propose(one, "c")))
+    assertThat(Await.done(partition.propose(one, "c")))
         .isNotInstanceOf(ProposalResult.Committed.class);
     assertThat(partition.ledger(one).applied()).containsExactly("a");
     assertThat(partition.crashes()).isEmpty();

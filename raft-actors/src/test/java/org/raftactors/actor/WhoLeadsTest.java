@@ -23,6 +23,7 @@ import org.raftactors.RejectReason;
 import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 
 /**
  * A replica whose state machine does not serve leaves leadership to one whose does, and says so.
@@ -72,7 +73,7 @@ class WhoLeadsTest {
     assertThat(status.state()).isEqualTo(PartitionStatus.State.RUNNING);
     assertThat(status.detail()).contains("raft-actors.partition.apply-stall-timeout");
     gate.open();
-    assertThat(TestPartition.join(waiting)).isInstanceOf(ProposalResult.Committed.class);
+    assertThat(Await.done(waiting)).isInstanceOf(ProposalResult.Committed.class);
     assertThat(partition.awaitConverged()).hasSize(3);
     assertThat(partition.describe(former).detail()).isEmpty();
     assertThat(partition.crashes()).isEmpty();

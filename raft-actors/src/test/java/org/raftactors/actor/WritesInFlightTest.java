@@ -26,6 +26,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.Written;
+import org.raftactors.fixtures.Await;
 
 /** A replica does everything but the next write while its journal is busy. */
 @Tag("long")
@@ -54,7 +55,7 @@ class WritesInFlightTest {
     assertThat(pending).isNotDone();
 
     store.release();
-    assertThat(TestPartition.join(pending)).isInstanceOf(ProposalResult.Committed.class);
+    assertThat(Await.done(pending)).isInstanceOf(ProposalResult.Committed.class);
     partition.stopAll();
   }
 

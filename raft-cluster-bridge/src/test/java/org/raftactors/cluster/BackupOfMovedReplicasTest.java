@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.system.MappedPartition;
+import org.raftactors.fixtures.Await;
 
 /** More nodes than replicas: no node holds all partitions, and each can make a backup. */
 @Tag("long")
@@ -105,7 +106,7 @@ class BackupOfMovedReplicasTest {
         backUp(cluster, node, node + ".backup");
       }
       end.set(true);
-      TestCluster.done(writer);
+      Await.done(writer);
     }
     assertThat(before).hasSize(4).allSatisfy((node, keys) -> assertThat(keys).isPositive());
     for (Map.Entry<String, Integer> each : before.entrySet()) {
@@ -150,7 +151,7 @@ class BackupOfMovedReplicasTest {
               });
       await().atMost(LONG).until(() -> !earlier.containsAll(snapshots(lender, moved)));
       cluster.down(lender);
-      TestCluster.done(backup);
+      Await.done(backup);
     }
     inspect(
         "backup",

@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.TestCluster.LONG;
-import static org.raftactors.cluster.TestCluster.done;
+import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.Role;
+import org.raftactors.fixtures.Await;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
 import org.raftactors.monitoring.ReplicaSample;
@@ -118,7 +119,7 @@ class BalancedLeadersTest {
   private static List<ProposalResult<String>> write(RaftClient<String, String, String> client) {
     List<CompletionStage<ProposalResult<String>>> sent =
         IntStream.range(0, 32).mapToObj(i -> client.propose("k" + i, "k" + i + "=v")).toList();
-    return sent.stream().map(TestCluster::done).toList();
+    return sent.stream().map(Await::done).toList();
   }
 
   private static List<Long> counts(TestCluster cluster) {

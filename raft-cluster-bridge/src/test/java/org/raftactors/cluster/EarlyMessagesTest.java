@@ -7,7 +7,6 @@ import com.typesafe.config.Config;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -17,6 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.fixtures.Await;
 
 /**
  * A node's peers do not wait for its replicas to be there before they send. Artery may learn the
@@ -68,8 +68,8 @@ class EarlyMessagesTest {
     } finally {
       sender.terminate();
       receiver.terminate();
-      sender.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
-      receiver.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      Await.get(sender.getWhenTerminated());
+      Await.get(receiver.getWhenTerminated());
     }
   }
 

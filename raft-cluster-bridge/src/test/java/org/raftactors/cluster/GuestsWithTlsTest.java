@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.Tally.committed;
 import static org.raftactors.cluster.TestCluster.LONG;
-import static org.raftactors.cluster.TestCluster.done;
+import static org.raftactors.fixtures.Await.done;
 
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
+import org.raftactors.fixtures.Await;
 
 /** An application whose members include {@code raft-guest-tls.conf}, with real remoting. */
 @Tag("long")
@@ -80,7 +81,7 @@ class GuestsWithTlsTest {
     guests.stream()
         .map(each -> RaftNode.get(each).start(Tally.APPLICATION))
         .toList()
-        .forEach(TestCluster::done);
+        .forEach(Await::done);
     assertThat(committed(client.proposeOnce("a", "a", RequestId.of("first", ""), LONG)))
         .isEqualTo("1");
     assertThat(

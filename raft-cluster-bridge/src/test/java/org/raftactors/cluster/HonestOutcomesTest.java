@@ -29,6 +29,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.UnknownReason;
 import org.raftactors.core.Role;
+import org.raftactors.fixtures.Await;
 
 /** Answers to a client where trying again would not help, on one node as on many. */
 @Tag("long")
@@ -109,7 +110,7 @@ class HonestOutcomesTest {
   void throwingQuery_isTriedOnce() {
     RaftClient<String, String, String> client = alone();
     assertRejected(
-        TestCluster.done(client.read("k", "many", ReadLevel.LINEARIZABLE, TestCluster.LONG)),
+        Await.done(client.read("k", "many", ReadLevel.LINEARIZABLE, TestCluster.LONG)),
         RejectReason.UNAVAILABLE);
     assertThat(asked).hasValue(1);
   }
@@ -146,10 +147,10 @@ class HonestOutcomesTest {
         cluster.get(leader.equals("n1") ? "n2" : "n1").client();
     List<ProposalResult<String>> results =
         List.of(
-            TestCluster.done(elsewhere.propose("k", "" + ROOM)),
-            TestCluster.done(elsewhere.propose("k", "" + (1 << 20))),
-            TestCluster.done(here.propose("k", "" + ROOM)),
-            TestCluster.done(here.propose("k", "0")));
+            Await.done(elsewhere.propose("k", "" + ROOM)),
+            Await.done(elsewhere.propose("k", "" + (1 << 20))),
+            Await.done(here.propose("k", "" + ROOM)),
+            Await.done(here.propose("k", "0")));
     PartitionStatus after = cluster.status(leader, partition);
     boolean led = before.role() == Role.LEADER && after.role() == Role.LEADER;
     return led && after.term() == before.term() ? Optional.of(results) : Optional.empty();
@@ -158,7 +159,7 @@ class HonestOutcomesTest {
   @Test
   void largeResult_isReadOnItsOwnNode() {
     RaftClient<String, String, String> client = alone();
-    assertThat(TestCluster.done(client.read("k", "" + ROOM, ReadLevel.LINEARIZABLE)))
+    assertThat(Await.done(client.read("k", "" + ROOM, ReadLevel.LINEARIZABLE)))
         .isInstanceOf(ReadResult.Answered.class);
   }
 
@@ -168,7 +169,7 @@ class HonestOutcomesTest {
     assertThatThrownBy(() -> client.propose("k", "\ud800"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("surrogate");
-    assertThat(TestCluster.done(client.propose("k", "1")))
+    assertThat(Await.done(client.propose("k", "1")))
         .isInstanceOf(ProposalResult.Committed.class);
   }
 
@@ -182,10 +183,10 @@ class HonestOutcomesTest {
     await()
         .atMost(TestCluster.LONG)
         .until(
-            () -> TestCluster.done(client.propose("k", "1", Duration.ofMillis(300))),
+            () -> Await.done(client.propose("k", "1", Duration.ofMillis(300))),
             result -> result instanceof ProposalResult.Rejected<String>);
     ProposalResult<String> result =
-        TestCluster.done(client.propose("k", "1", Duration.ofMillis(300)));
+        Await.done(client.propose("k", "1", Duration.ofMillis(300)));
     if (result instanceof ProposalResult.Rejected<String> no) {
       assertThat(no.leader()).isEmpty();
       assertThat(no.reason()).isEqualTo(RejectReason.NOT_LEADER);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.Tally.committed;
 import static org.raftactors.cluster.TestCluster.LONG;
-import static org.raftactors.cluster.TestCluster.done;
+import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -19,6 +19,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.cluster.client.StatusQuestion;
+import org.raftactors.fixtures.Await;
 
 /** A state machine that hangs stops its partition, and no other. */
 @Tag("long")
@@ -86,9 +87,9 @@ class HungMachinesTest {
         var unused = one.client().propose(keyOf(one.node(), partition), "hang");
       }
       try {
-        TestCluster.done(one.client().propose(keyOf(one.node(), 1), "b", Duration.ofSeconds(2)));
+        Await.done(one.client().propose(keyOf(one.node(), 1), "b", Duration.ofSeconds(2)));
         ProposalResult<String> third =
-            TestCluster.done(
+            Await.done(
                 one.client().propose(keyOf(one.node(), 3), "c", Duration.ofSeconds(10)));
         assertThat(third).isInstanceOf(ProposalResult.Committed.class);
       } finally {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.TestCluster.LONG;
-import static org.raftactors.cluster.TestCluster.done;
+import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +25,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.fixtures.Await;
 
 /** Real nodes that join a cluster that exists, and leave it. */
 @Tag("long")
@@ -76,7 +77,7 @@ class JoinedNodesTest {
       cluster.founder("n2", first);
       // It answers hellos at once, but would write its level only after eight intervals.
       cluster.founder("n3", first, "raft-actors.node.hello-interval = 1m");
-      cluster.all().forEach(each -> TestCluster.done(each.started()));
+      cluster.all().forEach(each -> Await.done(each.started()));
       cluster.down("n3");
 
       assertThat(cluster.join("n4", "", "n1").started().toCompletableFuture()).succeedsWithin(LONG);

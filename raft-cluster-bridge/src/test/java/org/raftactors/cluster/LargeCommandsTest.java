@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.RejectReason;
+import org.raftactors.fixtures.Await;
 
 /** Commands, results and queries far beyond a frame of remoting, with just one key set. */
 @Tag("long")
@@ -44,7 +45,7 @@ class LargeCommandsTest {
         assertThat(cluster.read(id, "k", ReadLevel.LINEARIZABLE).equals(value)).isTrue();
         assertThat(cluster.read(id, "q".repeat(1 << 20), ReadLevel.LINEARIZABLE))
             .isEqualTo("(none)");
-        assertThat(TestCluster.done(client.propose("k", "k=x" + value)))
+        assertThat(Await.done(client.propose("k", "k=x" + value)))
             .isInstanceOfSatisfying(
                 ProposalResult.Rejected.class,
                 no -> assertThat(no.reason()).isEqualTo(RejectReason.TOO_LARGE));
@@ -63,7 +64,7 @@ class LargeCommandsTest {
   }
 
   private static boolean echoes(CompletionStage<ProposalResult<String>> outcome, String value) {
-    return TestCluster.done(outcome) instanceof ProposalResult.Committed<String> committed
+    return Await.done(outcome) instanceof ProposalResult.Committed<String> committed
         && committed.result().endsWith(" " + value);
   }
 }

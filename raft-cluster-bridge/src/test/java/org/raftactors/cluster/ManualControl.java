@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.TestCluster.LONG;
-import static org.raftactors.cluster.TestCluster.done;
+import static org.raftactors.fixtures.Await.done;
 
 import java.time.Duration;
 import java.util.Comparator;

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.settings.NodeSettings;
+import org.raftactors.fixtures.Await;
 import org.raftactors.loop.Loops;
 
 /** Real nodes with several loops, without loops, and with Pekko's own executor. */
@@ -40,7 +41,7 @@ class NodeLoopsTest {
   private static boolean runsOnALoop(ActorSystem<?> system) {
     Executor replicas =
         system.dispatchers().lookup(DispatcherSelector.fromConfig(NodeSettings.DISPATCHER));
-    return TestCluster.done(CompletableFuture.supplyAsync(Loops::isOnLoop, replicas));
+    return Await.done(CompletableFuture.supplyAsync(Loops::isOnLoop, replicas));
   }
 
   /** Writes through all nodes at once, and checks that no callback runs on a loop. */
@@ -51,7 +52,7 @@ class NodeLoopsTest {
               .mapToObj(i -> node.client().propose("k" + i, "k" + i + "=a"))
               .map(answer -> answer.thenApply(any -> Loops.isOnLoop()))
               .toList();
-      assertThat(onLoop).map(TestCluster::done).containsOnly(false);
+      assertThat(onLoop).map(Await::done).containsOnly(false);
     }
     cluster.put("n1", "k1", "last");
     assertThat(cluster.read("n3", "k1", ReadLevel.LINEARIZABLE)).isEqualTo("last");

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.raftactors.cluster.TestCluster.done;
+import static org.raftactors.fixtures.Await.done;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;

@@ -5,7 +5,7 @@ import static org.raftactors.cluster.ManualControl.soon;
 import static org.raftactors.cluster.ReshapedCluster.ALL;
 import static org.raftactors.cluster.ReshapedCluster.FOUNDERS;
 import static org.raftactors.cluster.TestCluster.LONG;
-import static org.raftactors.cluster.TestCluster.done;
+import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.cluster.TestCluster.LONG;
-import static org.raftactors.cluster.TestCluster.done;
+import static org.raftactors.fixtures.Await.done;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;

@@ -1,7 +1,7 @@
 package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.cluster.TestCluster.done;
+import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
 import java.util.concurrent.CompletionStage;

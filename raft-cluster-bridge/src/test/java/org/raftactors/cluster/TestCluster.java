@@ -2,6 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.fixtures.Await.done;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -27,7 +28,6 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.core.Role;
-import org.raftactors.fixtures.Await;
 import org.raftactors.format.Feature;
 
 /** Nodes in one JVM, each with an actor system, remoting and a store of its own. */
@@ -322,10 +322,6 @@ public final class TestCluster implements AutoCloseable {
         .filter(status -> status.partition().equals(partition))
         .findFirst()
         .orElseThrow();
-  }
-
-  public static <T> T done(CompletionStage<T> stage) {
-    return Await.done(stage);
   }
 
   @Override

@@ -17,6 +17,7 @@ import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.fixtures.Await;
 
 /**
  * An actor of any Pekko application, with the settings of {@code src-docs/persistence-plugin.md}.
@@ -72,7 +73,7 @@ class PersistencePluginTest {
           .get(60, TimeUnit.SECONDS);
     } finally {
       system.terminate();
-      system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+      Await.get(system.getWhenTerminated());
     }
   }
 }

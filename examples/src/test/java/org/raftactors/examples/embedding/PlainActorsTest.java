@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -30,6 +29,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.cluster.RocksDbLogs;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 
 /** A partition without a node or a cluster, as {@code src-docs/actors.md} describes it. */
 class PlainActorsTest {
@@ -53,7 +53,7 @@ class PlainActorsTest {
   @AfterEach
   void stop() throws Exception {
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    Await.get(system.getWhenTerminated());
   }
 
   private void spawn(ReplicaId self) {

@@ -2,7 +2,7 @@ package org.raftactors.examples.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.examples.kv.KvNodes.done;
+import static org.raftactors.fixtures.Await.done;
 
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

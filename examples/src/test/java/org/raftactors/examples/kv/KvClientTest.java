@@ -14,7 +14,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.Http;
@@ -30,6 +29,7 @@ import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.examples.released.Released;
+import org.raftactors.fixtures.Await;
 
 @Tag("long")
 class KvClientTest {
@@ -50,7 +50,7 @@ class KvClientTest {
   @AfterEach
   void stop() throws Exception {
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    Await.get(system.getWhenTerminated());
   }
 
   /** An address at which nothing listens. */

@@ -1,6 +1,7 @@
 package org.raftactors.examples.kv;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.raftactors.fixtures.Await.done;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -19,7 +20,6 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Started;
 import org.raftactors.examples.process.FreePorts;
-import org.raftactors.fixtures.Await;
 
 /** Nodes of the service in this JVM, configured by their command lines, and without HTTP. */
 final class KvNodes implements AutoCloseable {
@@ -66,10 +66,6 @@ final class KvNodes implements AutoCloseable {
   KvNodes(Path root) throws Exception {
     this.root = root;
     this.ports = FreePorts.find(3);
-  }
-
-  static <T> T done(CompletionStage<T> stage) {
-    return Await.done(stage);
   }
 
   Path directory(int node) {

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
@@ -39,6 +38,7 @@ import org.raftactors.RejectReason;
 import org.raftactors.Rejection;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
+import org.raftactors.fixtures.Await;
 
 /** The routes over a real socket, with a store of one replica behind them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -75,7 +75,7 @@ class KvRoutesTest {
   @AfterAll
   void stop() throws Exception {
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    Await.get(system.getWhenTerminated());
   }
 
   @Test

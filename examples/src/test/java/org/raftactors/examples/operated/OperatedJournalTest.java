@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.examples.operated.Systems.ask;
 import static org.raftactors.examples.operated.Systems.await;
-import static org.raftactors.examples.operated.Systems.join;
+import static org.raftactors.fixtures.Await.done;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -110,7 +110,7 @@ class OperatedJournalTest {
 
     Instant before = Instant.now();
     assertThat(add(node, "apple")).isEqualTo("apple");
-    join(CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.unknownReason()));
+    done(CoordinatedShutdown.get(node).runAll(CoordinatedShutdown.unknownReason()));
     assertThat(Pointer.newestPoint(BackupStore.inDirectory(archive), cluster).orElseThrow())
         .isAfter(before);
   }
@@ -130,7 +130,7 @@ class OperatedJournalTest {
     ActorSystem<Void> system = systems.start(settings(mode, folder));
     if (mode.equals("beside")) {
       var counters = RaftApplication.of(Counters.CODECS, partition -> new Counters());
-      join(RaftNode.get(system).start(counters, List.of(RaftPersistence.application(system))));
+      done(RaftNode.get(system).start(counters, List.of(RaftPersistence.application(system))));
     }
     awaitAnswer(ofNode, "GET /health/ready", "200");
     return system;
@@ -182,7 +182,7 @@ class OperatedJournalTest {
     CompletableFuture<String> items = new CompletableFuture<>();
     ((ExtendedActorSystem) system.classicSystem())
         .systemActorOf(Props.create(Cart.class, () -> new Cart(item, items)), item);
-    return join(items);
+    return done(items);
   }
 
   /** Recovers the cart, adds one item, and stops. */

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.raftactors.examples.operated.Systems.ask;
 import static org.raftactors.examples.operated.Systems.await;
-import static org.raftactors.examples.operated.Systems.join;
+import static org.raftactors.fixtures.Await.done;
 
 import io.micrometer.core.instrument.Metrics;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -68,7 +68,7 @@ class OperatorServerTest {
     assertThat(rawStatus("GET /health/live" + foreign)).contains(" 200 ");
     assertThat(rawStatus("GET /cluster/members" + foreign)).contains(" 403 ");
 
-    join(RaftNode.get(system).stop());
+    done(RaftNode.get(system).stop());
 
     await()
         .until(() -> catchThrowable(() -> rawStatus("GET / HTTP/1.0")) instanceof ConnectException);
@@ -78,7 +78,7 @@ class OperatorServerTest {
   @Test
   void server_leavesTheServerAndTheRegistryOfTheApplicationAlone() throws Exception {
     ActorSystem<Void> system = waitingNode("pekko.http.parsing.max-uri-length = 12");
-    var own = join(Http.get(system).newServerAt("127.0.0.1", 0).bind(AdminRoutes.of(system)));
+    var own = done(Http.get(system).newServerAt("127.0.0.1", 0).bind(AdminRoutes.of(system)));
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     RaftMetrics.of(system).bindTo(registry);
 
@@ -159,7 +159,7 @@ class OperatorServerTest {
 
   private void assertRefused(String settings, String message) {
     CompletionStage<?> started = start(node(settings));
-    assertThatThrownBy(() -> join(started))
+    assertThatThrownBy(() -> done(started))
         .cause()
         .hasMessageContaining(message)
         .hasMessageNotContaining("\n");

@@ -1,5 +1,7 @@
 package org.raftactors.examples.operated;
 
+import static org.raftactors.fixtures.Await.done;
+
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -10,13 +12,11 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.raftactors.fixtures.Await;
 
 /** The actor systems of one test, none of which may end the JVM. */
 final class Systems implements AutoCloseable {
@@ -43,8 +43,8 @@ final class Systems implements AutoCloseable {
   }
 
   static void stop(ActorSystem<?> system) {
-    join(CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason()));
-    join(system.getWhenTerminated());
+    done(CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason()));
+    done(system.getWhenTerminated());
   }
 
   /** Sends a request such as {@code GET /metrics}, and returns the status and the body. */
@@ -68,10 +68,6 @@ final class Systems implements AutoCloseable {
         .atMost(CEILING)
         .pollInSameThread()
         .ignoreException(ConnectException.class);
-  }
-
-  static <T> T join(CompletionStage<T> stage) {
-    return Await.done(stage);
   }
 
   @Override

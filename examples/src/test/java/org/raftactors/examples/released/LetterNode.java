@@ -3,14 +3,13 @@ package org.raftactors.examples.released;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.PlainCodecs.TEXT;
+import static org.raftactors.fixtures.Await.done;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -97,7 +96,7 @@ final class LetterNode implements AutoCloseable {
             ConfigFactory.parseString(settings).withFallback(ConfigFactory.load()));
     node = RaftNode.get(system);
     var application = application(StateStore.get(system));
-    get(node.start(application));
+    done(node.start(application));
     client = node.client(application);
   }
 
@@ -126,26 +125,26 @@ final class LetterNode implements AutoCloseable {
   }
 
   private void run(String command) {
-    get(client.proposeOnce(command, RequestId.of(command.replace(' ', '-')))).resultOrThrow();
+    done(client.proposeOnce(command, RequestId.of(command.replace(' ', '-')))).resultOrThrow();
   }
 
   void awaitLetters(String letters) {
     PATIENTLY.untilAsserted(
         () ->
-            assertThat(get(client.read(TARGET, ReadLevel.LINEARIZABLE)).resultOrThrow())
+            assertThat(done(client.read(TARGET, ReadLevel.LINEARIZABLE)).resultOrThrow())
                 .isEqualTo(letters));
   }
 
   StalledPair awaitStalledPair() {
-    return PATIENTLY.until(() -> get(node.cluster().stalledPairs()), all -> all.size() == 1).get(0);
+    return PATIENTLY.until(() -> done(node.cluster().stalledPairs()), all -> all.size() == 1).get(0);
   }
 
   void redeliver(StalledPair pair) {
-    get(node.cluster().redeliver(pair));
+    done(node.cluster().redeliver(pair));
   }
 
   void raiseLevel(int level) {
-    get(node.cluster().raiseLevel(level));
+    done(node.cluster().raiseLevel(level));
     PATIENTLY.until(() -> node.cluster().level() >= level);
   }
 
@@ -157,10 +156,6 @@ final class LetterNode implements AutoCloseable {
 
   @Override
   public void close() {
-    get(CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason()));
-  }
-
-  private static <T> T get(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    done(CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason()));
   }
 }

@@ -1,12 +1,13 @@
 package org.raftactors.examples.released;
 
+import static org.raftactors.fixtures.Await.get;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -107,9 +108,5 @@ final class TicketNode implements AutoCloseable {
         .toCompletableFuture()
         .orTimeout(60, TimeUnit.SECONDS)
         .join();
-  }
-
-  private static <T> T get(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
   }
 }

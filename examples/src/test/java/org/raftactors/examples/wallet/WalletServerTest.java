@@ -13,12 +13,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.examples.process.FreePorts;
+import org.raftactors.fixtures.Await;
 
 /** The service of src-docs/first-service.md, with its configuration, as a cluster of one node. */
 @Tag("long")
@@ -115,6 +115,6 @@ class WalletServerTest {
 
   private static void stop(ActorSystem<Void> system) throws Exception {
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    Await.get(system.getWhenTerminated());
   }
 }

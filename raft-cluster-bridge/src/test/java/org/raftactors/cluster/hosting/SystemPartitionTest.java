@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -34,6 +33,7 @@ import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 
 /** Three replicas of the system partition in one process, each with a map of its own. */
 public class SystemPartitionTest {
@@ -99,7 +99,7 @@ public class SystemPartitionTest {
 
   private void stop() throws Exception {
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    Await.get(system.getWhenTerminated());
   }
 
   @AfterEach

@@ -32,6 +32,7 @@ import org.raftactors.cluster.system.PartitionTable;
 import org.raftactors.cluster.system.PlainMaps;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
 
 /** Bootstrap and formation over real remoting and real stores; the replicas are dummies. */
 @Tag("long")
@@ -75,9 +76,9 @@ class NodeActorTest {
     TestNode n2 = up("n2");
     assertThat(n1.state.started()).isNotDone();
     TestNode n3 = up("n3");
-    String cluster = TestNode.await(n1.state.started());
-    assertThat(TestNode.await(n2.state.started())).isEqualTo(cluster);
-    assertThat(TestNode.await(n3.state.started())).isEqualTo(cluster);
+    String cluster = Await.done(n1.state.started());
+    assertThat(Await.done(n2.state.started())).isEqualTo(cluster);
+    assertThat(Await.done(n3.state.started())).isEqualTo(cluster);
     assertThat(n2.replicas).extracting(spec -> spec.self().value()).containsExactly(2L, 2L);
     assertThat(n2.replicas).extracting(spec -> spec.partition().value()).containsExactly(1L, 2L);
     assertThat(n2.replicas).allMatch(spec -> spec.clusterId().equals(cluster));
@@ -86,7 +87,7 @@ class NodeActorTest {
     await().atMost(LONG).until(() -> second.state.waitsFor().contains("[n1, n3]"));
     assertThat(second.state.started()).isNotDone();
     up("n3");
-    assertThat(TestNode.await(second.state.started())).isEqualTo(cluster);
+    assertThat(Await.done(second.state.started())).isEqualTo(cluster);
   }
 
   /** As a wrong setting of another node, or anybody on the network, may send them. */
@@ -94,7 +95,7 @@ class NodeActorTest {
   void node_goesOn_afterNamesThatAreNone() {
     TestNode node = new TestNode("n1", Ports.roster("n1"), directory);
     running.add(node);
-    TestNode.await(node.state.started());
+    Await.done(node.state.started());
     node.tell(
         new NodeCommand.JoinRequest(
             1, "n4", "s4", "h4", 4, 1, "n 2", Optional.empty(), Optional.empty()));
@@ -114,7 +115,7 @@ class NodeActorTest {
   void node_startsAReplica_whenTheMapGivesItOne() {
     TestNode node = new TestNode("n1", Ports.roster("n1"), directory);
     running.add(node);
-    TestNode.await(node.state.started());
+    Await.done(node.state.started());
     ClusterMap before = node.state.map();
     ReplicaId replica = new ReplicaId(1);
     MappedPartition jobs =
@@ -145,7 +146,7 @@ class NodeActorTest {
     TestNode n3 = TestNode.released("n3", roster, directory);
     running.add(n3);
     for (TestNode node : running) {
-      TestNode.await(node.state.started());
+      Await.done(node.state.started());
       assertThat(node.replicas).hasSize(2);
     }
     await().during(Duration.ofSeconds(2)).atMost(LONG).until(() -> n1.state.map().version() == 0);
@@ -167,13 +168,13 @@ class NodeActorTest {
   @Test
   void store_isAskedAgain_whenItCannotNameItsJournals() {
     List<TestNode> first = List.of(up("n1"), up("n2"), up("n3"));
-    first.forEach(node -> TestNode.await(node.state.started()));
+    first.forEach(node -> Await.done(node.state.started()));
     first.forEach(this::down);
     TestNode n1 = up("n1");
     await().atMost(LONG).until(() -> n1.state.waitsFor().contains("a majority"));
     n1.tell(new NodeCommand.JournalsUnknown("planned"));
     up("n2");
-    TestNode.await(n1.state.started());
+    Await.done(n1.state.started());
     assertThat(n1.replicas).hasSize(2);
   }
 
@@ -182,15 +183,15 @@ class NodeActorTest {
     TestNode n1 = up("n1");
     up("n2");
     TestNode n3 = up("n3");
-    TestNode.await(n1.state.started());
-    TestNode.await(n3.state.started());
+    Await.done(n1.state.started());
+    Await.done(n3.state.started());
     down(n3);
     wipe("n3");
     TestNode back = up("n3");
-    assertThat(TestNode.await(back.state.refused()).text())
+    assertThat(Await.done(back.state.refused()).text())
         .contains("node n3", directory.resolve("n3").toString(), "does not start");
     assertThat(back.replicas).isEmpty();
-    TestNode.await(back.state.stopped());
+    Await.done(back.state.stopped());
     assertThat(n1.state.refused()).isNotDone();
   }
 
@@ -200,14 +201,14 @@ class NodeActorTest {
     TestNode n2 = up("n2");
     TestNode n3 = up("n3");
     for (TestNode node : List.of(n1, n2, n3)) {
-      TestNode.await(node.state.started());
+      Await.done(node.state.started());
     }
     down(n2);
     down(n3);
     Files.move(directory.resolve("n2"), directory.resolve("was-n2"));
     Files.move(directory.resolve("n3"), directory.resolve("n2"));
     TestNode swapped = up("n2");
-    assertThat(TestNode.await(swapped.state.refused()).text()).contains("is that of node n3");
+    assertThat(Await.done(swapped.state.refused()).text()).contains("is that of node n3");
     assertThat(swapped.replicas).isEmpty();
   }
 
@@ -218,7 +219,7 @@ class NodeActorTest {
     await().during(Duration.ofSeconds(1)).atMost(LONG).until(() -> n1.members() == 0);
     TestNode n2 = up("n2");
     TestNode n3 = up("n3");
-    TestNode.await(n3.state.started());
+    Await.done(n3.state.started());
     await().atMost(LONG).until(() -> n1.members() == 3 && n2.members() == 3 && n3.members() == 3);
     down(n3);
     TestNode back = up("n3");
@@ -247,7 +248,7 @@ class NodeActorTest {
     TestNode n2 = up("n2");
     TestNode n3 = up("n3");
     for (TestNode node : List.of(n1, n2, n3)) {
-      TestNode.await(node.state.started());
+      Await.done(node.state.started());
     }
     List.of(n1, n2, n3).forEach(this::down);
     TestNode alone = up("n1");
@@ -269,6 +270,6 @@ class NodeActorTest {
     await().atMost(LONG).until(() -> n2.members() == 1);
     Cluster.get(n3.system).manager().tell(Join.create(second.selfMember().address()));
     await().atMost(LONG).until(() -> n3.members() == 2);
-    assertThat(TestNode.await(n1.gaveWay).value()).isIn("n2", "n3");
+    assertThat(Await.done(n1.gaveWay).value()).isIn("n2", "n3");
   }
 }

@@ -43,7 +43,6 @@ import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.ReplicaRefs;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.core.Role;
-import org.raftactors.fixtures.Await;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.process.ProcessEnvironment;
@@ -232,9 +231,5 @@ public final class TestNode {
 
   public void stop() {
     ActorTestKit.shutdown(system, Duration.ofSeconds(60));
-  }
-
-  static <T> T await(CompletableFuture<T> future) {
-    return Await.done(future);
   }
 }

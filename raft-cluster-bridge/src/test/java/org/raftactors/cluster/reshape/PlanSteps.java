@@ -1,7 +1,7 @@
 package org.raftactors.cluster.reshape;
 
 import static org.raftactors.cluster.TestCluster.LONG;
-import static org.raftactors.cluster.TestCluster.done;
+import static org.raftactors.fixtures.Await.done;
 
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorRef;

@@ -30,6 +30,7 @@ import org.raftactors.RejectReason;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.Token;
+import org.raftactors.fixtures.Await;
 
 @Tag("long")
 class LoadGeneratorTest {
@@ -42,7 +43,7 @@ class LoadGeneratorTest {
   @AfterEach
   void stop() throws Exception {
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    Await.get(system.getWhenTerminated());
   }
 
   /** Applies at once; refuses every {@code refuse}th proposal. */

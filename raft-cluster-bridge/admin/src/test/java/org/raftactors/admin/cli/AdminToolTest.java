@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +28,7 @@ import org.raftactors.admin.http.FakeNode;
 import org.raftactors.backup.BackupSource;
 import org.raftactors.backup.BackupStream;
 import org.raftactors.cluster.ClusterChange;
+import org.raftactors.fixtures.Await;
 import org.raftactors.snapshot.SnapshotStore;
 
 /** Command lines against a node that is as the test wants it. */
@@ -65,7 +65,7 @@ class AdminToolTest {
   @AfterEach
   void stop() throws Exception {
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    Await.get(system.getWhenTerminated());
   }
 
   private int admin(String... arguments) throws Exception {

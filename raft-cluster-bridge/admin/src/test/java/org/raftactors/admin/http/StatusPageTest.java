@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -48,6 +47,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.ServiceFacts;
 import org.raftactors.cluster.explain.ServiceFacts.Period;
 import org.raftactors.core.post.Letter;
+import org.raftactors.fixtures.Await;
 import org.raftactors.monitoring.Histogram.Bucket;
 
 /** The status page in a real browser. Pictures of it are left in {@code target/screenshots}. */
@@ -172,7 +172,7 @@ class StatusPageTest {
   void stop() throws Exception {
     closers.forEach(Runnable::run);
     system.terminate();
-    system.getWhenTerminated().toCompletableFuture().get(60, TimeUnit.SECONDS);
+    Await.get(system.getWhenTerminated());
   }
 
   private WebElement find(String selector) {

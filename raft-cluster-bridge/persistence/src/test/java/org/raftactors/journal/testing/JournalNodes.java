@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -38,6 +37,7 @@ import org.raftactors.cluster.NamedApplication;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.core.Role;
+import org.raftactors.fixtures.Await;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.JournalMachine;
@@ -116,7 +116,7 @@ public final class JournalNodes implements AutoCloseable {
   /** Waits for a stage. If it fails, its exception is the cause of the {@link AssertionError}. */
   public static <T> T await(CompletionStage<T> stage) {
     try {
-      return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      return Await.get(stage);
     } catch (ExecutionException e) {
       throw new AssertionError(String.valueOf(e.getCause()), e.getCause());
     } catch (InterruptedException | TimeoutException e) {

@@ -1,7 +1,7 @@
 package org.raftactors.cluster.nodesim.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.cluster.TestCluster.done;
+import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.TestCluster.LONG;
-import static org.raftactors.cluster.TestCluster.done;
 import static org.raftactors.cluster.nodesim.store.StoreUser.OK;
 import static org.raftactors.cluster.nodesim.store.StoreUser.hinted;
+import static org.raftactors.fixtures.Await.done;
 import static org.raftactors.persistence.rocksdb.RocksDbWriteHints.MARKED;
 import static org.raftactors.persistence.rocksdb.RocksDbWriteHints.RESERVED;
 
