@@ -34,12 +34,12 @@ import org.raftactors.cluster.RequestIdReusedException;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.examples.NodeConfig;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.examples.wallet.Wallet;
 import org.raftactors.examples.wallet.Wallet.Command;
 import org.raftactors.examples.wallet.Wallet.Deposit;
 import org.raftactors.examples.wallet.Wallet.Result;
 import org.raftactors.examples.wallet.Wallet.Withdraw;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** The requests that src-docs/requests.md and src-docs/feeds.md show. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -55,7 +55,7 @@ class AccountRequestsTest {
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.one();
     String host = "127.0.0.1";
     NodeConfig config =
         new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1);

@@ -27,8 +27,8 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.NodeConfig;
 import org.raftactors.examples.embedding.Balances.Deposit;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.state.StateStore;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** The state machine of README.md on a node. */
 @Tag("long")
@@ -38,7 +38,7 @@ class BalancesNodeTest {
 
   @Test
   void deposit_isAppliedOnce_despiteARetry() throws Exception {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.one();
     String host = "127.0.0.1";
     Config config =
         new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1)

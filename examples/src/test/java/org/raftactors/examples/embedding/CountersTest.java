@@ -22,7 +22,7 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRequest;
 import org.raftactors.examples.NodeConfig;
-import org.raftactors.examples.process.FreePorts;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** A state machine on the heap, which cannot be divided, on a node. */
 class CountersTest {
@@ -31,7 +31,7 @@ class CountersTest {
 
   @Test
   void node_countsAndReads() throws Exception {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.one();
     String host = "127.0.0.1";
     Config config =
         new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1)

@@ -22,7 +22,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftLeaders;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.examples.process.FreePorts;
+import org.raftactors.testkit.ports.FreePorts;
 import org.sqlite.SQLiteDataSource;
 
 /** The projection of src-docs/feeds.md, on SQLite. */
@@ -114,7 +114,7 @@ class DeskReportTest {
   }
 
   private Config configuration() {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.one();
     return ConfigFactory.parseString(
             """
             pekko.remote.artery.canonical.port = %d

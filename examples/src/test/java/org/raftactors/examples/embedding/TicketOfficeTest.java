@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadResult;
-import org.raftactors.examples.process.FreePorts;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** The ticket office, with its configuration, on a port and in a directory of its own. */
 class TicketOfficeTest {
@@ -56,7 +56,7 @@ class TicketOfficeTest {
   }
 
   private Config configuration() {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.one();
     return ConfigFactory.parseString(
             """
             pekko.remote.artery.canonical.port = %d

@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.examples.NodeConfig;
-import org.raftactors.examples.process.FreePorts;
+import org.raftactors.testkit.ports.FreePorts;
 
 class TicketOperatorsTest {
 
@@ -24,7 +24,7 @@ class TicketOperatorsTest {
 
   @Test
   void operators_areAnswered_beforeTheNodeHasStarted() throws Exception {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.one();
     String host = "127.0.0.1";
     Config config =
         new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1)

@@ -19,9 +19,9 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.NodeConfig;
 import org.raftactors.examples.embedding.Balances.Deposit;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.examples.wallet.Wallet;
 import org.raftactors.state.StateStore;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** The example of src-docs/embedding.md: two state machines on one node. */
 @Tag("long")
@@ -29,7 +29,7 @@ class WalletWithPointsTest {
 
   @Test
   void deposit_reachesOnlyTheNamedApplication(@TempDir Path directory) throws Exception {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.one();
     String host = "127.0.0.1";
     var config =
         new NodeConfig("n1", host, port, host, List.of("n1@" + host + ":" + port), directory, 1)

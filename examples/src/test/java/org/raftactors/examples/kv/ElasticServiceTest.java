@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.Token;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
-import org.raftactors.examples.process.FreePorts;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** An operator reshapes two nodes of the service, which run in this JVM, with {@code kv-admin}. */
 @Tag("long")

@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -30,6 +27,7 @@ import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.examples.released.Released;
 import org.raftactors.fixtures.Await;
+import org.raftactors.testkit.ports.FreePorts;
 
 @Tag("long")
 class KvClientTest {
@@ -54,10 +52,8 @@ class KvClientTest {
   }
 
   /** An address at which nothing listens. */
-  private static String nobody() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "http://127.0.0.1:" + socket.getLocalPort();
-    }
+  private static String nobody() {
+    return "http://127.0.0.1:" + FreePorts.one();
   }
 
   private int kv(List<String> nodes, String stdin, String... arguments) throws Exception {

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.examples.process.FreePorts;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** The program as a process of its own: its last words, and the traces that it leaves. */
 @Tag("long")
@@ -75,7 +75,7 @@ class KvNodeTest {
   @Test
   void portInUse_isReportedInOneSentence() throws Exception {
     try (ServerSocket taken = anyPort()) {
-      int port = FreePorts.find(1).get(0);
+      int port = FreePorts.one();
       assertThat(exitOf(start(taken.getLocalPort(), port))).isEqualTo(1);
       assertThat(log().lines())
           .singleElement()
@@ -89,8 +89,8 @@ class KvNodeTest {
 
   @Test
   void orderlyStop_leavesNoNativeLibraryBehind() throws Exception {
-    int port = FreePorts.find(1).get(0);
-    int httpPort = FreePorts.find(1).get(0);
+    int port = FreePorts.one();
+    int httpPort = FreePorts.one();
     Process node = start(port, httpPort);
     try {
       await()

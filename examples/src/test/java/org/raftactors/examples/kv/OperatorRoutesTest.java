@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.NodeConfig;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.examples.released.Released;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** Requests and command lines of operators, to a real node of the service. */
 class OperatorRoutesTest {
@@ -45,7 +45,7 @@ class OperatorRoutesTest {
 
   @BeforeAll
   static void start() throws Exception {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.one();
     String host = "127.0.0.1";
     List<String> nodes = List.of("n1@" + host + ":" + port);
     NodeConfig config = new NodeConfig("n1", host, port, host, nodes, directory.resolve("n1"), 1);
@@ -120,7 +120,7 @@ class OperatorRoutesTest {
     assertThat(out.toString(StandardCharsets.UTF_8))
         .startsWith("n1 at " + node)
         .contains("partition 1: leader", "voters [\"n1\"]");
-    assertThat(status("http://127.0.0.1:" + FreePorts.find(1).get(0) + "," + node)).isEqualTo(3);
+    assertThat(status("http://127.0.0.1:" + FreePorts.one() + "," + node)).isEqualTo(3);
     assertThat(out.toString(StandardCharsets.UTF_8)).contains("partition 1: leader");
     assertThat(err.toString(StandardCharsets.UTF_8)).containsOnlyOnce("cannot be reached");
   }

@@ -40,10 +40,10 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Started;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.examples.ThrowAwayCa;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.security.NodeDirectory;
 import org.raftactors.security.PeerEngine;
 import org.raftactors.security.Security;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** Nodes of the service with TLS and tokens, in this JVM. */
 @Tag("long")
@@ -183,7 +183,7 @@ class SecuredClusterTest {
   @Test
   void cluster_admitsOnlyCertifiedNodesAndClientsWithTokens() throws Exception {
     String[] founding = {"--partitions", "1", "--seeds", seed(1) + "," + seed(2) + "," + seed(3)};
-    settings = OPERATORS + " = " + FreePorts.find(1).get(0);
+    settings = OPERATORS + " = " + FreePorts.one();
     Node n1 = start("n1", 1, founding);
     settings = "";
     Node n2 = start("n2", 2, founding);

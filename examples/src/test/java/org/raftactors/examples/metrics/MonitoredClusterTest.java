@@ -43,8 +43,8 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.NodeConfig;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.monitoring.ProjectionDelays;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** Three nodes in this JVM, scraped by a real Prometheus while they work and while they break. */
 @Tag("long")

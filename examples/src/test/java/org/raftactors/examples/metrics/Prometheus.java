@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
-import org.raftactors.examples.process.FreePorts;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** A Prometheus server on loopback with the project's alert rules, and its tool. */
 final class Prometheus implements AutoCloseable {
@@ -36,7 +36,7 @@ final class Prometheus implements AutoCloseable {
   private final Process process;
 
   Prometheus(Path directory, List<String> targets) throws IOException {
-    address = "127.0.0.1:" + FreePorts.find(1).get(0);
+    address = "127.0.0.1:" + FreePorts.one();
     Path config =
         Files.writeString(
             directory.resolve("prometheus.yml"),

@@ -35,8 +35,8 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.archive.Pointer;
 import org.raftactors.examples.embedding.Counters;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.journal.RaftPersistence;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** A node and a client of the journal, through a recovery and a restore. */
 @Tag("long")

@@ -35,8 +35,8 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.ThrowAwayCa;
 import org.raftactors.examples.embedding.Counters;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.metrics.RaftMetrics;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** The server for operators on a node that waits for a second initial node. */
 @Tag("long")

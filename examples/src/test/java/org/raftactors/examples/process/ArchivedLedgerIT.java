@@ -41,6 +41,7 @@ import org.raftactors.s3.testing.SeaweedFs;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
+import org.raftactors.testkit.ports.FreePorts;
 
 /**
  * Three processes with a ledger of transfers are killed under load, and lose their directories.

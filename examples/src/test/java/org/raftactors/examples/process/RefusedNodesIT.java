@@ -7,6 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** Nodes that must not take part say why, in one line, and end with a status that is not zero. */
 @Tag("long")
@@ -25,12 +26,12 @@ class RefusedNodesIT {
     NodeProcess samePort = cluster.process(1, elsewhere("port"), "same-port");
     refused(samePort, Integer.toString(cluster.port(1)));
 
-    int freePort = FreePorts.find(1).get(0);
+    int freePort = FreePorts.one();
     NodeProcess sameHttpPort =
         cluster.process(1, freePort, cluster.node(1).httpPort(), elsewhere("http"), "same-http");
     refused(sameHttpPort, Integer.toString(cluster.node(1).httpPort()));
 
-    int otherHttpPort = FreePorts.find(1).get(0);
+    int otherHttpPort = FreePorts.one();
     NodeProcess sameDirectory =
         cluster.process(2, freePort, otherHttpPort, cluster.dataDir(2), "same-directory");
     refused(sameDirectory, cluster.dataDir(2).toString());

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.admin.cli.AdminTool;
+import org.raftactors.testkit.ports.FreePorts;
 
 /**
  * A ledger of release 0.4.0 switches to recording and back, under load. Each payer retries a

@@ -36,6 +36,7 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.kv.CountingClient;
 import org.raftactors.examples.released.PurseNode;
 import org.raftactors.examples.released.Released;
+import org.raftactors.testkit.ports.FreePorts;
 
 /**
  * Clusters of 0.1.0 and 0.5.0 are upgraded under load, as the manual says, and nodes go back. With
@@ -146,7 +147,7 @@ class UpgradeIT {
   }
 
   private NodeProcess startClient(EarlierRelease release) throws Exception {
-    int http = FreePorts.find(1).get(0);
+    int http = FreePorts.one();
     List<String> arguments = new ArrayList<>(List.of("" + http));
     for (int number = 1; number <= 3; number++) {
       arguments.add("n%d@%s:%d".formatted(number, TestCluster.HOST, cluster.port(number)));

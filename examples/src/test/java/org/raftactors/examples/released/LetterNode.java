@@ -25,11 +25,11 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.StalledPair;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** A cluster of one node, in which a key sends letters to a key of the other partition. */
 @SuppressWarnings("deprecation") // It makes its requests as programs of earlier releases do.
@@ -76,7 +76,7 @@ final class LetterNode implements AutoCloseable {
   }
 
   LetterNode(Path store, String archive, String baseEvery) throws IOException {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.one();
     String settings =
         """
         pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.Restore;
-import org.raftactors.examples.process.FreePorts;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** The events, tags, snapshots, deletions, durable states and leases of a release remain. */
 @Tag("long")

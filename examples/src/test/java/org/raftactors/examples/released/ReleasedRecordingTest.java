@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.Restore;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.examples.released.Purses.Balance;
+import org.raftactors.testkit.ports.FreePorts;
 
 /**
  * The recorded entries, ids in rows, pairs, scheduled commands and projection offsets of a release

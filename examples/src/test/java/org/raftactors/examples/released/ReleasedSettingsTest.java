@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.examples.embedding.TicketOffice;
-import org.raftactors.examples.process.FreePorts;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** Configuration files that were written for a release go on working, and mean the same. */
 class ReleasedSettingsTest {
@@ -37,7 +37,7 @@ class ReleasedSettingsTest {
   @ParameterizedTest
   @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"})
   void node_works_withEveryReleasedDefaultWrittenOut(String release) throws Exception {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.one();
     Config own =
         ConfigFactory.parseString(
             """

@@ -24,7 +24,7 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.examples.embedding.Tickets;
-import org.raftactors.examples.process.FreePorts;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** A cluster of one node that hands out tickets, and keeps them below a directory. */
 @SuppressWarnings("deprecation") // It makes its requests as programs of earlier releases do.
@@ -45,7 +45,7 @@ final class TicketNode implements AutoCloseable {
       Path directory,
       Function<ActorSystem<?>, StateMachineFactory<Tickets.Take, Tickets.Last, Long>> machines)
       throws Exception {
-    int port = FreePorts.find(1).get(0);
+    int port = FreePorts.one();
     Config config =
         ConfigFactory.parseString(
                 """

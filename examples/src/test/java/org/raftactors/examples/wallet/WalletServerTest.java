@@ -17,8 +17,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.fixtures.Await;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** The service of src-docs/first-service.md, with its configuration, as a cluster of one node. */
 @Tag("long")

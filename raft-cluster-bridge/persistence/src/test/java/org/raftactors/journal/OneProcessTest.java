@@ -6,7 +6,6 @@ import static org.raftactors.journal.testing.JournalNodes.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.net.DatagramSocket;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,7 +20,6 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,8 +31,8 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.JournalMachine;
 import org.raftactors.journal.testing.Entity;
-import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.state.StateStore;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** An application on one process, as a developer or a test runs it. */
 @Tag("long")
@@ -48,7 +46,7 @@ class OneProcessTest {
       """;
 
   @TempDir Path directory;
-  @AutoClose final DatagramSocket port = JournalNodes.reservePort();
+  private final int port = FreePorts.one();
   private final Deque<ActorSystem<Void>> systems = new ArrayDeque<>();
 
   @AfterEach
@@ -82,7 +80,7 @@ class OneProcessTest {
                 "pekko.remote.artery.canonical.port",
                 0,
                 "raft-actors.remote.nodes",
-                List.of("n1@127.0.0.1:" + port.getLocalPort())));
+                List.of("n1@127.0.0.1:" + port)));
     await(new Entity(server, "a").persist("1"));
 
     assertThat(await(new Entity(client, "a").persist("2"))).containsExactly("1", "2");
@@ -164,7 +162,7 @@ class OneProcessTest {
   @Test
   void membersThatEachBeginAJournal_getAWarning() {
     ActorSystem<Void> first = startNode(DEVELOPMENT);
-    try (DatagramSocket otherPort = JournalNodes.reservePort()) {
+    int otherPort = FreePorts.one();
       ActorSystem<Void> second = startNode(DEVELOPMENT, otherPort, "second");
       Join join = Join.create(first.address());
 
@@ -177,23 +175,22 @@ class OneProcessTest {
                 Cluster.get(second).manager().tell(join);
                 return join;
               });
-    }
   }
 
   private ActorSystem<Void> startNode(String settings) {
     return startNode(settings, port, "journal");
   }
 
-  private ActorSystem<Void> startNode(String settings, DatagramSocket at, String folder) {
+  private ActorSystem<Void> startNode(String settings, int at, String folder) {
     return start(
         settings,
         Map.of(
             "pekko.remote.artery.canonical.port",
-            at.getLocalPort(),
+            at,
             "raft-actors.node.node-id",
             "n1",
             "raft-actors.node.initial-nodes",
-            List.of("n1@127.0.0.1:" + at.getLocalPort()),
+            List.of("n1@127.0.0.1:" + at),
             "raft-actors.persistence.rocksdb.store.directory",
             directory.resolve(folder).toString()));
   }

@@ -5,7 +5,6 @@ import static org.raftactors.journal.testing.JournalNodes.await;
 
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,9 +20,9 @@ import org.raftactors.cluster.KeyedRow;
 import org.raftactors.cluster.OffsetStore;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftProjection;
-import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.statements.Cells.Edit;
 import org.raftactors.statements.Cells.Kind;
+import org.raftactors.testkit.ports.FreePorts;
 import org.raftactors.util.Hashes;
 
 /**
@@ -39,11 +38,10 @@ class LargeRebuildTest {
   @Test
   void rebuild_continues_afterItsProcessHasDied(@TempDir Path directory) throws Exception {
     Totals totals = new Totals(directory.resolve("totals"), false);
-    try (DatagramSocket port = JournalNodes.reservePort()) {
-      run(directory, port.getLocalPort(), KILLED);
+    int port = FreePorts.one();
+      run(directory, port, KILLED);
       assertThat(totals.read().rows).isBetween(ROWS / 4, ROWS / 2);
-      run(directory, port.getLocalPort(), 0);
-    }
+      run(directory, port, 0);
     long checksum = 0;
     for (long i = 0; i < ROWS; i++) {
       checksum += hash("key " + i / Cells.FILLED_ROWS, "row " + i % Cells.FILLED_ROWS);

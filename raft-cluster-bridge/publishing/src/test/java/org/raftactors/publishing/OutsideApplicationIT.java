@@ -6,24 +6,21 @@ import static org.raftactors.publishing.Programs.property;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.testkit.ports.FreePorts;
 
 /**
  * Builds and runs applications that know the library only from the published folder. Their local
@@ -202,7 +199,7 @@ class OutsideApplicationIT {
     command.add("-Djava.io.tmpdir=" + application);
     command.addAll(List.of("-cp", "target/classes" + File.pathSeparator + classPath));
     command.addAll(List.of("com.example.Main", application.resolve("data").toString()));
-    command.add(String.valueOf(threeFreePorts()));
+    command.add(String.valueOf(FreePorts.findBlock(3)));
     command.addAll(List.of(parts));
     return Programs.run(application, Map.of(), command);
   }
@@ -214,22 +211,5 @@ class OutsideApplicationIT {
         .results()
         .map(match -> match.group(1))
         .collect(Collectors.toSet());
-  }
-
-  /** Returns the first of three ports. The other tests take their ports from 10,000 upwards. */
-  private static int threeFreePorts() {
-    return ThreadLocalRandom.current()
-        .ints(100, 9_300, 9_990)
-        .filter(first -> IntStream.range(first, first + 3).allMatch(OutsideApplicationIT::isFree))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return socket.isBound();
-    } catch (IOException taken) {
-      return false;
-    }
   }
 }

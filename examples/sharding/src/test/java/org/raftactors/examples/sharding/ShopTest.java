@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,6 +29,7 @@ import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.sharding.Orders.Order;
 import org.raftactors.fixtures.Await;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** Three guests and five members without a node, with the settings that the manual shows. */
 @Tag("long")
@@ -41,19 +39,8 @@ class ShopTest {
   private static final int MEMBERS = 8;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  /**
-   * Below the ports of outgoing connections and of other tests, which could take the port of a
-   * restarting member.
-   */
-  private static final int FIRST_PORT = 7_400;
-
   @TempDir private Path directory = Path.of("");
-  private final List<Integer> ports =
-      IntStream.range(FIRST_PORT, FIRST_PORT + 500)
-          .filter(ShopTest::isFree)
-          .limit(MEMBERS)
-          .boxed()
-          .toList();
+  private final List<Integer> ports = FreePorts.find(MEMBERS);
   private final Map<Integer, Member> running = new TreeMap<>();
   private final Queue<Order> confirmed = new ConcurrentLinkedQueue<>();
 
@@ -183,14 +170,6 @@ class ShopTest {
             .withFallback(
                 ConfigFactory.parseResources(place < GUESTS ? "shop-node.conf" : "shop-web.conf"));
     running.put(place, new Member(ConfigFactory.load(config), confirmed));
-  }
-
-  private static boolean isFree(int port) {
-    try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return probe.isBound();
-    } catch (IOException taken) {
-      return false;
-    }
   }
 
   private static void await(String what, Callable<Boolean> condition) {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.testkit.ports.FreePorts;
 
 /**
  * Follows the manual's steps for Kubernetes, with local processes in place of the containers,
@@ -103,12 +104,7 @@ class KubernetesIT {
     objects.put(Pod.manifest("settings").at("/metadata/name").asText(), settings);
     Files.createDirectory(directory.resolve("backups"));
     resetSettings();
-    shopPort =
-        IntStream.range(0, 100)
-            .map(i -> 5_600 + 3 * i)
-            .filter(first -> IntStream.range(first, first + 3).allMatch(ShopIT::isFree))
-            .findFirst()
-            .orElseThrow();
+    shopPort = FreePorts.findBlock(3);
   }
 
   @AfterEach

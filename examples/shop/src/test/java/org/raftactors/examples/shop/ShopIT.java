@@ -3,8 +3,6 @@ package org.raftactors.examples.shop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -31,6 +28,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.raftactors.testkit.ports.FreePorts;
 
 /**
  * Runs {@code examples/bin/shop}, and does what the script tells its user to try: a {@code kill
@@ -44,12 +42,6 @@ class ShopIT {
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final int CARTS = 12;
   private static final String TEA = "/carts/bob/items/tea";
-
-  /**
-   * Below the ports of outgoing connections and of other tests, which could take the port of a
-   * restarting process.
-   */
-  private static final int FIRST_PORT = 6_100;
 
   /** A program, and the file with its output. */
   private record Run(Process process, Path log) {
@@ -72,11 +64,7 @@ class ShopIT {
   private final List<Run> runs = new ArrayList<>();
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final int port =
-      IntStream.iterate(FIRST_PORT, first -> first < FIRST_PORT + 900, first -> first + 9)
-          .filter(first -> IntStream.range(first, first + 9).allMatch(ShopIT::isFree))
-          .findFirst()
-          .orElseThrow();
+  private final int port = FreePorts.findBlock(9);
 
   @RegisterExtension
   final TestExecutionExceptionHandler report =
@@ -368,13 +356,5 @@ class ShopIT {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(250))
         .pollInSameThread();
-  }
-
-  static boolean isFree(int port) {
-    try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-      return probe.isBound();
-    } catch (IOException taken) {
-      return false;
-    }
   }
 }

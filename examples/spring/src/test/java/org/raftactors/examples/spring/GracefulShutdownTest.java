@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** The service in a process of its own, because only a signal runs the JVM's shutdown hooks. */
 @Tag("long")
@@ -71,12 +71,8 @@ class GracefulShutdownTest {
   }
 
   private Process start(String bootstrap) throws IOException {
-    int remoting;
-    try (ServerSocket first = new ServerSocket(0, 1, LOOPBACK);
-        ServerSocket second = new ServerSocket(0, 1, LOOPBACK)) {
-      port = first.getLocalPort();
-      remoting = second.getLocalPort();
-    }
+    port = FreePorts.one();
+    int remoting = FreePorts.one();
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx256m",

@@ -16,10 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.examples.process.NodeClient;
 import org.raftactors.examples.process.NodeProcess;
 import org.raftactors.examples.process.Reply;
+import org.raftactors.testkit.ports.FreePorts;
 
 /**
  * The nodes, each at a {@link Place} of its own, and proxies in front of the remoting and of the

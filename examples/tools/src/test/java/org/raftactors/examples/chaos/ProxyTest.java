@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.raftactors.examples.process.FreePorts;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** Two nodes connect to a third, which sends back whatever it gets. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one loopback address")
@@ -24,7 +24,7 @@ class ProxyTest {
 
   private static final int CEILING_MILLIS = 60_000;
 
-  private final int port = FreePorts.find(1).get(0);
+  private final int port = FreePorts.one();
   private final InetSocketAddress advertised = new InetSocketAddress("127.0.1.3", port);
   private final InetSocketAddress bound = new InetSocketAddress("127.0.2.3", port);
   private final Link first = new Link();

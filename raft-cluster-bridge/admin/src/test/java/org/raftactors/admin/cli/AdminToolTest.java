@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +28,7 @@ import org.raftactors.backup.BackupStream;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.fixtures.Await;
 import org.raftactors.snapshot.SnapshotStore;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** Command lines against a node that is as the test wants it. */
 class AdminToolTest {
@@ -319,10 +318,8 @@ class AdminToolTest {
   }
 
   /** An address at which nothing listens. */
-  private static String nobody() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "http://127.0.0.1:" + socket.getLocalPort();
-    }
+  private static String nobody() {
+    return "http://127.0.0.1:" + FreePorts.one();
   }
 
   @Test

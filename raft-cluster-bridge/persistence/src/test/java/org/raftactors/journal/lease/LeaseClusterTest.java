@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.raftactors.journal.testing.JournalNodes.await;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.raftactors.journal.RaftLease;
 import org.raftactors.journal.testing.JournalNodes;
+import org.raftactors.testkit.ports.FreePorts;
 
 /**
  * Pekko's singleton, shards and resolver with leases from three nodes in the journal's mode alone.
@@ -39,12 +37,6 @@ import org.raftactors.journal.testing.JournalNodes;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LeaseClusterTest {
 
-  /**
-   * Below the ports of outgoing connections and of other tests, which could take the port of a
-   * restarting member.
-   */
-  private static final int FIRST_PORT = 4_800;
-
   private static final String LONG_LEASE = "raft-actors.lease.heartbeat-timeout = 10m";
 
   /** A request of a node then outlasts an election on a busy machine. */
@@ -53,7 +45,6 @@ class LeaseClusterTest {
   private final JournalNodes nodes = JournalNodes.alone(3, PATIENT);
   private final List<Member> members = new ArrayList<>();
   private OverlapJudge judge = new OverlapJudge();
-  private int nextPort = FIRST_PORT;
 
   @AfterEach
   void endMembers() {
@@ -73,9 +64,9 @@ class LeaseClusterTest {
 
   @Test
   void singletonAndShards_runOnOneSideOfASplitBrain_throughACutAPauseAndARestart() {
-    Member first = startAlone("split", freePort(), "");
+    Member first = startAlone("split", FreePorts.one(), "");
     awaitAllActorsOn(List.of(first));
-    Member second = startAlone("split", freePort(), "");
+    Member second = startAlone("split", FreePorts.one(), "");
     until("the second Pekko cluster is up", () -> second.sees(1));
 
     blockNodes(first, true);
@@ -111,7 +102,7 @@ class LeaseClusterTest {
 
   @Test
   void replacementAtTheSameAddress_isRefused_whileItsPredecessorTrustsTheLease() {
-    Member first = start("address", freePort(), LONG_LEASE);
+    Member first = start("address", FreePorts.one(), LONG_LEASE);
     RaftLease old = Member.lease(first.system, "printer");
     awaitGrant(old);
     first.kill();
@@ -186,7 +177,7 @@ class LeaseClusterTest {
         short-lease = ${raft-actors.lease} { heartbeat-timeout = 6s, heartbeat-interval = 1s }
         short-lease.lease-operation-timeout = 3s
         """;
-    Member client = start("nodes", freePort(), LONG_LEASE);
+    Member client = start("nodes", FreePorts.one(), LONG_LEASE);
     RaftLease lasting = Member.lease(client.system, "lasting");
     awaitGrant(lasting);
     IntStream.rangeClosed(1, 3).forEach(nodes::kill);
@@ -264,10 +255,10 @@ class LeaseClusterTest {
 
   /** Starts a Pekko cluster whose first member is the oldest, and runs all actors. */
   private List<Member> startCluster(String name, int size, String settings) {
-    List<Member> all = new ArrayList<>(List.of(startAlone(name, freePort(), settings)));
+    List<Member> all = new ArrayList<>(List.of(startAlone(name, FreePorts.one(), settings)));
     awaitAllActorsOn(all);
     while (all.size() < size) {
-      all.add(start(name, freePort(), settings));
+      all.add(start(name, FreePorts.one(), settings));
       all.get(all.size() - 1).join(all.get(0));
     }
     until("all have joined", () -> all.stream().allMatch(each -> each.sees(size)));
@@ -338,15 +329,5 @@ class LeaseClusterTest {
         .pollInterval(Duration.ofMillis(100))
         .pollInSameThread()
         .until(condition);
-  }
-
-  private int freePort() {
-    while (true) {
-      try (ServerSocket probe = new ServerSocket(nextPort++, 1, InetAddress.getLoopbackAddress())) {
-        return probe.getLocalPort();
-      } catch (IOException taken) {
-        assertThat(nextPort).as("the next port to try").isLessThan(FIRST_PORT + 500);
-      }
-    }
   }
 }

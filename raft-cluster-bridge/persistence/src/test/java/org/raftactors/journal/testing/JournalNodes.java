@@ -4,9 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +15,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -42,6 +38,7 @@ import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.JournalMachine;
 import org.raftactors.state.StateStore;
+import org.raftactors.testkit.ports.FreePorts;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
@@ -64,7 +61,7 @@ public final class JournalNodes implements AutoCloseable {
   private final Config settings;
   private final Function<ActorSystem<Void>, List<NamedApplication<?, ?, ?>>> named;
   private final Path root;
-  private final List<DatagramSocket> ports = new ArrayList<>();
+  private final List<Integer> ports = new ArrayList<>();
   private final Map<Integer, ActorSystem<Void>> running = new TreeMap<>();
   private final List<ActorSystem<Void>> clients = new ArrayList<>();
 
@@ -126,7 +123,7 @@ public final class JournalNodes implements AutoCloseable {
 
   private JournalNodes found(int count) {
     try {
-      IntStream.range(0, count).forEach(i -> ports.add(reservePort()));
+      ports.addAll(FreePorts.find(count));
       IntStream.rangeClosed(1, count).forEach(n -> start(n, "raft-actors.node.bootstrap = on"));
       awaitReady();
       return this;
@@ -262,7 +259,6 @@ public final class JournalNodes implements AutoCloseable {
     all.addAll(running.values());
     all.forEach(ActorSystem::terminate);
     all.forEach(system -> await(system.getWhenTerminated()));
-    ports.forEach(DatagramSocket::close);
     delete(root);
   }
 
@@ -284,7 +280,7 @@ public final class JournalNodes implements AutoCloseable {
   }
 
   private int port(int node) {
-    return ports.get(node - 1).getLocalPort();
+    return ports.get(node - 1);
   }
 
   private List<String> roster() {
@@ -321,21 +317,6 @@ public final class JournalNodes implements AutoCloseable {
     var provider = ((ExtendedActorSystem) system(at).classicSystem()).provider();
     var transport = ((RemoteActorRefProvider) provider).transport();
     await(FutureConverters.asJava(transport.managementCommand(command)));
-  }
-
-  /** Finds a free TCP port. As in the test kit, a UDP socket with its number marks it as taken. */
-  public static DatagramSocket reservePort() {
-    InetAddress loopback = InetAddress.getLoopbackAddress();
-    for (int attempt = 1; ; attempt++) {
-      int port = ThreadLocalRandom.current().nextInt(10_000, 15_000);
-      try (ServerSocket probe = new ServerSocket(port, 1, loopback)) {
-        return new DatagramSocket(probe.getLocalPort(), loopback);
-      } catch (IOException taken) {
-        if (attempt == 100) {
-          throw new UncheckedIOException(taken);
-        }
-      }
-    }
   }
 
   private static void delete(Path directory) {

@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.raftactors.cluster.Ports;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** A PostgreSQL server from Debian's packages, on the loopback interface in a temporary folder. */
 public final class Postgres implements AutoCloseable {
@@ -46,7 +46,7 @@ public final class Postgres implements AutoCloseable {
       Files.setOwner(home, users.lookupPrincipalByName(USER));
       Files.setOwner(home.resolve("password"), users.lookupPrincipalByName(USER));
     }
-    port = Ports.free();
+    port = FreePorts.one();
   }
 
   /**

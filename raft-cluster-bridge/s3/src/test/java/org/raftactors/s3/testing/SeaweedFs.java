@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +15,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.raftactors.testkit.ports.FreePorts;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.apache5.Apache5HttpClient;
@@ -42,7 +40,7 @@ public final class SeaweedFs implements AutoCloseable {
   private static final List<String> SERVICES = List.of("s3", "master", "volume", "filer");
 
   private final Path home = Files.createTempDirectory("raft-seaweedfs");
-  private final List<Integer> ports = freePorts(2 * SERVICES.size());
+  private final List<Integer> ports = FreePorts.find(2 * SERVICES.size());
   private final AtomicInteger prefixes = new AtomicInteger();
   private final Thread atExit = new Thread(this::stop);
   private final Process process;
@@ -108,22 +106,6 @@ public final class SeaweedFs implements AutoCloseable {
       command.add("-%s.port.grpc=%d".formatted(SERVICES.get(i), ports.get(2 * i + 1)));
     }
     return command;
-  }
-
-  /** Takes ports below those of outgoing connections, and below those of the tests' nodes. */
-  private static List<Integer> freePorts(int count) {
-    int from = 8_200 + Integer.getInteger("test.fork", 0) % 16 * 100;
-    int offset = ThreadLocalRandom.current().nextInt(100);
-    List<Integer> free = new ArrayList<>();
-    for (int i = 0; i < 100 && free.size() < count; i++) {
-      int port = from + (offset + i) % 100;
-      try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        free.add(probe.getLocalPort());
-      } catch (IOException taken) {
-        // The next port may be free.
-      }
-    }
-    return free;
   }
 
   private boolean storesData() {

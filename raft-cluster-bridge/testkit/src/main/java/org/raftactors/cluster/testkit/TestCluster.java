@@ -32,6 +32,7 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.core.Role;
+import org.raftactors.testkit.ports.PortReservation;
 
 /**
  * A cluster of real nodes in the JVM of a test. Each node has its own actor system, loopback port
@@ -66,7 +67,7 @@ public final class TestCluster implements AutoCloseable {
   private final Waiting waiting;
   private final Path root;
   private final boolean temporary;
-  private final PortReservation ports = new PortReservation();
+  private final PortReservation ports = new PortReservation(10_000, 14_999);
   private final Map<NodeId, TestNode> nodes = new LinkedHashMap<>();
   private final Set<Set<NodeId>> cuts = new HashSet<>();
   private @Nullable ActorSystem<Void> remote;
@@ -94,7 +95,7 @@ public final class TestCluster implements AutoCloseable {
   void createNodes(int count, Config settings, Map<NodeId, Config> nodeSettings) {
     Map<NodeId, Integer> roster = new LinkedHashMap<>();
     for (int i = 1; i <= count; i++) {
-      roster.put(new NodeId("n" + i), ports.reserve());
+      roster.put(new NodeId("n" + i), ports.reserve(1));
     }
     for (NodeId id : roster.keySet()) {
       Config own = nodeSettings.getOrDefault(id, ConfigFactory.empty());

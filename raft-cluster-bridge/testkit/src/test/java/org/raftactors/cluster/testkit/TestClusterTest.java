@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.testkit.ports.FreePorts;
 import org.slf4j.LoggerFactory;
 
 class TestClusterTest {
@@ -100,8 +101,7 @@ class TestClusterTest {
 
   @Test
   void timeout_tellsWhatEachNodeWaitsFor(@TempDir Path directory) {
-    PortReservation ports = new PortReservation();
-    Map<NodeId, Integer> roster = Map.of(N1, ports.reserve(), new NodeId("n2"), ports.reserve());
+    Map<NodeId, Integer> roster = Map.of(N1, FreePorts.one(), new NodeId("n2"), FreePorts.one());
     TestNode alone = new TestNode(N1, roster, directory.resolve("n1"), ConfigFactory.empty());
     try {
       alone.start(system -> Journal.APPLICATION, system -> List.of(), () -> {});
@@ -111,7 +111,6 @@ class TestClusterTest {
           .hasMessageContaining("Node n1: the node has not started its replicas yet");
     } finally {
       alone.end(false).toCompletableFuture().join();
-      ports.release();
     }
   }
 
