@@ -1,9 +1,7 @@
 package org.raftactors.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,15 +117,6 @@ class CautionModelTest {
         .extracting(Rule::name)
         .hasSameElementsAs(used.map(use -> use.group(1)).toList());
     return rules;
-  }
-
-  static void require(String program) {
-    boolean found =
-        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-            .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
-    String missing = program + " is not on the PATH; install Debian's package " + program;
-    assumeTrue(found || "1".equals(System.getenv("RAFT_REQUIRE_TOOLS")), missing);
-    assertThat(found).as(missing).isTrue();
   }
 
   private static String run(Map<String, Integer> variables, String... command)

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.fixtures.Installed;
 
 /** Runs the model of recorded outcomes and of request ids as rows, with fixed seeds. */
 @Tag("long")
@@ -18,7 +19,7 @@ class RecordingModelTest {
 
   @Test
   void model_holdsAndFailsWithEachMutation(@TempDir Path directory) throws Exception {
-    CautionModelTest.require("python3");
+    Installed.program("python3");
     Path output = directory.resolve("output.txt");
     Process process =
         new ProcessBuilder("python3", MODEL.toString(), "100")

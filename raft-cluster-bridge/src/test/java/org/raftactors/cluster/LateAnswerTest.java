@@ -1,13 +1,11 @@
 package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.fixtures.FileTrees.copy;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,14 +25,6 @@ class LateAnswerTest {
   };
 
   @TempDir Path directory;
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path each : files.toList()) {
-        Files.copy(each, to.resolve(from.relativize(each).toString()));
-      }
-    }
-  }
 
   @Test
   void replicasOfAnOlderCopy_neverRun_whenTheOthersAreHeardLate() throws Exception {

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
+import static org.raftactors.fixtures.FileTrees.copy;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,19 +58,6 @@ class NodeDirectoryTest {
               return cluster.status("n1", FIRST).snapshots().baseIndex() > 0;
             });
     cluster.down("n1");
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      files.forEach(
-          each -> {
-            try {
-              Files.copy(each, to.resolve(from.relativize(each).toString()));
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          });
-    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
+import static org.raftactors.fixtures.FileTrees.copy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,14 +31,6 @@ class RollingCopiesTest {
   private static final String ONE = "raft-actors.node.partitions = 1";
 
   @TempDir Path directory;
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path each : files.toList()) {
-        Files.copy(each, to.resolve(from.relativize(each).toString()));
-      }
-    }
-  }
 
   @Test
   void copiesOfAllDisks_becomeACluster_byARecovery() throws Exception {

@@ -11,13 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -28,6 +26,7 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.core.Role;
+import org.raftactors.fixtures.FileTrees;
 import org.raftactors.format.Feature;
 
 /** Nodes in one JVM, each with an actor system, remoting and a store of its own. */
@@ -214,22 +213,14 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  void wipe(String id) throws IOException {
-    try (Stream<Path> files = Files.walk(directory.resolve(id))) {
-      for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
-    }
+  void wipe(String id) {
+    FileTrees.delete(directory.resolve(id));
   }
 
   /** Copies the data of a node that is down, for the node of the same id in another cluster. */
   void copyTo(TestCluster other, String id) throws IOException {
     Files.createDirectories(other.directory);
-    try (Stream<Path> files = Files.walk(directory.resolve(id))) {
-      for (Path each : files.toList()) {
-        Files.copy(each, other.directory.resolve(directory.relativize(each)));
-      }
-    }
+    FileTrees.copy(directory.resolve(id), other.directory.resolve(id));
   }
 
   void awaitReady() {

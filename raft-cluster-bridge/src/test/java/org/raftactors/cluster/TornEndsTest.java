@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
+import org.raftactors.fixtures.FileTrees;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
 import org.raftactors.persistence.rocksdb.internal.RealStoreFaults;
@@ -38,12 +39,8 @@ class TornEndsTest {
 
   @TempDir Path directory;
 
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path each : files.filter(file -> !file.endsWith("next.segment.new")).toList()) {
-        Files.copy(each, to.resolve(from.relativize(each).toString()));
-      }
-    }
+  private static void copy(Path from, Path to) {
+    FileTrees.copy(from, to, file -> !file.endsWith("next.segment.new"));
   }
 
   private static List<Path> files(Path node, String suffix) throws IOException {

@@ -17,6 +17,7 @@ import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.examples.process.Programs;
+import org.raftactors.fixtures.Installed;
 
 /** The deployments of the key-value service use command lines that {@code kv-node} takes. */
 class DeploymentsTest {
@@ -124,7 +125,7 @@ class DeploymentsTest {
 
   @Test
   void unit_passesTheCheckOfSystemd() throws Exception {
-    Programs.require("systemd-analyze");
+    Installed.program("systemd-analyze");
     Path installed =
         Files.createSymbolicLink(directory.resolve("bin"), Path.of("bin").toAbsolutePath());
     Path unit = directory.resolve(UNIT.getFileName());

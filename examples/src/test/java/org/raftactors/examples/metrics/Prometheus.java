@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -18,10 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
+import org.raftactors.fixtures.Installed;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** A Prometheus server on loopback with the project's alert rules, and its tool. */
@@ -59,16 +56,7 @@ final class Prometheus implements AutoCloseable {
 
   /** Finds a program. Without it the test is skipped, or fails with RAFT_REQUIRE_TOOLS=1. */
   static String program(String name) {
-    Optional<Path> found =
-        Pattern.compile(File.pathSeparator)
-            .splitAsStream(System.getenv().getOrDefault("PATH", ""))
-            .map(directory -> Path.of(directory, name))
-            .filter(Files::isExecutable)
-            .findFirst();
-    String missing = name + " is not on the PATH: install Prometheus";
-    Assumptions.assumeTrue(
-        found.isPresent() || "1".equals(System.getenv("RAFT_REQUIRE_TOOLS")), missing);
-    return found.orElseThrow(() -> new AssertionError(missing)).toString();
+    return Installed.program(name).toString();
   }
 
   /** Runs promtool, which has to succeed. Returns its output. */

@@ -37,6 +37,7 @@ import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.examples.recipes.Ledger;
+import org.raftactors.fixtures.FileTrees;
 import org.raftactors.s3.testing.SeaweedFs;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
@@ -85,7 +86,7 @@ class ArchivedLedgerIT {
 
   @Test
   void transfers_addUpWithoutRepair_afterARestoreFromABucket() throws Exception {
-    TestCluster.delete(LOGS);
+    FileTrees.deleteIfExists(LOGS);
     Instant killed = loseAClusterUnderLoad();
 
     String periods = onArchive(PLAIN, 0, "status");
@@ -136,7 +137,7 @@ class ArchivedLedgerIT {
     Instant killed = Instant.now();
     killAll();
     for (int node = 0; node < 3; node++) {
-      TestCluster.delete(dataOf(node));
+      FileTrees.deleteIfExists(dataOf(node));
     }
     return killed;
   }

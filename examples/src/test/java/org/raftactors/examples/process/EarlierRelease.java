@@ -15,6 +15,8 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.raftactors.fixtures.FileTrees;
+import org.raftactors.fixtures.Installed;
 
 /**
  * The key-value node of an earlier release, with its own scripts, built from the history of this
@@ -134,13 +136,13 @@ enum EarlierRelease {
   }
 
   private void unpack() throws IOException, InterruptedException {
-    Programs.require("git");
-    Programs.require("tar");
+    Installed.program("git");
+    Installed.program("tar");
     Programs.Result found = Programs.run("git", "cat-file", "-e", commit + "^{commit}");
-    Programs.require(
+    Installed.require(
         found.status() == 0,
         "the history of this copy lacks commit " + commit + ": " + found.output());
-    TestCluster.delete(root());
+    FileTrees.deleteIfExists(root());
     Files.createDirectories(lib());
     String archive = root().resolve("sources.tar").toString();
     succeed("git", "-C", "..", "archive", "-o", archive, commit);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.fixtures.Installed;
 import org.raftactors.testkit.ports.FreePorts;
 
 /**
@@ -189,7 +190,7 @@ class HangingNodesIT {
   }
 
   private void startAll() throws IOException, InterruptedException {
-    Programs.require("gcc");
+    Installed.program("gcc");
     String source = Files.writeString(directory.resolve("syncs.c"), HANGING_SYNCS).toString();
     String library = directory.resolve("syncs.so").toString();
     Programs.Result compiled = Programs.run("gcc", "-shared", "-fPIC", "-o", library, source);

@@ -8,6 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.raftactors.fixtures.FileTrees;
 
 /**
  * Nodes join and leave a cluster under load, as an operator has them do it. {@code
@@ -47,7 +48,7 @@ class MembersIT {
       load.awaitProgress(cluster.nodes(), 50);
       cluster.forget(lost);
       lost.kill();
-      TestCluster.delete(cluster.dataDir(2));
+      FileTrees.deleteIfExists(cluster.dataDir(2));
       watch.await(lost, "silent", node -> node.has("unreachableSince"));
 
       NodeProcess successor = cluster.join(4, "--replaces", lost.id());

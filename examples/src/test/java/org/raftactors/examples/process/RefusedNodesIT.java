@@ -7,6 +7,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.raftactors.fixtures.FileTrees;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** Nodes that must not take part say why, in one line, and end with a status that is not zero. */
@@ -43,7 +44,7 @@ class RefusedNodesIT {
     cluster.node(2).start();
     cluster.awaitReady(cluster.node(2));
 
-    TestCluster.delete(cluster.dataDir(3));
+    FileTrees.deleteIfExists(cluster.dataDir(3));
     NodeProcess wiped = cluster.process(3, cluster.dataDir(3), "wiped");
     refused(wiped, "n3");
 

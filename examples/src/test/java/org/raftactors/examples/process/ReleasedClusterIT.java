@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.raftactors.cluster.Restore;
+import org.raftactors.fixtures.Installed;
 
 /**
  * Opens the data and the backup of a cluster of each release. That cluster has been through two
@@ -50,7 +51,7 @@ class ReleasedClusterIT {
   @ParameterizedTest
   @MethodSource("releases")
   void cluster_hasAllKeysAndRequestIds_withTheDataOfARelease(String release) throws Exception {
-    Programs.require("tar");
+    Installed.program("tar");
     Path data = Files.createDirectories(cluster.file("data"));
     String archive = RELEASED.resolve("kv-cluster-" + release + ".tar.gz").toString();
     assertThat(Programs.run("tar", "-xzf", archive, "-C", data.toString()).status()).isZero();

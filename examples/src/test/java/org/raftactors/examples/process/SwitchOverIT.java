@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.admin.cli.AdminTool;
+import org.raftactors.fixtures.FileTrees;
 import org.raftactors.testkit.ports.FreePorts;
 
 /**
@@ -101,7 +102,7 @@ class SwitchOverIT {
   }
 
   private void beginWithTheRelease() throws Exception {
-    TestCluster.delete(LOGS);
+    FileTrees.deleteIfExists(LOGS);
     Files.createDirectory(directory.resolve("archive"));
     for (int node = 0; node < 3; node++) {
       start(node, Build.RELEASED);

@@ -6,11 +6,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +21,7 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+import org.raftactors.fixtures.FileTrees;
 import org.raftactors.testkit.ports.FreePorts;
 
 /**
@@ -88,7 +87,7 @@ final class TestCluster
             "process-tests",
             context.getRequiredTestClass().getSimpleName(),
             context.getRequiredTestMethod().getName() + name);
-    delete(root);
+    FileTrees.deleteIfExists(root);
     ports = FreePorts.find(6);
     for (int i = 1; i <= 3; i++) {
       NodeProcess node = process(i, dataDir(i), "n" + i);
@@ -128,7 +127,7 @@ final class TestCluster
       }
     } else {
       for (NodeProcess node : addresses.keySet()) {
-        delete(root.resolve("data-" + node));
+        FileTrees.deleteIfExists(root.resolve("data-" + node));
       }
     }
   }
@@ -347,15 +346,5 @@ final class TestCluster
       }
     }
     return digests;
-  }
-
-  static void delete(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> files = Files.walk(directory)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
   }
 }

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.raftactors.fixtures.Installed;
 
 /** Publishes with a throwaway key, and checks the result against the rules of Maven Central. */
 @Tag("long")
@@ -63,7 +64,7 @@ class CentralBundleIT {
 
   @BeforeAll
   static void publishWithANewKey() throws Exception {
-    Programs.requireOnPath("gpg");
+    Installed.program("gpg");
     run("gpg", "--batch", "--passphrase=", "--quick-generate-key", "test@example.org", "ed25519")
         .succeeded();
     publish(output, OWNER).succeeded();

@@ -1,9 +1,7 @@
 package org.raftactors.publishing;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.raftactors.fixtures.Installed;
 
 /** Finds and runs the programs that the tests need. */
 final class Programs {
@@ -80,22 +79,7 @@ final class Programs {
         }
       }
     }
-    require(found.isPresent(), "no JDK 25 was found: set JAVA_25_HOME");
+    Installed.require(found.isPresent(), "no JDK 25 was found: set JAVA_25_HOME");
     return found.orElseThrow();
-  }
-
-  static void requireOnPath(String program) {
-    require(
-        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-            .anyMatch(directory -> Files.isExecutable(Path.of(directory, program))),
-        program + " is not on the PATH");
-  }
-
-  /** Skips the test if a program is missing; fails instead with {@code RAFT_REQUIRE_TOOLS=1}. */
-  private static void require(boolean found, String missing) {
-    if ("1".equals(System.getenv("RAFT_REQUIRE_TOOLS"))) {
-      assertThat(found).as(missing).isTrue();
-    }
-    assumeTrue(found, missing);
   }
 }

@@ -8,10 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Join;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +31,7 @@ import org.raftactors.cluster.system.PlainMaps;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
+import org.raftactors.fixtures.FileTrees;
 
 /** Bootstrap and formation over real remoting and real stores; the replicas are dummies. */
 @Tag("long")
@@ -56,12 +55,8 @@ class NodeActorTest {
     node.stop();
   }
 
-  private void wipe(String id) throws IOException {
-    try (Stream<Path> files = Files.walk(directory.resolve(id))) {
-      for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
-    }
+  private void wipe(String id) {
+    FileTrees.delete(directory.resolve(id));
   }
 
   @AfterEach

@@ -1,11 +1,11 @@
 package org.raftactors.examples.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.fixtures.Installed;
 
 /** A short run of the wallet, in which no verdict depends on the speed of the machine. */
 @Tag("long")
@@ -13,9 +13,7 @@ class WalletChaosIT {
 
   @Test
   void wallet_keepsEveryCent_throughADeploymentAKillAndARestore() throws Exception {
-    assumeTrue(
-        VersionedBucket.program().isPresent() || "1".equals(System.getenv("RAFT_REQUIRE_TOOLS")),
-        "SeaweedFS's program 'weed' is not on the PATH");
+    Installed.program("weed");
     String arguments =
         "--workload wallet --seconds 30 --entities 200 --rate 50 --seed 7 --patience 300";
     Chaos.Result result =

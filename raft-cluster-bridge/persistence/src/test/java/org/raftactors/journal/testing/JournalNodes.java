@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -34,6 +32,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.core.Role;
 import org.raftactors.fixtures.Await;
+import org.raftactors.fixtures.FileTrees;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.JournalMachine;
@@ -206,7 +205,7 @@ public final class JournalNodes implements AutoCloseable {
   /** Ends a node and deletes its directory. */
   public void wipe(int node) {
     kill(node);
-    delete(directory(node));
+    FileTrees.deleteIfExists(directory(node));
   }
 
   /** Drops all messages between a node and the other running nodes. Clients still reach it. */
@@ -259,7 +258,7 @@ public final class JournalNodes implements AutoCloseable {
     all.addAll(running.values());
     all.forEach(ActorSystem::terminate);
     all.forEach(system -> await(system.getWhenTerminated()));
-    delete(root);
+    FileTrees.deleteIfExists(root);
   }
 
   private boolean isReady(int node) {
@@ -317,17 +316,5 @@ public final class JournalNodes implements AutoCloseable {
     var provider = ((ExtendedActorSystem) system(at).classicSystem()).provider();
     var transport = ((RemoteActorRefProvider) provider).transport();
     await(FutureConverters.asJava(transport.managementCommand(command)));
-  }
-
-  private static void delete(Path directory) {
-    if (Files.exists(directory)) {
-      try (Stream<Path> files = Files.walk(directory)) {
-        for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(each);
-        }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
   }
 }

@@ -1,7 +1,5 @@
 package org.raftactors.journal.testing;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,6 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.raftactors.fixtures.FileTrees;
+import org.raftactors.fixtures.Installed;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** A PostgreSQL server from Debian's packages, on the loopback interface in a temporary folder. */
@@ -61,10 +61,8 @@ public final class Postgres implements AutoCloseable {
             .max(Comparator.naturalOrder());
     String missing =
         "PostgreSQL is not in /usr/lib/postgresql; install Debian's package postgresql";
-    assumeTrue(programs.isPresent() || "1".equals(System.getenv("RAFT_REQUIRE_TOOLS")), missing);
-    Postgres server =
-        new Postgres(
-            programs.orElseThrow(() -> new AssertionError(missing + " (RAFT_REQUIRE_TOOLS is 1)")));
+    Installed.require(programs.isPresent(), missing);
+    Postgres server = new Postgres(programs.orElseThrow());
     Runtime.getRuntime().addShutdownHook(server.atExit);
     server.run("initdb", "-U", USER, "--pwfile=password", "-A", "md5", "-E", "UTF8", "--no-sync");
     String settings = "-h 127.0.0.1 -k '' -F -B 32MB -p " + server.port;
@@ -131,11 +129,7 @@ public final class Postgres implements AutoCloseable {
       if (Files.exists(home.resolve("data/postmaster.pid"))) {
         run("pg_ctl", "stop", "-w", "-m", "immediate");
       }
-      try (Stream<Path> files = Files.walk(home)) {
-        for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(each);
-        }
-      }
+      FileTrees.delete(home);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,9 +1,7 @@
 package org.raftactors.s3.testing;
 
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -11,12 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
+import org.raftactors.fixtures.FileTrees;
+import org.raftactors.fixtures.Installed;
 import org.raftactors.testkit.ports.FreePorts;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -68,18 +65,7 @@ public final class SeaweedFs implements AutoCloseable {
    * Starts a server. Without the program the test is skipped, or fails with RAFT_REQUIRE_TOOLS=1.
    */
   public static SeaweedFs start() throws IOException {
-    Optional<Path> program =
-        Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-            .map(folder -> Path.of(folder, "weed").toAbsolutePath())
-            .filter(Files::isExecutable)
-            .findFirst();
-    String missing =
-        "SeaweedFS's program 'weed' is not on the PATH; run 'micromamba create -p DIR -c"
-            + " conda-forge seaweedfs', and add DIR/bin to the PATH";
-    assumeTrue(program.isPresent() || "1".equals(System.getenv("RAFT_REQUIRE_TOOLS")), missing);
-    SeaweedFs server =
-        new SeaweedFs(
-            program.orElseThrow(() -> new AssertionError(missing + " (RAFT_REQUIRE_TOOLS is 1)")));
+    SeaweedFs server = new SeaweedFs(Installed.program("weed"));
     Runtime.getRuntime().addShutdownHook(server.atExit);
     try {
       await()
@@ -156,10 +142,8 @@ public final class SeaweedFs implements AutoCloseable {
 
   private void stop() {
     process.destroyForcibly().onExit().join();
-    try (Stream<Path> files = Files.walk(home)) {
-      for (Path each : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
+    FileTrees.delete(home);
+    try {
       // SeaweedFS puts its Unix sockets into /tmp, whatever its directory is.
       for (int i = 0; i < ports.size(); i++) {
         String service = SERVICES.get(i / 2) + (i % 2 == 0 ? "" : "-grpc");
