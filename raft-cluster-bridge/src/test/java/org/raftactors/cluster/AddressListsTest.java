@@ -20,7 +20,7 @@ class AddressListsTest {
 
   @Test
   void foundersJoinerAndClient_findEachOther_whenTheListsHaveCapitals() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       String founders =
           cluster
               .nodes(List.of("n1", "n2"))
@@ -46,7 +46,7 @@ class AddressListsTest {
 
   @Test
   void node_isAdmittedByOneCluster_whenItsListNamesTwo() {
-    try (TestCluster cluster = new TestCluster(directory, "a", "b", "joiner")) {
+    try (RealCluster cluster = new RealCluster(directory, "a", "b", "joiner")) {
       var founders =
           List.of(cluster.founder("a", List.of("a")), cluster.founder("b", List.of("b")));
       cluster.put("a", "k", "1");

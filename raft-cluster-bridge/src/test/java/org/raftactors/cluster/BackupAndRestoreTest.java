@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -44,12 +44,12 @@ class BackupAndRestoreTest {
 
   @TempDir Path directory;
 
-  private TestCluster cluster;
+  private RealCluster cluster;
 
   @BeforeAll
   static void makeABackup() throws IOException {
     backup = source.resolve("b.backup");
-    try (TestCluster old = new TestCluster(source, "old")) {
+    try (RealCluster old = new RealCluster(source, "old")) {
       old.up("old");
       old.awaitReady();
       for (int i = 0; i < 50; i++) {
@@ -64,7 +64,7 @@ class BackupAndRestoreTest {
 
   @BeforeEach
   void create() {
-    cluster = new TestCluster(directory, "n1", "n2", "n3");
+    cluster = new RealCluster(directory, "n1", "n2", "n3");
   }
 
   @AfterEach
@@ -80,7 +80,7 @@ class BackupAndRestoreTest {
   void backup_isRefusedNamingTheSetting_whenTheClusterExists() throws IOException {
     restore("n1");
     for (String setting : List.of("bootstrap = off", "cluster-id = old")) {
-      TestCluster.Running node = cluster.up("n1", "raft-actors.node." + setting);
+      RealCluster.Running node = cluster.up("n1", "raft-actors.node." + setting);
       assertThatThrownBy(() -> done(node.started()))
           .hasMessageContaining("restored backup " + restored("n1").resolve("backup"))
           .hasMessageContaining(setting)
@@ -164,7 +164,7 @@ class BackupAndRestoreTest {
 
   @Test
   void interruptedRestore_startsNothingAndCanBeRepeated() throws Exception {
-    TestCluster alone = new TestCluster(directory, "n1");
+    RealCluster alone = new RealCluster(directory, "n1");
     try (alone) {
       Files.createDirectories(restored("n1"));
       Path part = restored("n1").resolve("backup" + BackupFile.UNFINISHED);
@@ -184,7 +184,7 @@ class BackupAndRestoreTest {
 
   @Test
   void backupRestoredByVersionOne_isFoundBesideTheDirectory() throws Exception {
-    TestCluster alone = new TestCluster(directory, "n1");
+    RealCluster alone = new RealCluster(directory, "n1");
     try (alone) {
       restore("n1");
       Path beside = Files.move(restored("n1"), directory.resolve("n1-restored"));
@@ -199,7 +199,7 @@ class BackupAndRestoreTest {
 
   @Test
   void damagedBackup_keepsTheNodeFromStarting_untilItIsReplaced() throws Exception {
-    TestCluster alone = new TestCluster(directory, "n1");
+    RealCluster alone = new RealCluster(directory, "n1");
     try (alone) {
       restore("n1");
       Path file = restored("n1").resolve("backup");
@@ -221,7 +221,7 @@ class BackupAndRestoreTest {
 
   @Test
   void leftoverBackup_isIgnored_onceItWasTakenOver() throws Exception {
-    TestCluster alone = new TestCluster(directory, "n1");
+    RealCluster alone = new RealCluster(directory, "n1");
     try (alone) {
       restore("n1");
       alone.up("n1");
@@ -232,12 +232,12 @@ class BackupAndRestoreTest {
       alone.up("n1");
       alone.awaitReady();
       assertThat(alone.read("n1", "key3", ReadLevel.LINEARIZABLE)).isEqualTo("text3");
-      await().atMost(TestCluster.LONG).until(() -> !Files.exists(left));
+      await().atMost(RealCluster.LONG).until(() -> !Files.exists(left));
       alone.down("n1");
 
       Path other = Files.createDirectories(restored("n2")).resolve("backup");
       Files.write(other, new byte[] {1, 2, 3});
-      TestCluster second = new TestCluster(directory, "n2");
+      RealCluster second = new RealCluster(directory, "n2");
       try (second) {
         second.up("n2");
         assertThatThrownBy(() -> done(second.get("n2").started()))
@@ -277,7 +277,7 @@ class BackupAndRestoreTest {
 
   @Test
   void restoredCluster_hasAsManyPartitionsAsItsBackup() throws Exception {
-    try (TestCluster alone = new TestCluster(directory, "n1")) {
+    try (RealCluster alone = new RealCluster(directory, "n1")) {
       restore("n1");
       alone.up("n1", "raft-actors.node.partitions = 3");
       assertThat(done(alone.get("n1").started()).partitions()).hasSize(2);

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -25,7 +25,7 @@ class BackupLevelTest {
 
   @Test
   void backup_keepsEarlierReleasesOut_whenTheLevelIsFive() throws IOException {
-    try (TestCluster old = new TestCluster(directory, "old")) {
+    try (RealCluster old = new RealCluster(directory, "old")) {
       var node = old.up("old").node();
       old.awaitReady();
       old.put("old", "key", "text");
@@ -39,7 +39,7 @@ class BackupLevelTest {
 
       assertThat(versionOf(node.backup(LONG), "after")).isEqualTo(4);
     }
-    try (TestCluster restored = new TestCluster(directory, "new")) {
+    try (RealCluster restored = new RealCluster(directory, "new")) {
       Restore.restore(directory.resolve("after"), directory.resolve("new"));
       var node = restored.up("new").node();
       restored.awaitReady();
@@ -52,13 +52,13 @@ class BackupLevelTest {
 
   @Test
   void backup_hasTheNewestLevel_fromTheFirstMomentOfANewCluster() throws Exception {
-    try (TestCluster old = new TestCluster(directory, "old")) {
+    try (RealCluster old = new RealCluster(directory, "old")) {
       var first =
           old.up("old", "raft-actors.node { begin-at-newest-level = on, hello-interval = 1s }");
       done(first.started());
       assertThat(versionOf(first.node().backup(LONG), "first")).isEqualTo(6);
     }
-    try (TestCluster restored = new TestCluster(directory, "new")) {
+    try (RealCluster restored = new RealCluster(directory, "new")) {
       Restore.restore(directory.resolve("first"), directory.resolve("new"));
       var node = restored.up("new").node();
       restored.awaitReady();

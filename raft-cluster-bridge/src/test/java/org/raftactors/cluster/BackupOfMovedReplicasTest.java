@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,11 +40,11 @@ class BackupOfMovedReplicasTest {
     return partition.replicaOn(new NodeId(node)) != null;
   }
 
-  private static List<MappedPartition> partitions(TestCluster cluster) {
+  private static List<MappedPartition> partitions(RealCluster cluster) {
     return cluster.get("n1").node().map().partitions().all();
   }
 
-  private static void awaitMoves(TestCluster cluster) {
+  private static void awaitMoves(RealCluster cluster) {
     await()
         .atMost(LONG)
         .untilAsserted(
@@ -56,7 +56,7 @@ class BackupOfMovedReplicasTest {
 
   /** Writes keys from 1 on until it is told to end. */
   private static CompletableFuture<Void> write(
-      TestCluster cluster, AtomicInteger acknowledged, AtomicBoolean end) {
+      RealCluster cluster, AtomicInteger acknowledged, AtomicBoolean end) {
     return CompletableFuture.runAsync(
         () -> {
           while (!end.get()) {
@@ -67,24 +67,24 @@ class BackupOfMovedReplicasTest {
         });
   }
 
-  private void backUp(TestCluster cluster, String node, String name) throws IOException {
+  private void backUp(RealCluster cluster, String node, String name) throws IOException {
     try (InputStream stream = cluster.get(node).node().backup(LONG)) {
       BackupFile.write(stream, directory.resolve(name));
     }
   }
 
   /** Looks into the backup by a cluster of one node that begins with it. */
-  private void inspect(String name, Consumer<TestCluster> look) throws IOException {
+  private void inspect(String name, Consumer<RealCluster> look) throws IOException {
     Path restored = directory.resolve("from-" + name);
     Restore.restore(directory.resolve(name), restored.resolve("m1"));
-    try (TestCluster cluster = new TestCluster(restored, "m1")) {
+    try (RealCluster cluster = new RealCluster(restored, "m1")) {
       cluster.up("m1");
       cluster.awaitReady();
       look.accept(cluster);
     }
   }
 
-  private static void assertHolds(TestCluster restored, int keys) {
+  private static void assertHolds(RealCluster restored, int keys) {
     for (int key = 1; key <= keys; key++) {
       assertThat(restored.read("m1", "key" + key, ReadLevel.LINEARIZABLE)).isEqualTo("text" + key);
     }
@@ -93,7 +93,7 @@ class BackupOfMovedReplicasTest {
   @Test
   void everyNode_makesAWholeBackup_whileClientsWrite() throws Exception {
     Map<String, Integer> before = new TreeMap<>();
-    try (TestCluster cluster = new TestCluster(directory, NODES.toArray(String[]::new))) {
+    try (RealCluster cluster = new RealCluster(directory, NODES.toArray(String[]::new))) {
       FOUNDERS.forEach(id -> cluster.founder(id, FOUNDERS));
       cluster.awaitReady();
       AtomicInteger acknowledged = new AtomicInteger();
@@ -125,7 +125,7 @@ class BackupOfMovedReplicasTest {
         raft-actors.partition.snapshot-timeout = 3s
         """;
     String text = "x".repeat(10_000);
-    try (TestCluster cluster = new TestCluster(directory, NODES.toArray(String[]::new))) {
+    try (RealCluster cluster = new RealCluster(directory, NODES.toArray(String[]::new))) {
       FOUNDERS.forEach(id -> cluster.founder(id, FOUNDERS, slow));
       cluster.awaitReady();
       cluster.join("n4", "", "n1", "n2", "n3");

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class BalancedLeadersTest {
 
   @Test
   void leaders_avoidADrainedNodeAndReturnToItUnderLoad(@TempDir Path directory) {
-    try (TestCluster cluster = new TestCluster(directory, "a", "b", "c")) {
+    try (RealCluster cluster = new RealCluster(directory, "a", "b", "c")) {
       Stream.of("a", "b", "c").forEach(id -> cluster.up(id, SETTINGS));
       cluster.awaitReady();
       cluster.awaitIntroduced();
@@ -94,7 +94,7 @@ class BalancedLeadersTest {
         raft-actors.partition.apply-stall-timeout = 20m
         raft-actors.leader-balancing.enabled = off
         """;
-    try (TestCluster cluster = new TestCluster(directory, "a", "b", "c")) {
+    try (RealCluster cluster = new RealCluster(directory, "a", "b", "c")) {
       Stream.of("a", "b", "c").forEach(id -> cluster.up(id, settings));
 
       await()
@@ -104,7 +104,7 @@ class BalancedLeadersTest {
     }
   }
 
-  private static String describe(TestCluster cluster) {
+  private static String describe(RealCluster cluster) {
     return cluster.all().stream()
         .map(each -> Monitor.get(each.system()))
         .flatMap(
@@ -122,7 +122,7 @@ class BalancedLeadersTest {
     return sent.stream().map(Await::done).toList();
   }
 
-  private static List<Long> counts(TestCluster cluster) {
+  private static List<Long> counts(RealCluster cluster) {
     return cluster.all().stream()
         .map(
             each ->
@@ -136,7 +136,7 @@ class BalancedLeadersTest {
         .toList();
   }
 
-  private static Stream<String> events(TestCluster cluster, long sinceMillis) {
+  private static Stream<String> events(RealCluster cluster, long sinceMillis) {
     return cluster.all().stream()
         .flatMap(each -> Monitor.get(each.system()).events().stream())
         .filter(event -> event.timeMillis() >= sinceMillis)

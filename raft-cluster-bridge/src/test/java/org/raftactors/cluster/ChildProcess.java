@@ -1,7 +1,7 @@
 package org.raftactors.cluster;
 
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -24,7 +24,7 @@ import org.raftactors.loop.Loops;
 class ClientLinksTest {
 
   private static final String ONE_PARTITION = "raft-actors.node.partitions = 1";
-  private static final Duration LONG = TestCluster.LONG;
+  private static final Duration LONG = RealCluster.LONG;
 
   @TempDir Path directory;
 
@@ -33,14 +33,14 @@ class ClientLinksTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void requestsAndAnswers_goByTheLink(boolean withTls) {
-    try (TestCluster cluster =
-        new TestCluster(directory, "n1", "n2").through(withTls ? Via.REMOTE_TLS : Via.NODE)) {
+    try (RealCluster cluster =
+        new RealCluster(directory, "n1", "n2").through(withTls ? Via.REMOTE_TLS : Via.NODE)) {
       cluster.up("n1", ONE_PARTITION);
       cluster.up("n2", ONE_PARTITION);
       cluster.awaitReady();
       boolean firstLeads = cluster.awaitLeader(new PartitionId(1)).equals("n1");
-      TestCluster.Running leader = cluster.get(firstLeads ? "n1" : "n2");
-      TestCluster.Running other = cluster.get(firstLeads ? "n2" : "n1");
+      RealCluster.Running leader = cluster.get(firstLeads ? "n1" : "n2");
+      RealCluster.Running other = cluster.get(firstLeads ? "n2" : "n1");
       RaftClient<String, String, String> client = other.node().client(Register.APPLICATION);
 
       awaitLinked(leader, other, () -> client.propose("k", "k=a", LONG));
@@ -62,7 +62,7 @@ class ClientLinksTest {
 
   /** Retries a request until both it and its answer have gone by links. */
   private static void awaitLinked(
-      TestCluster.Running leader, TestCluster.Running asker, Supplier<CompletionStage<?>> request) {
+      RealCluster.Running leader, RealCluster.Running asker, Supplier<CompletionStage<?>> request) {
     ClientLinks there = ClientLinks.get(leader.system());
     ClientLinks here = ClientLinks.get(asker.system());
     await()

@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -34,11 +34,11 @@ class ClusterRequestsTest {
   private static final ClusterChange ACCEPTED = new ClusterChange.Accepted();
 
   @TempDir private Path directory;
-  private TestCluster cluster;
+  private RealCluster cluster;
 
   @BeforeEach
   void start() {
-    cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5");
+    cluster = new RealCluster(directory, "n1", "n2", "n3", "n4", "n5");
     FIRST.forEach(id -> cluster.founder(id, FIRST, Cut.ENABLED));
     cluster.awaitReady();
     cluster.awaitIntroduced();
@@ -90,7 +90,7 @@ class ClusterRequestsTest {
 
   /** Such a hello names no address, and none is known of a node that has left. */
   private void helloOfTheFirstRelease(String from, String to) {
-    TestCluster.Running receiver = cluster.get(to);
+    RealCluster.Running receiver = cluster.get(to);
     String store = Objects.requireNonNull(receiver.node().map().named(from)).store();
     ActorRefResolver.get(receiver.system())
         .resolveActorRef(receiver.system().address() + "/system/raft-node")

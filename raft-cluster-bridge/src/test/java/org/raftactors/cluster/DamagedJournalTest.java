@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -57,11 +57,11 @@ class DamagedJournalTest {
 
   @TempDir Path directory;
 
-  private TestCluster cluster;
+  private RealCluster cluster;
 
   @BeforeEach
   void create() {
-    cluster = new TestCluster(directory, "n1", "n2", "n3");
+    cluster = new RealCluster(directory, "n1", "n2", "n3");
   }
 
   @AfterEach
@@ -179,7 +179,7 @@ class DamagedJournalTest {
     if (leader.equals(id)) {
       return true;
     }
-    TestCluster.Running from = cluster.get(leader);
+    RealCluster.Running from = cluster.get(leader);
     ReplicaId to = cluster.status(id, FIRST).replica();
     ActorRef<RaftPartition.Command> replica = from.node().partition(FIRST).orElseThrow();
     done(

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ class DeferredPartitionsTest {
 
   @Test
   void clusterOfManyPartitions_startsOnlyThoseThatAreAsked() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       List.of("n1", "n2", "n3").forEach(id -> cluster.up(id, MANY));
       cluster.awaitReady();
       RaftNode node = cluster.get("n1").node();
@@ -66,7 +66,7 @@ class DeferredPartitionsTest {
 
   @Test
   void leaderWork_runsForEachPartition_withoutARequest() {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       Set<PartitionId> led = ConcurrentHashMap.newKeySet();
       cluster
           .up("n1", "raft-actors.node { partitions = 12, eager-partitions = 0 }")

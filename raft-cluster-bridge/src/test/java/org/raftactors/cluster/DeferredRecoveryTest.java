@@ -1,7 +1,7 @@
 package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ class DeferredRecoveryTest {
   void recovery_keepsRestoredPartitions_whenTheyWereNeverStarted() throws Exception {
     Path backup = directory.resolve("b.backup");
     String key;
-    try (TestCluster old = new TestCluster(directory, "n1")) {
+    try (RealCluster old = new RealCluster(directory, "n1")) {
       RaftNode node = old.up("n1", PARTITIONS).node();
       old.awaitReady();
       key =
@@ -49,7 +49,7 @@ class DeferredRecoveryTest {
     }
     Path elsewhere = directory.resolve("elsewhere");
     Restore.restore(backup, elsewhere.resolve("n1"));
-    try (TestCluster restored = new TestCluster(elsewhere, "n1")) {
+    try (RealCluster restored = new RealCluster(elsewhere, "n1")) {
       restored.up("n1", PARTITIONS, DEFERRED);
       restored.awaitReady();
       restored.down("n1");

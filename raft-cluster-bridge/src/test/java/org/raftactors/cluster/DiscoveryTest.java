@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import com.typesafe.config.ConfigFactory;
@@ -31,7 +31,7 @@ class DiscoveryTest {
   @Test
   @DisplayName("L-22: a node and a client take their contact points from discovery")
   void nodeAndClient_findTheirCluster_withTheMethodConfigAndTls() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2").through(Via.REMOTE_TLS)) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2").through(Via.REMOTE_TLS)) {
       var port =
           ConfigFactory.parseMap(Map.of("NODE_PORT", cluster.roster.get(0).replaceAll(".*:", "")));
       String object =
@@ -55,7 +55,7 @@ class DiscoveryTest {
 
   @Test
   void node_outwaitsUselessAnswersAndRestartsWithoutDiscovery() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "stranger")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "stranger")) {
       String id = done(cluster.founder("n1", List.of("n1")).started()).clusterId();
       RaftNode stranger = cluster.founder("stranger", List.of("stranger")).node();
       String[] settings = {
@@ -87,7 +87,7 @@ class DiscoveryTest {
 
   @Test
   void node_isAdmittedByOneCluster_whenDiscoveryNamesTwo() {
-    try (TestCluster cluster = new TestCluster(directory, "a", "b", "joiner")) {
+    try (RealCluster cluster = new RealCluster(directory, "a", "b", "joiner")) {
       var founders =
           List.of(cluster.founder("a", List.of("a")), cluster.founder("b", List.of("b")));
       cluster.put("a", "k", "1");
@@ -105,8 +105,8 @@ class DiscoveryTest {
 
   @Test
   void client_outwaitsUselessAnswersAndFindsAClusterThatHasMoved() {
-    try (TestCluster before = new TestCluster(directory, "n1");
-        TestCluster after = new TestCluster(directory, "n1")) {
+    try (RealCluster before = new RealCluster(directory, "n1");
+        RealCluster after = new RealCluster(directory, "n1")) {
       before.up("n1");
       before.put("n1", "a", "1");
       var system = before.remote(NO_NODES, ScriptedDiscovery.SETTINGS);
@@ -141,7 +141,7 @@ class DiscoveryTest {
 
   @Test
   void node_givesUpInsteadOfCreatingACluster_whenItFindsOnlyItself() {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       var system =
           cluster.system(
               "n1", JOINS, ScriptedDiscovery.SETTINGS, "raft-actors.node.join-timeout = 1s");

@@ -23,11 +23,11 @@ class EmptyStartTest {
   @TempDir Path directory;
 
   private final List<String> roster = Ports.roster("n1");
-  private @Nullable TestCluster cluster;
+  private @Nullable RealCluster cluster;
 
-  private TestCluster in(Path place) {
+  private RealCluster in(Path place) {
     close();
-    TestCluster made = new TestCluster(place, roster);
+    RealCluster made = new RealCluster(place, roster);
     cluster = made;
     return made;
   }
@@ -40,7 +40,7 @@ class EmptyStartTest {
   }
 
   private String createdWithData() {
-    TestCluster first = in(directory);
+    RealCluster first = in(directory);
     first.up("n1");
     first.awaitReady();
     first.put("n1", "account", "100");
@@ -53,14 +53,14 @@ class EmptyStartTest {
   void otherDirectory_isRefusedAndLeftAsItIs_withBootstrapOff() {
     createdWithData();
     Path moved = directory.resolve("moved");
-    TestCluster.Running lost = in(moved).up("n1", OFF);
+    RealCluster.Running lost = in(moved).up("n1", OFF);
     assertThatThrownBy(() -> done(lost.started()))
         .hasMessageContaining("bootstrap = off")
         .hasMessageContaining(moved.resolve("n1").toString())
         .hasMessageContaining("not mounted");
     assertThat(moved).doesNotExist();
 
-    TestCluster right = in(directory);
+    RealCluster right = in(directory);
     right.up("n1", OFF);
     right.awaitReady();
     assertThat(right.read("n1", "account", ReadLevel.LINEARIZABLE)).isEqualTo("100");
@@ -69,14 +69,14 @@ class EmptyStartTest {
   @Test
   void node_joinsTheConfiguredClusterOnly() {
     String id = createdWithData();
-    TestCluster.Running other = in(directory).up("n1", "raft-actors.node.cluster-id = other");
+    RealCluster.Running other = in(directory).up("n1", "raft-actors.node.cluster-id = other");
     assertThatThrownBy(() -> done(other.started()))
         .hasMessageContaining("cluster-id is other")
         .hasMessageContaining(id);
     String expected = "raft-actors.node.cluster-id = \"" + id + '"';
-    TestCluster.Running lost = in(directory.resolve("moved")).up("n1", expected);
+    RealCluster.Running lost = in(directory.resolve("moved")).up("n1", expected);
     assertThatThrownBy(() -> done(lost.started())).hasMessageContaining("cluster-id = " + id);
-    TestCluster right = in(directory);
+    RealCluster right = in(directory);
     right.up("n1", expected);
     right.awaitReady();
   }
@@ -93,7 +93,7 @@ class EmptyStartTest {
   }
 
   private void assertRefusedFor(Path snapshots) {
-    TestCluster.Running lost = in(directory).up("n1");
+    RealCluster.Running lost = in(directory).up("n1");
     assertThatThrownBy(() -> done(lost.started()))
         .hasMessageContaining(snapshots + " holds")
         .hasMessageContaining("not mounted");

@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.ManualControl.granted;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -51,7 +51,7 @@ class EndedStorageTest {
             }
           });
 
-  private ClusterPartitions start(TestCluster cluster) {
+  private ClusterPartitions start(RealCluster cluster) {
     RaftNode node = cluster.up("n1", application).node();
     cluster.awaitReady();
     cluster.awaitIntroduced();
@@ -79,7 +79,7 @@ class EndedStorageTest {
 
   @Test
   void storage_isDiscardedOnce_despiteAFailureAndRestarts() throws IOException {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       ClusterPartitions first = start(cluster);
       PartitionId tenant = createAndRemove(first, "tenant");
       awaitListed(1);

@@ -2,8 +2,8 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.cluster.Tally.committed;
-import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -37,12 +37,12 @@ class ExactlyOnceTest {
   private static final int KEYS = 4;
 
   @TempDir private Path directory;
-  private TestCluster cluster;
+  private RealCluster cluster;
   private final List<CompletionStage<ProposalResult<String>>> outcomes = new ArrayList<>();
 
   @BeforeEach
   void create() {
-    cluster = new TestCluster(directory, "n1", "n2", "n3", "n4");
+    cluster = new RealCluster(directory, "n1", "n2", "n3", "n4");
   }
 
   @AfterEach
@@ -142,7 +142,7 @@ class ExactlyOnceTest {
   }
 
   private boolean leadsOrIsAskedTo(PartitionStatus status) {
-    for (TestCluster.Running each : cluster.all()) {
+    for (RealCluster.Running each : cluster.all()) {
       TransferLeadership transfer =
           new TransferLeadership(Optional.of(status.replica()), each.system().ignoreRef());
       each.node().partition(status.partition()).ifPresent(replica -> replica.tell(transfer));
@@ -151,7 +151,7 @@ class ExactlyOnceTest {
   }
 
   private void takeSnapshots() {
-    for (TestCluster.Running each : cluster.all()) {
+    for (RealCluster.Running each : cluster.all()) {
       for (PartitionId partition : each.node().partitionIds()) {
         await()
             .atMost(LONG)
@@ -164,7 +164,7 @@ class ExactlyOnceTest {
   }
 
   private void start(String id) {
-    cluster.up(id, Tally.APPLICATION, PATIENT, TestCluster.ABRUPT, cluster.nodes(FIRST));
+    cluster.up(id, Tally.APPLICATION, PATIENT, RealCluster.ABRUPT, cluster.nodes(FIRST));
   }
 
   private RaftClient<String, String, String> at(String id) {

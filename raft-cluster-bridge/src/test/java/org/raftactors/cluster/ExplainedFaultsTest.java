@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -87,12 +87,12 @@ class ExplainedFaultsTest {
   private final Map<String, Runnable> beforeApply = new ConcurrentHashMap<>();
   private final List<String> roster = Ports.roster("n1", "n2", "n3", "n4", "behind-the-firewall");
   private CompletableFuture<Boolean> repaired = new CompletableFuture<>();
-  private TestCluster cluster;
+  private RealCluster cluster;
   private InboundFirewall firewallOfN2;
 
   @BeforeAll
   void start(@TempDir Path directory) throws IOException {
-    cluster = new TestCluster(directory, roster.subList(0, 4));
+    cluster = new RealCluster(directory, roster.subList(0, 4));
     firewallOfN2 = new InboundFirewall(port(1), port(4));
     List.of("n1", "n2", "n3").forEach(this::up);
   }

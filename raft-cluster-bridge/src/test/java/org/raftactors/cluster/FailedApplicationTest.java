@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -91,7 +91,7 @@ class FailedApplicationTest {
               }
               return new Faulty(partition.value());
             });
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       RaftNode node = cluster.up("n1", application, "raft-actors.node.partitions = 4").node();
       done(cluster.get("n1").started());
       String key =
@@ -116,7 +116,7 @@ class FailedApplicationTest {
     Register singleton = new Register();
     RaftApplication<String, String, String> application =
         RaftApplication.of(Register.APPLICATION.codecs(), partition -> singleton);
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       RaftNode node = cluster.up("n1", application, "raft-actors.node.partitions = 2").node();
       done(cluster.get("n1").started());
 

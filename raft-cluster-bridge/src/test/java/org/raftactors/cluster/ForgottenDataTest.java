@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 import static org.raftactors.fixtures.FileTrees.copy;
 
@@ -35,12 +35,12 @@ class ForgottenDataTest {
 
   @TempDir Path directory;
 
-  private TestCluster cluster;
+  private RealCluster cluster;
   private String clusterId = "";
 
   @BeforeEach
   void start() {
-    cluster = new TestCluster(directory, "n1", "n2", "n3");
+    cluster = new RealCluster(directory, "n1", "n2", "n3");
     IDS.forEach(id -> cluster.up(id, ONE));
     cluster.awaitReady();
     clusterId = done(cluster.get("n1").started()).clusterId();
@@ -131,8 +131,8 @@ class ForgottenDataTest {
     moved.set(0, Ports.roster("n1").get(0));
     Path other = directory.resolve("other");
     Files.createDirectories(other);
-    try (TestCluster after = new TestCluster(directory, moved);
-        TestCluster machine = new TestCluster(other, moved)) {
+    try (RealCluster after = new RealCluster(directory, moved);
+        RealCluster machine = new RealCluster(other, moved)) {
       cluster.down("n1");
       copy(directory.resolve("n1"), other.resolve("n1"));
       done(machine.up("n1", ONE).started());

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -28,9 +28,9 @@ class FullTableBudgetTest {
 
   @Test
   void leader_refusesNewRequests_whileAFollowerHasNoRoom(@TempDir Path directory) {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
-      TestCluster.Running large = cluster.up("n1", Tally.APPLICATION);
-      TestCluster.Running small =
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2")) {
+      RealCluster.Running large = cluster.up("n1", Tally.APPLICATION);
+      RealCluster.Running small =
           cluster.up("n2", Tally.APPLICATION, TableBudget.SETTING + " = 64 KiB");
       cluster.awaitReady();
       cluster.awaitIntroduced();

@@ -2,8 +2,8 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.cluster.Tally.committed;
-import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import com.typesafe.config.ConfigFactory;

@@ -76,7 +76,7 @@ class HonestOutcomesTest {
   @TempDir private Path directory;
 
   private final AtomicInteger asked = new AtomicInteger();
-  private TestCluster cluster;
+  private RealCluster cluster;
 
   private final RaftApplication<String, String, String> application =
       RaftApplication.of(
@@ -86,7 +86,7 @@ class HonestOutcomesTest {
 
   @BeforeEach
   void make() {
-    cluster = new TestCluster(directory, "n1");
+    cluster = new RealCluster(directory, "n1");
   }
 
   @AfterEach
@@ -110,20 +110,20 @@ class HonestOutcomesTest {
   void throwingQuery_isTriedOnce() {
     RaftClient<String, String, String> client = alone();
     assertRejected(
-        Await.done(client.read("k", "many", ReadLevel.LINEARIZABLE, TestCluster.LONG)),
+        Await.done(client.read("k", "many", ReadLevel.LINEARIZABLE, RealCluster.LONG)),
         RejectReason.UNAVAILABLE);
     assertThat(asked).hasValue(1);
   }
 
   @Test
   void oversizedResult_isLostToOtherNodesOnly() {
-    cluster = new TestCluster(directory, "n1", "n2");
+    cluster = new RealCluster(directory, "n1", "n2");
     cluster.up("n1", application);
     cluster.up("n2", application);
     cluster.awaitReady();
     List<ProposalResult<String>> results =
         await()
-            .atMost(TestCluster.LONG)
+            .atMost(RealCluster.LONG)
             .until(this::proposeWithinOneTerm, Optional::isPresent)
             .orElseThrow();
 
@@ -175,13 +175,13 @@ class HonestOutcomesTest {
 
   @Test
   void cluster_hasNoLeader_withoutAMajority() {
-    cluster = new TestCluster(directory, "n1", "n2");
+    cluster = new RealCluster(directory, "n1", "n2");
     RaftClient<String, String, String> client = cluster.up("n1", application).client();
     cluster.up("n2", application);
     cluster.awaitReady();
     cluster.down("n2");
     await()
-        .atMost(TestCluster.LONG)
+        .atMost(RealCluster.LONG)
         .until(
             () -> Await.done(client.propose("k", "1", Duration.ofMillis(300))),
             result -> result instanceof ProposalResult.Rejected<String>);

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -41,7 +41,7 @@ class HostedDisastersTest {
     return ((ProposalResult.Committed<T>) result).result();
   }
 
-  private static void write(TestCluster cluster, String text) {
+  private static void write(RealCluster cluster, String text) {
     committed(
         cluster
             .get("n1")
@@ -50,7 +50,7 @@ class HostedDisastersTest {
   }
 
   private static void assertRemembers(
-      TestCluster cluster, Path store, List<String> requests, Ticket ticket) throws IOException {
+      RealCluster cluster, Path store, List<String> requests, Ticket ticket) throws IOException {
     var withStorage = new DamagedJournalTest.Keeping().application();
     RaftNode node = cluster.up("n1", withStorage).node();
     cluster.awaitReady();
@@ -88,7 +88,7 @@ class HostedDisastersTest {
   void idsAndTickets_outliveTheirCluster() throws Exception {
     Path backup = directory.resolve("b.backup");
     Ticket ticket;
-    try (TestCluster old = new TestCluster(directory, "n1", "n2")) {
+    try (RealCluster old = new RealCluster(directory, "n1", "n2")) {
       old.up("n1");
       old.up("n2");
       old.awaitReady();
@@ -114,7 +114,7 @@ class HostedDisastersTest {
     Standby standby = new Standby(directory.resolve("standby"));
     standby.follow(archive);
     standby.promote(elsewhere.resolve("n1"));
-    try (TestCluster restored = new TestCluster(elsewhere, "n1")) {
+    try (RealCluster restored = new RealCluster(elsewhere, "n1")) {
       assertRemembers(restored, elsewhere.resolve("n1"), REQUESTS.subList(0, 1), ticket);
     }
   }

@@ -3,8 +3,8 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.cluster.Tally.committed;
-import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -32,7 +32,7 @@ import org.raftactors.format.Feature;
 class HostedRequestsTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private TestCluster cluster;
+  private RealCluster cluster;
   private RaftClient<String, String, String> client;
 
   Via via() {
@@ -41,7 +41,7 @@ class HostedRequestsTest {
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    cluster = new TestCluster(directory, "n1").through(via());
+    cluster = new RealCluster(directory, "n1").through(via());
     client = cluster.up("n1", Tally.APPLICATION).client();
     cluster.awaitReady();
   }
@@ -139,8 +139,8 @@ class HostedRequestsTest {
       BackupFile.write(stream, other.resolve("backup"));
     }
     Restore.restore(other.resolve("backup"), other.resolve("r"));
-    try (TestCluster restored = new TestCluster(other, "r").through(via())) {
-      TestCluster.Running node = restored.up("r", Tally.APPLICATION);
+    try (RealCluster restored = new RealCluster(other, "r").through(via())) {
+      RealCluster.Running node = restored.up("r", Tally.APPLICATION);
       await().atMost(LONG).until(() -> node.node().cluster().level() == Feature.ID_RENEWAL.level());
       assertThat(committed(node.client().proposeOnce("h", "h", RequestId.of("1", ""))))
           .isEqualTo("1");
@@ -151,7 +151,7 @@ class HostedRequestsTest {
   @Test
   @SuppressWarnings("deprecation") // released programs still call session()
   void expiry_isFinalOnlyForASessionThatDoesNotRenew(@TempDir Path other) {
-    try (TestCluster brief = new TestCluster(other, "b").through(via())) {
+    try (RealCluster brief = new RealCluster(other, "b").through(via())) {
       String settings =
           "raft-actors.node.client { suspect-after = 1m, exactly-once.session-time-to-live = 1s }";
       RaftClient<String, String, String> own = brief.up("b", Tally.APPLICATION, settings).client();

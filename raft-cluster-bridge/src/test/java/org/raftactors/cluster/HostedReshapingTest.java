@@ -3,8 +3,8 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.cluster.Tally.committed;
-import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -41,14 +41,14 @@ class HostedReshapingTest {
   private static final RequestId ID = RequestId.of("order", "");
 
   private final Map<String, Integer> counts = new HashMap<>();
-  private TestCluster cluster;
+  private RealCluster cluster;
   private RaftNode node;
   private ClusterPartitions partitions;
   private RaftClient<String, String, String> client;
 
   @BeforeAll
   void start(@TempDir Path directory) {
-    cluster = new TestCluster(directory, "n1", "n2", "n3");
+    cluster = new RealCluster(directory, "n1", "n2", "n3");
     for (String id : List.of("n1", "n2", "n3")) {
       cluster.up(id, Tally.APPLICATION, "raft-actors.node.client.exactly-once.deadline = 60s");
     }

@@ -75,8 +75,8 @@ class HungMachinesTest {
   /** With as many threads as the shipped settings give a machine of two processors. */
   @Test
   void hungStateMachines_leaveTheOthersAlone() {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
-      TestCluster.Running one =
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
+      RealCluster.Running one =
           cluster.up(
               "n1",
               application,
@@ -102,8 +102,8 @@ class HungMachinesTest {
   @Test
   void replicas_goOn_whenMoreStateMachinesHangThanALoopHasThreads() {
     int partitions = 132;
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
-      TestCluster.Running one =
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
+      RealCluster.Running one =
           cluster.up(
               "n1",
               application,
@@ -114,11 +114,11 @@ class HungMachinesTest {
         for (long partition = 1; partition <= partitions; partition++) {
           var unused = one.client().propose(keyOf(one.node(), partition), "hang");
         }
-        await().atMost(TestCluster.LONG).until(() -> hung.get() > 128);
+        await().atMost(RealCluster.LONG).until(() -> hung.get() > 128);
 
         var replica = one.node().partition(new PartitionId(1)).orElseThrow();
-        assertThat(StatusQuestion.ask(replica, TestCluster.LONG, one.system()))
-            .succeedsWithin(TestCluster.LONG);
+        assertThat(StatusQuestion.ask(replica, RealCluster.LONG, one.system()))
+            .succeedsWithin(RealCluster.LONG);
       } finally {
         gate.countDown();
       }

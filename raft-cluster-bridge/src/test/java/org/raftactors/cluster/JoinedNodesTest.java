@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -33,18 +33,18 @@ class JoinedNodesTest {
 
   @TempDir private Path directory;
 
-  private static boolean isGiven(TestCluster cluster, String node) {
+  private static boolean isGiven(RealCluster cluster, String node) {
     return map(cluster, "n1").partitions().all().stream()
         .anyMatch(partition -> partition.replicaOn(new NodeId(node)) != null);
   }
 
-  private static ClusterMap map(TestCluster cluster, String node) {
+  private static ClusterMap map(RealCluster cluster, String node) {
     return cluster.get(node).node().map();
   }
 
   @Test
   void deadNode_isReplaced_whileOthersWrite() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
       List<String> first = List.of("n1", "n2", "n3");
       first.forEach(id -> cluster.founder(id, first));
       cluster.awaitReady();
@@ -71,7 +71,7 @@ class JoinedNodesTest {
 
   @Test
   void node_joins_whileAFounderThatNeverWroteItsLevelIsDown() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4")) {
       List<String> first = List.of("n1", "n2", "n3");
       cluster.founder("n1", first);
       cluster.founder("n2", first);
@@ -87,7 +87,7 @@ class JoinedNodesTest {
   /** Pekko would wait for the lost one, and neither take in the new one nor let others out. */
   @Test
   void lostNode_leavesThePekkoCluster_whenAnotherOneReplacesIt() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4")) {
       List<String> first = List.of("n1", "n2", "n3");
       first.forEach(id -> cluster.founder(id, first, Cut.ENABLED));
       cluster.awaitReady();
@@ -105,7 +105,7 @@ class JoinedNodesTest {
     }
   }
 
-  private static List<Address> membersUp(TestCluster cluster, String seenBy) {
+  private static List<Address> membersUp(RealCluster cluster, String seenBy) {
     List<Address> members = new ArrayList<>();
     for (Member member : Cluster.get(cluster.get(seenBy).system()).state().getMembers()) {
       if (member.status().equals(MemberStatus.up())) {
@@ -115,13 +115,13 @@ class JoinedNodesTest {
     return members;
   }
 
-  private static Address address(TestCluster cluster, String id) {
+  private static Address address(RealCluster cluster, String id) {
     return cluster.get(id).system().address();
   }
 
   @Test
   void nodeThatJoins_goesOn_afterItWasKilledAnywhere() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4")) {
       List<String> first = List.of("n1", "n2", "n3");
       first.forEach(id -> cluster.founder(id, first));
       cluster.awaitReady();
@@ -154,26 +154,26 @@ class JoinedNodesTest {
 
   @Test
   void nodeThatJoins_isTold_whenItsListHasAWrongId() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n4")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n4")) {
       List<String> first = List.of("n1", "n2");
       first.forEach(id -> cluster.founder(id, first));
       cluster.awaitReady();
       String wrong = cluster.nodes(List.of("n1")).replace("n1@", "n2@");
-      TestCluster.Running joining = cluster.up("n4", "raft-actors.node.join = on", wrong);
+      RealCluster.Running joining = cluster.up("n4", "raft-actors.node.join = on", wrong);
       assertThatThrownBy(() -> done(joining.started()))
           .hasMessageContaining("names n2@127.0.0.1")
           .hasMessageContaining("but node n1 is there");
     }
   }
 
-  private static void joinKillable(TestCluster cluster) {
+  private static void joinKillable(RealCluster cluster) {
     String contacts = cluster.nodes(List.of("n2", "n3"));
-    cluster.up("n4", "raft-actors.node.join = on", contacts, TestCluster.ABRUPT);
+    cluster.up("n4", "raft-actors.node.join = on", contacts, RealCluster.ABRUPT);
   }
 
   @Test
   void learner_servesReads_withoutAVote() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4")) {
       List<String> first = List.of("n1", "n2", "n3");
       first.forEach(id -> cluster.founder(id, first));
       cluster.awaitReady();

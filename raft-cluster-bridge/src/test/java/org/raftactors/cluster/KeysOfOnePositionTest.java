@@ -22,13 +22,13 @@ class KeysOfOnePositionTest {
   private static final String OTHER = "account-g52acb6rce16ib";
   private static final int ENTRY_BYTES = 8 << 10;
 
-  private TestCluster cluster;
+  private RealCluster cluster;
   private RaftClient<String, String, String> client;
 
   @BeforeAll
   void start(@TempDir Path directory) {
     assertThat(new KeySpace(2).position(ONE)).isEqualTo(new KeySpace(2).position(OTHER));
-    cluster = new TestCluster(directory, "n1");
+    cluster = new RealCluster(directory, "n1");
     client =
         cluster
             .up("n1", Tally.APPLICATION, "raft-actors.partition.max-entry-bytes = " + ENTRY_BYTES)

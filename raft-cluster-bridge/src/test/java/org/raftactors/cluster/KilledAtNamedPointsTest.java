@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -48,13 +48,13 @@ class KilledAtNamedPointsTest {
   private final Map<Long, String> past = new ConcurrentHashMap<>();
   private final Map<String, String> acknowledged = new HashMap<>();
   private final List<ChildProcess> children = new ArrayList<>();
-  private TestCluster cluster;
+  private RealCluster cluster;
   private int written;
 
   @BeforeEach
   void create() {
     Assumptions.assumeFalse(System.getProperty("os.name").startsWith("Windows"), "no signals");
-    cluster = new TestCluster(directory, "n1", "n2", KILLED);
+    cluster = new RealCluster(directory, "n1", "n2", KILLED);
   }
 
   @AfterEach

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.cluster.ManualControl.granted;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class LaggingMapTest {
 
   @Test
   void client_followsASplit_byTheMapOfAnotherNode(@TempDir Path directory) {
-    try (TestCluster cluster = new TestCluster(directory, "a", "b", "c")) {
+    try (RealCluster cluster = new RealCluster(directory, "a", "b", "c")) {
       Stream.of("a", "b", "c")
           .forEach(id -> cluster.up(id, new GatedRegisters().application(), SETTINGS));
       cluster.awaitReady();
@@ -63,7 +63,7 @@ class LaggingMapTest {
     }
   }
 
-  private static void stopSystemReplica(TestCluster.Running node) {
+  private static void stopSystemReplica(RealCluster.Running node) {
     var replica =
         done(
             node.system().classicSystem().actorSelection("/system/raft-node/p-0").resolveOne(LONG));

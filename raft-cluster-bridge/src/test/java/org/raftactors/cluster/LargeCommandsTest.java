@@ -31,7 +31,7 @@ class LargeCommandsTest {
   @ParameterizedTest
   @EnumSource(names = {"NODE", "REMOTE"})
   void largestCommand_worksFromAnyNodeAndReachesAReplicaWithoutLinks(Via via) {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3").through(via)) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3").through(via)) {
       List.of("n1", "n2", "n3").forEach(id -> cluster.up(id, CONFIG));
       cluster.awaitReady();
       cluster.awaitIntroduced();
@@ -40,7 +40,7 @@ class LargeCommandsTest {
         RaftClient<String, String, String> client = cluster.get(id).client();
         String value = id.repeat(MAX / 2 - 1);
         await()
-            .atMost(TestCluster.LONG)
+            .atMost(RealCluster.LONG)
             .until(() -> echoes(client.propose("k", "k=" + value, Duration.ofSeconds(20)), value));
         assertThat(cluster.read(id, "k", ReadLevel.LINEARIZABLE).equals(value)).isTrue();
         assertThat(cluster.read(id, "q".repeat(1 << 20), ReadLevel.LINEARIZABLE))
@@ -51,7 +51,7 @@ class LargeCommandsTest {
                 no -> assertThat(no.reason()).isEqualTo(RejectReason.TOO_LARGE));
         try (RaftSession<String, String> session = client.renewingSession()) {
           String mebibyte = value.substring(0, 1 << 20);
-          assertThat(echoes(session.propose("k", "s=" + mebibyte, TestCluster.LONG), mebibyte))
+          assertThat(echoes(session.propose("k", "s=" + mebibyte, RealCluster.LONG), mebibyte))
               .isTrue();
         }
       }

@@ -28,7 +28,7 @@ class LateAnswerTest {
 
   @Test
   void replicasOfAnOlderCopy_neverRun_whenTheOthersAreHeardLate() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       List.of("n1", "n2", "n3").forEach(id -> cluster.up(id, CONFIG));
       cluster.awaitReady();
       cluster.down("n2");
@@ -45,9 +45,9 @@ class LateAnswerTest {
         copy(directory.resolve("night"), directory.resolve("n2"));
         // n3 goes on trying to reach n2, less and less often.
         TimeUnit.MILLISECONDS.sleep((i == 0 ? 12_000 : 5_000) + 700 * i);
-        TestCluster.Running older = cluster.up("n2", CONFIG);
+        RealCluster.Running older = cluster.up("n2", CONFIG);
         assertThat(older.started().toCompletableFuture())
-            .failsWithin(TestCluster.LONG)
+            .failsWithin(RealCluster.LONG)
             .withThrowableThat()
             .withMessageContaining("has forgotten");
         cluster.down("n2");

@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -22,13 +22,13 @@ class LeavingNodesTest {
 
   @TempDir private Path directory;
 
-  private static RaftCluster operator(TestCluster cluster, String node) {
+  private static RaftCluster operator(RealCluster cluster, String node) {
     return cluster.get(node).node().cluster();
   }
 
   @Test
   void nodeThatHasLeft_isRefused_whenItStartsAgain() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));
       cluster.awaitReady();
       cluster.put("n1", "a", "1");
@@ -55,7 +55,7 @@ class LeavingNodesTest {
 
   @Test
   void drainedNode_leadsNothing_untilItMayAgain() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       FIRST.forEach(cluster::up);
       cluster.awaitReady();
       for (String node : FIRST) {
@@ -77,7 +77,7 @@ class LeavingNodesTest {
     }
   }
 
-  private static long leaders(TestCluster cluster, String node) {
+  private static long leaders(RealCluster cluster, String node) {
     return done(cluster.get(node).node().partitions()).stream()
         .filter(status -> status.role() == Role.LEADER)
         .count();

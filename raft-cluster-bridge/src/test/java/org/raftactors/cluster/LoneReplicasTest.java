@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.cluster.ManualControl.granted;
 import static org.raftactors.cluster.ManualControl.soon;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -46,11 +46,11 @@ class LoneReplicasTest {
       raft-actors.partition { log-kept-bytes = 1, log-kept-for-followers-bytes = 1 }
       """;
 
-  private TestCluster cluster;
+  private RealCluster cluster;
 
   @BeforeEach
   void start(@TempDir Path directory) {
-    cluster = new TestCluster(directory, "n1", "n2");
+    cluster = new RealCluster(directory, "n1", "n2");
     cluster.founder("n1", List.of("n1"), SETTINGS);
     cluster.awaitReady();
   }

@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -78,26 +78,26 @@ class LostMajorityTest {
   }
 
   /** Writes to both partitions, and waits until a node has it. */
-  private static void put(TestCluster cluster, String node, String name) {
+  private static void put(RealCluster cluster, String node, String name) {
     for (PartitionId partition : List.of(P1, P2)) {
       cluster.put(node, key(name, partition), name);
     }
     assertHas(cluster, node, name);
   }
 
-  private static void assertHas(TestCluster cluster, String node, String... names) {
+  private static void assertHas(RealCluster cluster, String node, String... names) {
     for (String name : names) {
       assertThat(read(cluster, node, name)).containsOnly(name);
     }
   }
 
-  private static List<String> read(TestCluster cluster, String node, String name) {
+  private static List<String> read(RealCluster cluster, String node, String name) {
     return Stream.of(P1, P2)
         .map(partition -> cluster.read(node, key(name, partition), ReadLevel.LINEARIZABLE))
         .toList();
   }
 
-  private static void assertStops(TestCluster cluster, String id, String sentence) {
+  private static void assertStops(RealCluster cluster, String id, String sentence) {
     ActorSystem<?> system = cluster.get(id).system();
     done(system.getWhenTerminated());
     assertThat(CoordinatedShutdown.get(system).getShutdownReason().orElseThrow())
@@ -107,7 +107,7 @@ class LostMajorityTest {
     cluster.down(id);
   }
 
-  private static void awaitReplicas(TestCluster cluster, String seenBy, int count) {
+  private static void awaitReplicas(RealCluster cluster, String seenBy, int count) {
     await()
         .atMost(LONG)
         .untilAsserted(
@@ -130,7 +130,7 @@ class LostMajorityTest {
 
   @Test
   void oneOfThree_fencesTheOthersAndGrowsBack() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));
       cluster.awaitReady();
       put(cluster, "n1", "early");
@@ -173,7 +173,7 @@ class LostMajorityTest {
     }
   }
 
-  private RecoveryPlan recoverDespiteCrashes(TestCluster cluster) throws IOException {
+  private RecoveryPlan recoverDespiteCrashes(RealCluster cluster) throws IOException {
     Path data = directory.resolve("n1");
     RecoveryPlan outdated = plan(Set.of(), "n1");
     assertRefused(
@@ -208,7 +208,7 @@ class LostMajorityTest {
    * Sends what old nodes may send before they hear of the recovery: a write, a dismissal, a
    * question.
    */
-  private static void actAsTheOldCluster(TestCluster.Running to, String oldId) {
+  private static void actAsTheOldCluster(RealCluster.Running to, String oldId) {
     ActorRefResolver resolver = ActorRefResolver.get(to.system());
     String path = to.system().address() + "/system/raft-node";
     resolver
@@ -239,7 +239,7 @@ class LostMajorityTest {
             Optional.empty()));
   }
 
-  private void growBackAndLoseAgain(TestCluster cluster) throws IOException {
+  private void growBackAndLoseAgain(RealCluster cluster) throws IOException {
     cluster.founder("n1", FIRST);
     cluster.join("n4", "", "n1");
     cluster.join("n5", "n3", "n1");
@@ -263,7 +263,7 @@ class LostMajorityTest {
 
   @Test
   void twoOfFive_keepTheBestLogOfEachPartition() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
       List.of("n1", "n2", "n3", "n4", "n5").forEach(cluster::up);
       cluster.awaitReady();
       put(cluster, "n2", "early");
@@ -298,7 +298,7 @@ class LostMajorityTest {
 
   @Test
   void olderLog_hasToBeAccepted_ifADamagedOneProvesLaterCommits() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       String compact = "raft-actors.partition { snapshots-kept = 1, log-kept-entries = 1 }";
       FIRST.forEach(id -> cluster.up(id, compact));
       cluster.awaitReady();
@@ -328,7 +328,7 @@ class LostMajorityTest {
 
   @Test
   void partitionWithoutSurvivor_beginsEmpty_onceThatIsAccepted() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2")) {
       List.of("n1", "n2").forEach(cluster::up);
       cluster.awaitReady();
       cluster.awaitIntroduced();

@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.cluster.ManualControl.granted;
 import static org.raftactors.cluster.ManualControl.soon;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -42,7 +42,7 @@ class LostMergeSourceTest {
 
   @Test
   void everyKey_isRecovered_fromTheCopies() throws IOException {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2")) {
       loseSources(cluster);
       Path node = directory.resolve("n1");
       ClusterRecovery survivor = ClusterRecovery.of(node);
@@ -60,7 +60,7 @@ class LostMergeSourceTest {
   }
 
   /** One source has its initial range, and its merge is decided. The other is a child. */
-  private static void loseSources(TestCluster cluster) {
+  private static void loseSources(RealCluster cluster) {
     String settings = "raft-actors { node.partitions = 3, reshaping.give-up-after = 10m }";
     ClusterPartitions partitions =
         cluster.founder("n1", List.of("n1"), settings).node().cluster().partitions();
@@ -94,7 +94,7 @@ class LostMergeSourceTest {
   }
 
   /** The mark of its end is durable before a replica's snapshots go. */
-  private static boolean hasEnded(TestCluster cluster, PartitionId partition) throws IOException {
+  private static boolean hasEnded(RealCluster cluster, PartitionId partition) throws IOException {
     String id = done(cluster.get("n1").started()).clusterId();
     return new ReadOnlySnapshots(
             new NodeDirectory(cluster.directory.resolve("n1")).snapshots(),

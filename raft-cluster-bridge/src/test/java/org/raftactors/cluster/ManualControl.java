@@ -1,7 +1,7 @@
 package org.raftactors.cluster;
 
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.time.Duration;
@@ -46,10 +46,10 @@ import org.raftactors.core.Role;
 /** Takes the place of a cluster's controllers, so that a test can stop a plan before any step. */
 final class ManualControl {
 
-  private final TestCluster cluster;
+  private final RealCluster cluster;
   private List<InternalActorRef> suspended = List.of();
 
-  ManualControl(TestCluster cluster) {
+  ManualControl(RealCluster cluster) {
     this.cluster = cluster;
   }
 
@@ -77,7 +77,7 @@ final class ManualControl {
         .flatMap(node -> Stream.of("raft-reshapes", "raft-moves").map(name -> find(node, name)));
   }
 
-  private static InternalActorRef find(TestCluster.Running node, String name) {
+  private static InternalActorRef find(RealCluster.Running node, String name) {
     return (InternalActorRef)
         done(node.system().classicSystem().actorSelection("/system/" + name).resolveOne(LONG));
   }
@@ -167,7 +167,7 @@ final class ManualControl {
 
   /** Tells all replicas, of which only the leader acts. */
   private <T> void tell(PartitionId id, Function<ActorRef<T>, RaftPartition.Command> message) {
-    for (TestCluster.Running each : cluster.all()) {
+    for (RealCluster.Running each : cluster.all()) {
       MappedReplica replica = partition(id).replicaOn(done(each.started()).node());
       if (replica != null) {
         String name =

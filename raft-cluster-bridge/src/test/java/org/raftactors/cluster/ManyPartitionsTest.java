@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import ch.qos.logback.classic.Level;
@@ -66,11 +66,11 @@ class ManyPartitionsTest {
           lines.add(event.getFormattedMessage());
         }
       };
-  private TestCluster cluster;
+  private RealCluster cluster;
 
   @BeforeEach
   void create() {
-    cluster = new TestCluster(directory, "n1");
+    cluster = new RealCluster(directory, "n1");
     STARTS.setLevel(Level.INFO);
     STARTS.addAppender(log);
     log.start();

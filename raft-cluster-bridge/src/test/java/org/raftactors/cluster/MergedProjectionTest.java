@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.ManualControl.granted;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ class MergedProjectionTest {
   }
 
   /** Writes, and merges the source away while the projection stands at its first command. */
-  private List<String> mergeAhead(TestCluster cluster) {
+  private List<String> mergeAhead(RealCluster cluster) {
     RaftNode node = cluster.up("a", "raft-actors.reshaping.give-up-after = 10m").node();
     cluster.awaitReady();
     List<String> keys =
@@ -86,7 +86,7 @@ class MergedProjectionTest {
 
   @Test
   void work_getsEveryCommandOfTheSource_beforeItIsStopped() {
-    try (TestCluster cluster = new TestCluster(directory, "a")) {
+    try (RealCluster cluster = new RealCluster(directory, "a")) {
       List<String> written = mergeAhead(cluster);
       mayGoOn.complete(Done.getInstance());
 

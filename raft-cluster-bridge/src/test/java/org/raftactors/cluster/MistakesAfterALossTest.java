@@ -23,7 +23,7 @@ class MistakesAfterALossTest {
 
   @Test
   void mistakes_areRefusedOrHaveAWayOut(@TempDir Path directory) {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       List.of("n1", "n2", "n3")
           .forEach(id -> cluster.up(id, "raft-actors.reshaping.give-up-after = 1h"));
       cluster.awaitReady();

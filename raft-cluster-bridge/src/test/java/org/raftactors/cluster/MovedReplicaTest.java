@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ class MovedReplicaTest {
 
   @Test
   void replica_leavesItsNode_whenTheMapWantsItSo() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       List.of("n1", "n2", "n3").forEach(cluster::up);
       cluster.awaitReady();
       cluster.put("n1", "a", "1");
@@ -67,7 +67,7 @@ class MovedReplicaTest {
     }
   }
 
-  private static boolean isHosted(TestCluster.Running on, PartitionId partition) {
+  private static boolean isHosted(RealCluster.Running on, PartitionId partition) {
     return done(on.node().partitions()).stream()
         .anyMatch(status -> status.partition().equals(partition));
   }
@@ -75,7 +75,7 @@ class MovedReplicaTest {
   /** As an operator would replace a damaged replica. */
   @Test
   void replica_isReplaced_onItsOwnNode() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       List.of("n1", "n2", "n3").forEach(cluster::up);
       cluster.awaitReady();
       PartitionId partition = cluster.get("n1").node().partitionFor("a");
@@ -95,7 +95,7 @@ class MovedReplicaTest {
   }
 
   /** Asks a node to decide on it. Only one can: that which leads the system partition. */
-  private static boolean replaces(TestCluster.Running on, PartitionId partition) {
+  private static boolean replaces(RealCluster.Running on, PartitionId partition) {
     SystemCommand command =
         new SystemCommand.Assign(
             on.node().map().version(),

@@ -26,7 +26,7 @@ class NearlyFullDiskTest {
 
   @Test
   void cluster_startsAgain_whileOnlyTheReserveIsLeft() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       IDS.forEach(id -> cluster.up(id, ONE));
       cluster.awaitReady();
       cluster.put("n1", "account", "100");
@@ -40,7 +40,7 @@ class NearlyFullDiskTest {
 
   @Test
   void followerWithoutRoom_isReportedAsBehind() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       cluster.up("n1", ONE);
       cluster.up("n2", ONE);
       cluster.up("n3", ONE, onlyTheReserve());
@@ -48,7 +48,7 @@ class NearlyFullDiskTest {
         cluster.put("n1", "account", "" + i);
       }
       await()
-          .atMost(TestCluster.LONG)
+          .atMost(RealCluster.LONG)
           .untilAsserted(
               () ->
                   assertThat(done(cluster.get("n1").node().cluster().nodes()).get(2).report())
@@ -59,14 +59,14 @@ class NearlyFullDiskTest {
 
   @Test
   void readiness_forbidsAStop_ifAnotherVoterHasAFullDisk() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       cluster.up("n1", ONE);
       cluster.up("n2", ONE);
       cluster.up("n3", ONE, onlyTheReserve());
       cluster.awaitReady("n1", "n2");
       RaftCluster asked = cluster.get("n2").node().cluster();
       await()
-          .atMost(TestCluster.LONG)
+          .atMost(RealCluster.LONG)
           .untilAsserted(
               () ->
                   assertThat(done(asked.readiness(Set.of(N1))).problems())
@@ -76,7 +76,7 @@ class NearlyFullDiskTest {
 
   @Test
   void newNode_takesOverTheData_whileWritesAreRejected() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2")) {
       restartAlone(cluster, belowTheFloor());
       cluster.join("n2", "", "n1");
       cluster.awaitReady("n2");
@@ -89,7 +89,7 @@ class NearlyFullDiskTest {
 
   @Test
   void namedPartition_isRemovedButNotCreated_whileWritesAreRejected() {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       restartAlone(cluster, belowTheFloor());
       ClusterPartitions partitions = cluster.get("n1").node().cluster().partitions();
 
@@ -103,7 +103,7 @@ class NearlyFullDiskTest {
 
   @Test
   void changeOfTheCluster_isRefusedForTheDisk_whileOnlyTheReserveIsLeft() {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       restartAlone(cluster, onlyTheReserve());
       RaftCluster asked = cluster.get("n1").node().cluster();
       CompletionStage<ClusterChange> put = asked.data().put("a", "b");
@@ -121,7 +121,7 @@ class NearlyFullDiskTest {
   }
 
   /** Makes n1 a cluster of one node with a value, and starts it again with another setting. */
-  private static void restartAlone(TestCluster cluster, String setting) {
+  private static void restartAlone(RealCluster cluster, String setting) {
     cluster.founder("n1", List.of("n1"), ONE);
     cluster.awaitReady();
     cluster.awaitIntroduced();
@@ -149,7 +149,7 @@ class NearlyFullDiskTest {
 
   @Test
   void newCluster_begins_whileOnlyTheReserveIsLeft() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       String floor = onlyTheReserve();
       IDS.forEach(id -> cluster.up(id, ONE, floor));
       IDS.forEach(id -> done(cluster.get(id).started()));

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.InputStream;
@@ -22,7 +22,7 @@ class NewAddressesTest {
 
   @TempDir Path directory;
 
-  private static void startAroundTheFirst(TestCluster cluster) {
+  private static void startAroundTheFirst(RealCluster cluster) {
     cluster.founder("n1", List.of("n1"), ONE_PARTITION);
     cluster.join("n2", "", "n1");
     cluster.join("n3", "", "n1");
@@ -40,14 +40,14 @@ class NewAddressesTest {
 
   @Test
   void grownCluster_serves_afterAllNodesHaveMoved() throws Exception {
-    try (TestCluster before = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster before = new RealCluster(directory, "n1", "n2", "n3")) {
       startAroundTheFirst(before);
       RaftCluster cluster = before.get("n1").node().cluster();
       done(cluster.replicate(3));
       await().atMost(LONG).until(() -> done(cluster.readiness(Set.of(new NodeId("n1")))).ready());
       before.put("n1", "key", "moved");
     }
-    try (TestCluster after = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster after = new RealCluster(directory, "n1", "n2", "n3")) {
       startAroundTheFirst(after);
       RaftNode n2 = after.get("n2").node();
       awaitAllRunning(n2);
@@ -62,7 +62,7 @@ class NewAddressesTest {
     }
   }
 
-  private static void startBoth(TestCluster cluster) {
+  private static void startBoth(RealCluster cluster) {
     cluster.up("n1", ONE_PARTITION);
     cluster.up("n2", ONE_PARTITION);
     cluster.awaitReady();
@@ -70,8 +70,8 @@ class NewAddressesTest {
 
   @Test
   void copyOfACluster_leavesTheOriginalAlone_ifItsSettingsHaveOnlyNewAddresses() throws Exception {
-    try (TestCluster original = new TestCluster(directory.resolve("original"), "n1", "n2");
-        TestCluster copy = new TestCluster(directory.resolve("copy"), "n1", "n2")) {
+    try (RealCluster original = new RealCluster(directory.resolve("original"), "n1", "n2");
+        RealCluster copy = new RealCluster(directory.resolve("copy"), "n1", "n2")) {
       startBoth(original);
       original.awaitIntroduced();
       for (String id : List.of("n1", "n2")) {
@@ -100,9 +100,9 @@ class NewAddressesTest {
 
   @Test
   void runningNode_follows_whileItsSettingsNameTheOldAddress() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2");
-        TestCluster moved =
-            new TestCluster(directory, List.of(cluster.roster.get(0), Ports.roster("n2").get(0)))) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2");
+        RealCluster moved =
+            new RealCluster(directory, List.of(cluster.roster.get(0), Ports.roster("n2").get(0)))) {
       cluster.up("n1", ONE_PARTITION);
       cluster.up("n2", ONE_PARTITION);
       cluster.awaitReady();

@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -64,8 +64,8 @@ class NodeDataTest {
 
   @BeforeAll
   static void run() {
-    try (TestCluster cluster = new TestCluster(source, "n1")) {
-      TestCluster.Running node =
+    try (RealCluster cluster = new RealCluster(source, "n1")) {
+      RealCluster.Running node =
           cluster.up(
               "n1",
               RaftApplication.of(Register.APPLICATION.codecs(), partition -> machine(PAST)),

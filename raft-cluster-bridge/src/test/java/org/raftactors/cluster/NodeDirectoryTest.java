@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 import static org.raftactors.fixtures.FileTrees.copy;
 
@@ -45,7 +45,7 @@ class NodeDirectoryTest {
 
   @TempDir Path directory;
 
-  private void fill(TestCluster cluster) {
+  private void fill(RealCluster cluster) {
     cluster.up("n1", SHORT_LOG);
     cluster.awaitReady();
     await()
@@ -62,7 +62,7 @@ class NodeDirectoryTest {
 
   @Test
   void node_keepsItsData_inAMovedDirectory() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory.resolve("a"), "n1")) {
+    try (RealCluster cluster = new RealCluster(directory.resolve("a"), "n1")) {
       fill(cluster);
       assertThat(directory.resolve("a")).isDirectoryContaining("glob:**/n1");
       try (Stream<Path> entries = Files.list(directory.resolve("a"))) {
@@ -70,7 +70,7 @@ class NodeDirectoryTest {
       }
       Files.createDirectories(directory.resolve("b"));
       copy(directory.resolve("a/n1"), directory.resolve("b/n1"));
-      try (TestCluster copied = new TestCluster(directory.resolve("b"), cluster.roster)) {
+      try (RealCluster copied = new RealCluster(directory.resolve("b"), cluster.roster)) {
         copied.up("n1", SHORT_LOG);
         copied.awaitReady();
         assertThat(copied.read("n1", "key", ReadLevel.LINEARIZABLE)).isEqualTo("text");
@@ -80,7 +80,7 @@ class NodeDirectoryTest {
 
   @Test
   void snapshotsOfVersionOne_areTakenInAndMissingOnesAreNamed() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       fill(cluster);
       Path inside = directory.resolve("n1/snapshots");
       Path beside = directory.resolve("n1-snapshots");

@@ -45,8 +45,8 @@ class NodeLoopsTest {
   }
 
   /** Writes through all nodes at once, and checks that no callback runs on a loop. */
-  private static void load(TestCluster cluster) {
-    for (TestCluster.Running node : cluster.all()) {
+  private static void load(RealCluster cluster) {
+    for (RealCluster.Running node : cluster.all()) {
       List<CompletionStage<Boolean>> onLoop =
           IntStream.range(0, 300)
               .mapToObj(i -> node.client().propose("k" + i, "k" + i + "=a"))
@@ -60,7 +60,7 @@ class NodeLoopsTest {
 
   @Test
   void severalLoops_readTheLinks_untilTheActorSystemEnds() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       cluster.up("n1", PARTITIONS, "raft-actors.node.loops = 4");
       cluster.up("n2", PARTITIONS, "raft-actors.node.loops = 2");
       cluster.up(
@@ -71,15 +71,15 @@ class NodeLoopsTest {
       cluster.awaitReady();
       load(cluster);
 
-      await().atMost(TestCluster.LONG).until(() -> newThreads("dispatcher-loop").size() == 9);
+      await().atMost(RealCluster.LONG).until(() -> newThreads("dispatcher-loop").size() == 9);
       assertThat(newThreads("raft-links-in")).isEmpty();
     }
-    await().atMost(TestCluster.LONG).until(() -> newThreads("raft-actors.node").isEmpty());
+    await().atMost(RealCluster.LONG).until(() -> newThreads("raft-actors.node").isEmpty());
   }
 
   @Test
   void nodesWithoutLoops_stillHaveLinks() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       cluster.up("n1", "raft-actors.node.loops = 0");
       cluster.up("n2", "raft-actors.node.dispatcher.executor = fork-join-executor");
       cluster.up("n3");
@@ -89,8 +89,8 @@ class NodeLoopsTest {
       assertThat(cluster.all())
           .map(node -> runsOnALoop(node.system()))
           .containsExactly(false, false, true);
-      await().atMost(TestCluster.LONG).until(() -> newThreads("raft-links-in").size() == 2);
+      await().atMost(RealCluster.LONG).until(() -> newThreads("raft-links-in").size() == 2);
     }
-    await().atMost(TestCluster.LONG).until(() -> newThreads("raft-links").isEmpty());
+    await().atMost(RealCluster.LONG).until(() -> newThreads("raft-links").isEmpty());
   }
 }

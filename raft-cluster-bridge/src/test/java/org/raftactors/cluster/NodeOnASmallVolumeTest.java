@@ -36,7 +36,7 @@ class NodeOnASmallVolumeTest {
     assumeTrue(
         run("mount", "-t", "tmpfs", "-o", "size=96m", "tmpfs", volume.toString()),
         "no right to mount a file system");
-    try (TestCluster cluster = new TestCluster(volume, "n1")) {
+    try (RealCluster cluster = new RealCluster(volume, "n1")) {
       start(cluster);
       while (written < 2_400) {
         write(cluster);
@@ -48,7 +48,7 @@ class NodeOnASmallVolumeTest {
       }
       RaftNode node = cluster.get("n1").node();
       for (int key = 0; key < KEYS; key++) {
-        done(node.takeSnapshot(node.partitionFor("k" + key), TestCluster.LONG));
+        done(node.takeSnapshot(node.partitionFor("k" + key), RealCluster.LONG));
       }
       cluster.down("n1");
       long ballast = Math.min(free() - 12 * MIB, 44 * MIB);
@@ -64,14 +64,14 @@ class NodeOnASmallVolumeTest {
     }
   }
 
-  private static void start(TestCluster cluster) {
+  private static void start(RealCluster cluster) {
     done(cluster.founder("n1", List.of("n1"), SETTINGS).started());
   }
 
-  private void write(TestCluster cluster) {
+  private void write(RealCluster cluster) {
     String key = "k" + written % KEYS;
     String value = value(written++);
-    if (!(done(cluster.get("n1").client().propose(key, key + "=" + value, TestCluster.LONG))
+    if (!(done(cluster.get("n1").client().propose(key, key + "=" + value, RealCluster.LONG))
         instanceof ProposalResult.Committed)) {
       cluster.put("n1", key, value);
     }

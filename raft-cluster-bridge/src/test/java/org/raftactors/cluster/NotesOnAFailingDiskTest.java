@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ class NotesOnAFailingDiskTest {
 
   @Test
   void node_continuesAndWritesAgain_whenItsNotesCannotBeWritten() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       List.of("n1", "n2", "n3").forEach(id -> cluster.up(id, ONE));
       cluster.awaitReady();
       FailingDisk disk = FailingDisk.untilRefused(cluster.get("n1").system(), "NodeNotes", 2);

@@ -2,8 +2,8 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.cluster.Tally.committed;
-import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -99,7 +99,7 @@ class OldDeferredCommandsTest {
 
   @Test
   void oldCommands_stayPending_untilACodecReadsThem() {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       RaftNode node = cluster.up("n1", application, SETTINGS).node();
       RaftClient<String, String, String> client = cluster.get("n1").client();
       Ticket ticket = committed(client.prepare("a", "old ticket", Duration.ofDays(30), LONG));

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import ch.qos.logback.classic.Logger;
@@ -106,7 +106,7 @@ class OrdinaryMistakesTest {
   @Test
   void methodThatReturnsNull_isNamedInTheLog() {
     var application = RaftApplication.of(CODECS, partition -> new Unfinished());
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       RaftNode node = cluster.up("n1", application, ONE_PARTITION).node();
       cluster.awaitReady();
       var client = node.client(application);
@@ -136,8 +136,8 @@ class OrdinaryMistakesTest {
             partition -> {
               throw new IllegalStateException("no database");
             });
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
-      TestCluster.Running running = cluster.up("n1", application, ONE_PARTITION);
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
+      RealCluster.Running running = cluster.up("n1", application, ONE_PARTITION);
       done(running.started());
 
       await()
@@ -168,7 +168,7 @@ class OrdinaryMistakesTest {
           }
         };
     var application = RaftApplication.of(CODECS, partition -> failing);
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       RaftNode node = cluster.up("n1", application, ONE_PARTITION).node();
       cluster.awaitReady();
 
@@ -183,7 +183,7 @@ class OrdinaryMistakesTest {
   void instanceOfTwoApplications_isRefused() {
     Register singleton = new Register();
     var shared = RaftApplication.of(Register.APPLICATION.codecs(), partition -> singleton);
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       cluster.up("n1", shared, List.of(NamedApplication.of("jobs", 1, shared)), ONE_PARTITION);
 
       awaitLine("already uses: the factory must make a new state machine for each call");
@@ -225,7 +225,7 @@ class OrdinaryMistakesTest {
 
   @Test
   void unreachableMemberWithoutANode_isLeftToPekko() {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       ActorSystem<?> system = cluster.up("n1", ONE_PARTITION).system();
       cluster.awaitReady();
       Member self = Cluster.get(system).selfMember();

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -43,15 +43,15 @@ class OtherClusterTest {
 
   @Test
   void otherCluster_isReportedAndServesNoRequest() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2");
-        TestCluster other =
-            new TestCluster(directory, List.of(at("trial", cluster.roster.get(0))))) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2");
+        RealCluster other =
+            new RealCluster(directory, List.of(at("trial", cluster.roster.get(0))))) {
       cluster.up("n1", ONE_PARTITION);
-      TestCluster.Running n2 = cluster.up("n2", ONE_PARTITION);
+      RealCluster.Running n2 = cluster.up("n2", ONE_PARTITION);
       cluster.awaitReady();
       cluster.put("n2", "balance", "200");
       cluster.down("n1");
-      TestCluster.Running trial = other.up("trial", ONE_PARTITION);
+      RealCluster.Running trial = other.up("trial", ONE_PARTITION);
       other.awaitReady();
       other.put("trial", "balance", "100");
 
@@ -71,9 +71,9 @@ class OtherClusterTest {
 
   @Test
   void restartedNode_waitsForItsOwnCluster_whenAnotherAnswersForADeadNode() {
-    try (TestCluster cluster = new TestCluster(directory.resolve("own"), "n1", "n2");
-        TestCluster other =
-            new TestCluster(
+    try (RealCluster cluster = new RealCluster(directory.resolve("own"), "n1", "n2");
+        RealCluster other =
+            new RealCluster(
                 directory.resolve("other"),
                 List.of(cluster.roster.get(0), Ports.roster("n2").get(0)))) {
       cluster.up("n1", ONE_PARTITION);
@@ -85,7 +85,7 @@ class OtherClusterTest {
       other.up("n2", ONE_PARTITION);
       other.awaitReady();
 
-      TestCluster.Running n2 = cluster.up("n2", ONE_PARTITION);
+      RealCluster.Running n2 = cluster.up("n2", ONE_PARTITION);
       awaitFinding(other.get("n1").node(), "other-cluster", "node n2 belongs");
       assertThat(n2.started().toCompletableFuture()).isNotDone();
       other.down("n1");
@@ -96,7 +96,7 @@ class OtherClusterTest {
 
   @Test
   void rebuiltFounder_stops_whenItsClusterGreetsIt() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2")) {
       List<String> alone = List.of("n1");
       cluster.founder("n1", alone, ONE_PARTITION);
       cluster.join("n2", "", "n1");
@@ -104,7 +104,7 @@ class OtherClusterTest {
       cluster.down("n1");
       cluster.wipe("n1");
 
-      TestCluster.Running empty =
+      RealCluster.Running empty =
           cluster.founder("n1", alone, ONE_PARTITION, "raft-actors.node.founding-delay = 1h");
       assertThat(empty.started().toCompletableFuture())
           .failsWithin(LONG)
@@ -114,7 +114,7 @@ class OtherClusterTest {
       cluster.down("n1");
 
       cluster.down("n2");
-      TestCluster.Running second =
+      RealCluster.Running second =
           cluster.founder("n1", alone, ONE_PARTITION, "raft-actors.node.founding-delay = 100ms");
       done(second.started());
       cluster.join("n2", "", "n1");
@@ -124,9 +124,9 @@ class OtherClusterTest {
 
   @Test
   void nodeAtTheAddressOfADeadNode_isExplainedWithLeave() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2");
-        TestCluster next =
-            new TestCluster(
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2");
+        RealCluster next =
+            new RealCluster(
                 directory, List.of(cluster.roster.get(0), at("n3", cluster.roster.get(1))))) {
       RaftNode n1 = cluster.founder("n1", List.of("n1"), ONE_PARTITION).node();
       cluster.join("n2", "", "n1");
@@ -142,7 +142,7 @@ class OtherClusterTest {
 
   @Test
   void emptyNodeThatForgotToJoin_isReportedAsIgnored() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2")) {
       RaftNode n1 = cluster.founder("n1", List.of("n1"), ONE_PARTITION).node();
       cluster.awaitReady();
       cluster.up("n2", ONE_PARTITION);
@@ -155,7 +155,7 @@ class OtherClusterTest {
 
   @Test
   void nodeThatWouldReplaceALiveNode_isReportedAsIgnored() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2")) {
       RaftNode n1 = cluster.founder("n1", List.of("n1"), ONE_PARTITION).node();
       cluster.awaitReady();
       cluster.join("n2", "n1", "n1");

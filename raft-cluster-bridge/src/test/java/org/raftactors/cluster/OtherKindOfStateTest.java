@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -59,7 +59,7 @@ class OtherKindOfStateTest {
     }
   }
 
-  private static RaftNode start(TestCluster cluster, boolean onDisk) {
+  private static RaftNode start(RealCluster cluster, boolean onDisk) {
     LateFactory rows = new LateFactory();
     RaftApplication<String, String, String> application =
         onDisk ? RaftApplication.of(Register.APPLICATION.codecs(), rows) : Register.APPLICATION;
@@ -72,7 +72,7 @@ class OtherKindOfStateTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void replica_failsAndKeepsItsData_whenItsSnapshotIsOfTheOtherKind(boolean writtenOnDisk) {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       RaftNode first = start(cluster, writtenOnDisk);
       cluster.put("n1", "key", "text");
       assertThat(done(first.takeSnapshot(new PartitionId(1), LONG)))

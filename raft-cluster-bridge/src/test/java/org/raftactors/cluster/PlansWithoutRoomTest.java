@@ -36,7 +36,7 @@ class PlansWithoutRoomTest {
   private static final PartitionId P2 = new PartitionId(2);
   private static final NodeId N1 = new NodeId("n1");
 
-  private TestCluster cluster;
+  private RealCluster cluster;
   private ManualControl control;
   private ClusterPartitions partitions;
 
@@ -44,7 +44,7 @@ class PlansWithoutRoomTest {
   void start(@TempDir Path directory) {
     String often = "raft-actors.placement.report-interval = 200ms";
     long moreThanIsFree = directory.toFile().getUsableSpace() / 2 * 5;
-    cluster = new TestCluster(directory, "n1", "n2", "n3");
+    cluster = new RealCluster(directory, "n1", "n2", "n3");
     cluster.up("n1", often, "raft-actors.partition.snapshot-min-free-disk = " + moreThanIsFree);
     cluster.up("n2", often);
     cluster.up("n3", often);

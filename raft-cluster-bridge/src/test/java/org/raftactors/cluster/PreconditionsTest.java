@@ -36,7 +36,7 @@ class PreconditionsTest {
         refusal.hasMessageContaining(text);
       }
     } finally {
-      ActorTestKit.shutdown(system, TestCluster.LONG);
+      ActorTestKit.shutdown(system, RealCluster.LONG);
     }
   }
 
@@ -59,7 +59,7 @@ class PreconditionsTest {
       assertThat(CoordinatedShutdown.get(system).getShutdownReason())
           .hasValueSatisfying(reason -> assertThat(reason).isInstanceOf(RaftNode.NotStarted.class));
     } finally {
-      ActorTestKit.shutdown(system, TestCluster.LONG);
+      ActorTestKit.shutdown(system, RealCluster.LONG);
     }
   }
 
@@ -85,7 +85,7 @@ class PreconditionsTest {
       assertThatThrownBy(() -> RaftNode.get(system)).hasMessageContaining("node-id");
       assertThat(CoordinatedShutdown.get(system).getShutdownReason()).isEmpty();
     } finally {
-      ActorTestKit.shutdown(system, TestCluster.LONG);
+      ActorTestKit.shutdown(system, RealCluster.LONG);
     }
   }
 

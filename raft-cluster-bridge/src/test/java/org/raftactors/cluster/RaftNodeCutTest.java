@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -23,11 +23,11 @@ class RaftNodeCutTest {
 
   @TempDir Path directory;
 
-  private TestCluster cluster;
+  private RealCluster cluster;
 
   @BeforeEach
   void create() {
-    cluster = new TestCluster(directory, "n1", "n2", "n3");
+    cluster = new RealCluster(directory, "n1", "n2", "n3");
   }
 
   @AfterEach
@@ -42,7 +42,7 @@ class RaftNodeCutTest {
 
   @Test
   void isolatedFirstNode_decidesNothing_untilTheNetworkHeals() {
-    TestCluster.CutOff first = cluster.upCutOff("n1");
+    RealCluster.CutOff first = cluster.upCutOff("n1");
     cluster.up("n2");
     cluster.up("n3");
     await()
@@ -68,7 +68,7 @@ class RaftNodeCutTest {
     cluster.awaitReady();
     cluster.put("n1", "a", "1");
     List.of("n1", "n2", "n3").forEach(cluster::down);
-    TestCluster.CutOff first = cluster.upCutOff("n1");
+    RealCluster.CutOff first = cluster.upCutOff("n1");
     cluster.up("n2");
     cluster.up("n3");
     cluster.awaitReady("n2", "n3");
@@ -92,7 +92,7 @@ class RaftNodeCutTest {
     PartitionId partition = cluster.get("n1").node().partitionFor("a");
     await().atMost(LONG).until(this::allAreMembersEverywhere);
     String leader = cluster.awaitLeader(partition);
-    TestCluster.Running isolated = cluster.get(leader);
+    RealCluster.Running isolated = cluster.get(leader);
     Cut cut = Cut.off(isolated.system(), cluster.roster);
     String other = leader.equals("n1") ? "n2" : "n1";
     cluster.put(other, "a", "2");

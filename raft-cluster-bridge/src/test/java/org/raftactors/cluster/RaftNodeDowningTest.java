@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -53,13 +53,13 @@ class RaftNodeDowningTest {
 
   @TempDir Path directory;
 
-  private TestCluster cluster;
+  private RealCluster cluster;
   private String cutOff = "";
   private List<String> others = List.of();
 
   @BeforeEach
   void create() {
-    cluster = new TestCluster(directory, "n1", "n2", "n3");
+    cluster = new RealCluster(directory, "n1", "n2", "n3");
   }
 
   @AfterEach
@@ -84,7 +84,7 @@ class RaftNodeDowningTest {
     await().atMost(LONG).until(() -> cluster.all().stream().allMatch(this::seesAllUpAndReachable));
   }
 
-  private boolean seesAllUpAndReachable(TestCluster.Running by) {
+  private boolean seesAllUpAndReachable(RealCluster.Running by) {
     List<Member> members = new ArrayList<>();
     Cluster.get(by.system()).state().getMembers().forEach(members::add);
     return members.size() == ALL.size()
@@ -175,7 +175,7 @@ class RaftNodeDowningTest {
   @Test
   void crashedMember_isRemoved_onceItsNodeIsBackAtAnotherAddress() {
     ALL.forEach(
-        id -> cluster.up(id, TestCluster.ABRUPT, "pekko.cluster.allow-weakly-up-members = 1s"));
+        id -> cluster.up(id, RealCluster.ABRUPT, "pekko.cluster.allow-weakly-up-members = 1s"));
     cluster.awaitReady();
     awaitOnePekkoCluster();
     Address old = cluster.get("n3").system().address();
@@ -225,7 +225,7 @@ class RaftNodeDowningTest {
   }
 
   private void awaitDowned() {
-    TestCluster.Running downed = cluster.get(cutOff);
+    RealCluster.Running downed = cluster.get(cutOff);
     await()
         .atMost(LONG)
         .until(() -> downed.system().getWhenTerminated().toCompletableFuture().isDone());

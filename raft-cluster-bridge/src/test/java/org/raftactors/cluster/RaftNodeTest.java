@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -43,11 +43,11 @@ class RaftNodeTest {
 
   @TempDir Path directory;
 
-  private TestCluster cluster;
+  private RealCluster cluster;
 
   @BeforeEach
   void create() {
-    cluster = new TestCluster(directory, "n1", "n2", "n3");
+    cluster = new RealCluster(directory, "n1", "n2", "n3");
   }
 
   @AfterEach
@@ -182,7 +182,7 @@ class RaftNodeTest {
     cluster.put("n1", "a", "1");
     String leader = cluster.awaitLeader(FIRST);
     long before = term(cluster.get(leader).node());
-    TestCluster.Running old = cluster.get(leader);
+    RealCluster.Running old = cluster.get(leader);
     done(old.node().stop());
     assertThat(done(old.node().live())).isFalse();
     assertThat(old.node().partition(FIRST)).isEmpty();
@@ -231,7 +231,7 @@ class RaftNodeTest {
     start();
     cluster.down("n3");
     cluster.wipe("n3");
-    TestCluster.Running wiped = cluster.up("n3");
+    RealCluster.Running wiped = cluster.up("n3");
     assertThatThrownBy(() -> done(wiped.started()))
         .hasCauseInstanceOf(NodeStartException.class)
         .hasMessageContaining("Its data was lost, or the directory is not the right one")
@@ -256,11 +256,11 @@ class RaftNodeTest {
   void nodeOfAnotherCluster_shutsDownForTheMajority() {
     start();
     List.of("n1", "n2", "n3").forEach(cluster::down);
-    TestCluster other = new TestCluster(directory.resolve("other"), cluster.roster);
+    RealCluster other = new RealCluster(directory.resolve("other"), cluster.roster);
     List.of("n1", "n2", "n3").forEach(other::up);
     other.awaitReady();
     List.of("n1", "n2", "n3").forEach(other::down);
-    TestCluster.Running alone = cluster.up("n1");
+    RealCluster.Running alone = cluster.up("n1");
     try (other) {
       other.up("n2");
       other.up("n3");
@@ -275,7 +275,7 @@ class RaftNodeTest {
 
   @Test
   void firstNode_waitsForTheOthers_whenItStartsAlone() {
-    TestCluster.Running first = cluster.up("n1");
+    RealCluster.Running first = cluster.up("n1");
     ProposalResult<String> early = done(first.client().propose("a", "a=1", Duration.ofSeconds(1)));
     assertThat(early).isInstanceOf(ProposalResult.Rejected.class);
     assertThat(((ProposalResult.Rejected<String>) early).reason())
@@ -331,7 +331,7 @@ class RaftNodeTest {
 
   @Test
   void secondStart_fails() {
-    TestCluster.Running first = cluster.up("n1");
+    RealCluster.Running first = cluster.up("n1");
     assertThatThrownBy(() -> done(first.node().start(Register.APPLICATION)))
         .hasMessageContaining("has been started before");
     done(first.node().stop());

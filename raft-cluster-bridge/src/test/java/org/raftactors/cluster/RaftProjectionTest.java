@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.ManualControl.granted;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -36,12 +36,12 @@ class RaftProjectionTest {
   private final MemoryOffsets store = new MemoryOffsets();
   private final List<String> written = new ArrayList<>();
   private volatile boolean broken;
-  private TestCluster cluster;
-  private TestCluster.Running at;
+  private RealCluster cluster;
+  private RealCluster.Running at;
   private ClusterPartitions partitions;
 
   private void up(String... settings) {
-    cluster = new TestCluster(directory, "a");
+    cluster = new RealCluster(directory, "a");
     at =
         cluster.up(
             "a", "raft-actors.reshaping.give-up-after = 10m\n" + String.join("\n", settings));
@@ -241,7 +241,7 @@ class RaftProjectionTest {
 
   @Test
   void projection_followsOnlyTheApplicationOfItsClient() {
-    cluster = new TestCluster(directory, "a");
+    cluster = new RealCluster(directory, "a");
     at = cluster.up("a", NamedApplication.of("jobs", 2, Register.APPLICATION));
     start();
     RaftClient<String, String, String> main = at.node().client(Register.APPLICATION);

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -29,7 +29,7 @@ class ReadLevelsTest {
 
   @Test
   void leasesAndTokens_neverShowAnOlderState(@TempDir Path directory) {
-    try (TestCluster cluster = new TestCluster(directory, NODES.toArray(String[]::new))) {
+    try (RealCluster cluster = new RealCluster(directory, NODES.toArray(String[]::new))) {
       NODES.forEach(id -> cluster.up(id, Cut.ENABLED, "raft-actors.partition.lease-reads = on"));
       cluster.awaitReady();
       Token first = write(cluster, "n1", "1");
@@ -56,7 +56,7 @@ class ReadLevelsTest {
     }
   }
 
-  private static Token write(TestCluster cluster, String node, String value) {
+  private static Token write(RealCluster cluster, String node, String value) {
     ProposalResult<String> result =
         await()
             .atMost(LONG)
@@ -71,7 +71,7 @@ class ReadLevelsTest {
     return ((ProposalResult.Committed<String>) result).token();
   }
 
-  private static void assertTokensAreHonoured(TestCluster cluster, String node, Token token) {
+  private static void assertTokensAreHonoured(RealCluster cluster, String node, Token token) {
     assertThat(cluster.read(node, KEY, ReadLevel.atLeast(token))).isEqualTo("1");
     Token future = new Token(token.partition(), 1, token.term(), Long.MAX_VALUE);
     Token lost = new Token(token.partition(), 1, token.term() + 1, token.index());
@@ -84,7 +84,7 @@ class ReadLevelsTest {
   }
 
   /** Also a client that has never written finds the replica with the lease. */
-  private static void awaitLeaseRead(TestCluster cluster, String node, String value) {
+  private static void awaitLeaseRead(RealCluster cluster, String node, String value) {
     long before = leaseReads(cluster);
     await()
         .atMost(LONG)
@@ -95,7 +95,7 @@ class ReadLevelsTest {
             });
   }
 
-  private static long leaseReads(TestCluster cluster) {
+  private static long leaseReads(RealCluster cluster) {
     return cluster.all().stream()
         .mapToLong(each -> Monitor.get(each.system()).total(Counter.LEASE_READS))
         .sum();

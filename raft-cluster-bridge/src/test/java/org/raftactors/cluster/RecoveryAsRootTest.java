@@ -38,7 +38,7 @@ class RecoveryAsRootTest {
 
   @Test
   void recovery_givesOnlyItsOwnFilesToTheUserOfTheNode() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       cluster.up("n1", "raft-actors.node.partitions = 1");
       cluster.awaitReady();
       cluster.put("n1", "key", "value");

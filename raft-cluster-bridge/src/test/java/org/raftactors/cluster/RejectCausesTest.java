@@ -3,8 +3,8 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.cluster.Tally.committed;
-import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import ch.qos.logback.classic.Level;
@@ -109,8 +109,8 @@ class RejectCausesTest {
   @Test
   void mistakesOfAProgram_areToldApart_withoutItsData(@TempDir Path directory) {
     RaftClient<String, String, String> client;
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
-      TestCluster.Running node =
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
+      RealCluster.Running node =
           cluster.up("n1", application("ours:"), "raft-actors.partition.max-entry-bytes = 4KiB");
       cluster.awaitReady();
       client = node.client();
@@ -150,8 +150,8 @@ class RejectCausesTest {
   @Test
   void idlePartition_serves_whileRequestsWaitForAFailedOne(@TempDir Path directory) {
     PartitionId failed = new PartitionId(2);
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
-      TestCluster.Running node = cluster.up("n1", "raft-actors.node.client.max-in-flight = 40");
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
+      RealCluster.Running node = cluster.up("n1", "raft-actors.node.client.max-in-flight = 40");
       cluster.awaitReady();
       RaftClient<String, String, String> client = node.client();
       String bad = key(node.node(), failed);
@@ -183,7 +183,7 @@ class RejectCausesTest {
     }
   }
 
-  private static Token tokenOf(TestCluster.Running node) {
+  private static Token tokenOf(RealCluster.Running node) {
     return ((ReadResult.Answered<String>)
             done(node.client().read("a", "a", ReadLevel.LINEARIZABLE, LONG)))
         .token();

@@ -25,7 +25,7 @@ class RememberedPartitionsTest {
   /** The client is used before the node knows its cluster. */
   @Test
   void keys_stayInTheirPartitions() {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       cluster.up("n1", "raft-actors.node.partitions = 5");
       for (int i = 0; i < KEYS; i++) {
         cluster.put("n1", "k" + i, "old");

@@ -3,8 +3,8 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.cluster.Tally.committed;
-import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -43,7 +43,7 @@ class RemoteClientTest {
   private static final NamedApplication<String, String, String> NOTES =
       NamedApplication.of("notes", 3, Register.APPLICATION);
 
-  private TestCluster cluster;
+  private RealCluster cluster;
   private ActorSystem<Void> system;
   private RaftRemote remote;
   private RaftClient<String, String, String> client;
@@ -51,7 +51,7 @@ class RemoteClientTest {
   @ParameterizedTest
   @EnumSource(names = {"REMOTE", "REMOTE_TLS", "MEMBER"})
   void client_hasAllThatAClientOnANodeHas(Via via, @TempDir Path directory) {
-    try (TestCluster nodes = new TestCluster(directory, "n1", "n2", "n3").through(via)) {
+    try (RealCluster nodes = new RealCluster(directory, "n1", "n2", "n3").through(via)) {
       cluster = nodes;
       system =
           nodes.remote(
@@ -103,7 +103,7 @@ class RemoteClientTest {
           id,
           Tally.APPLICATION,
           List.of(NOTES),
-          TestCluster.ABRUPT,
+          RealCluster.ABRUPT,
           "raft-actors.partition.lease-reads = on");
     }
     cluster.awaitReady();

@@ -3,8 +3,8 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.cluster.Tally.committed;
-import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import ch.qos.logback.classic.Logger;
@@ -101,7 +101,7 @@ class RemoteMistakesTest {
   /** Like a node of release 0.2.0, the first address has a node's actor that ignores probes. */
   @Test
   void nodesThatIgnoreTheClient_areToldFromNodesThatAreDown() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2")) {
       ActorSystem<Void> old =
           ActorSystem.create(
               Behaviors.empty(), "node-test", NodeConfigs.of("n1", cluster.roster, directory));
@@ -122,7 +122,7 @@ class RemoteMistakesTest {
 
   @Test
   void otherCluster_stopsTheClientsAndEndsOnlyAProcessThatAskedForIt() throws IOException {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       cluster.up("n1", Tally.APPLICATION);
       ActorSystem<Void> ending = cluster.remote(QUICK);
       ActorSystem<Void> staying =
@@ -166,7 +166,7 @@ class RemoteMistakesTest {
 
   @Test
   void node_mustHaveTheIdThatTheSettingsName_withTls() {
-    try (TestCluster cluster = new TestCluster(directory, "n1").through(Via.REMOTE_TLS)) {
+    try (RealCluster cluster = new RealCluster(directory, "n1").through(Via.REMOTE_TLS)) {
       cluster.up("n1", Tally.APPLICATION);
       cluster.awaitReady();
       // Pekko may fail to stop a process whose first TLS connection is just being opened.

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ class ReplacedNodesTest {
   private static final List<String[]> CONTACTS =
       List.of(new String[] {"n2", "n3"}, new String[] {"n3", "n4"}, new String[] {"n4", "n5"});
 
-  private static void assertHasAll(TestCluster cluster, String node) {
+  private static void assertHasAll(RealCluster cluster, String node) {
     for (int i = 0; i < KEYS; i++) {
       assertThat(cluster.read(node, "key" + i, ReadLevel.LINEARIZABLE)).isEqualTo("text" + i);
     }
@@ -34,7 +34,7 @@ class ReplacedNodesTest {
 
   @Test
   void laterNodes_findEachOther_afterAllHaveStopped() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5", "n6")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4", "n5", "n6")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));
       cluster.awaitReady();
       cluster.awaitIntroduced();
@@ -65,7 +65,7 @@ class ReplacedNodesTest {
 
   @Test
   void nodeThatWasAway_findsTheOthers_whenAllThatItKnewHaveLeft() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));
       cluster.awaitReady();
       cluster.awaitIntroduced();

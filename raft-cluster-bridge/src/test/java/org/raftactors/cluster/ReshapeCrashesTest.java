@@ -2,9 +2,9 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.cluster.ManualControl.soon;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.cluster.ReshapedCluster.ALL;
 import static org.raftactors.cluster.ReshapedCluster.FOUNDERS;
-import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;

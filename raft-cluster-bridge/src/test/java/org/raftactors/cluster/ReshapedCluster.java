@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.ManualControl.soon;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class ReshapedCluster implements AutoCloseable {
   static final List<String> FOUNDERS = List.of("n1", "n2", "n3");
   static final List<String> ALL = List.of("n1", "n2", "n3", "n4");
 
-  final TestCluster nodes;
+  final RealCluster nodes;
   final ManualControl control;
   private final String settings;
   private final Map<String, GatedRegisters> gates = new TreeMap<>();
@@ -56,7 +56,7 @@ final class ReshapedCluster implements AutoCloseable {
   private int writes;
 
   ReshapedCluster(Path directory, int partitions, String more) {
-    nodes = new TestCluster(directory, ALL.toArray(String[]::new));
+    nodes = new RealCluster(directory, ALL.toArray(String[]::new));
     control = new ManualControl(nodes);
     settings =
         """
@@ -90,7 +90,7 @@ final class ReshapedCluster implements AutoCloseable {
     gates.put(id, new GatedRegisters());
     String join = "raft-actors.node.join = " + !FOUNDERS.contains(id);
     nodes.up(
-        id, gates(id).application(), TestCluster.ABRUPT, settings, join, nodes.nodes(FOUNDERS));
+        id, gates(id).application(), RealCluster.ABRUPT, settings, join, nodes.nodes(FOUNDERS));
   }
 
   GatedRegisters gates(String id) {
@@ -163,7 +163,7 @@ final class ReshapedCluster implements AutoCloseable {
     soon("all plans end")
         .untilAsserted(
             () -> assertThat(control.map().partitions().all()).noneMatch(MappedPartition::isBusy));
-    for (TestCluster.Running node : nodes.all()) {
+    for (RealCluster.Running node : nodes.all()) {
       NodeId id = done(node.started()).node();
       Map<PartitionId, Long> generations = new TreeMap<>();
       control.map().partitions().all().stream()
@@ -187,20 +187,20 @@ final class ReshapedCluster implements AutoCloseable {
     nodes.awaitReady();
   }
 
-  private Set<PartitionId> runningOn(TestCluster.Running node) {
+  private Set<PartitionId> runningOn(RealCluster.Running node) {
     return LongStream.rangeClosed(1, control.map().lastPartition())
         .mapToObj(PartitionId::new)
         .filter(id -> node.node().partition(id).isPresent())
         .collect(Collectors.toSet());
   }
 
-  private static Map<PartitionId, Long> generationsOn(TestCluster.Running node) {
+  private static Map<PartitionId, Long> generationsOn(RealCluster.Running node) {
     return done(node.node().partitions()).stream()
         .collect(Collectors.toMap(PartitionStatus::partition, PartitionStatus::generation));
   }
 
   /** Asks the node's own replicas, since a client would turn to another node. */
-  private void assertKeysOn(TestCluster.Running node, NodeId id) {
+  private void assertKeysOn(RealCluster.Running node, NodeId id) {
     Map<String, CompletionStage<Object>> answers = new TreeMap<>();
     written.keySet().stream()
         .filter(key -> owner(key).replicaOn(id) != null)
@@ -212,7 +212,7 @@ final class ReshapedCluster implements AutoCloseable {
                 .isEqualTo(written.get(key)));
   }
 
-  private CompletionStage<Object> read(TestCluster.Running node, String key) {
+  private CompletionStage<Object> read(RealCluster.Running node, String key) {
     MappedPartition owner = owner(key);
     Codec<String> codec = Register.APPLICATION.codecs().query();
     return AskPattern.<RaftPartition.Command, Object>ask(

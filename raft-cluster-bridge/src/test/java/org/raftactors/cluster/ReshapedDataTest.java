@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.ByteArrayInputStream;
@@ -49,7 +49,7 @@ class ReshapedDataTest {
     return new PartitionId(id);
   }
 
-  private static ClusterPartitions partitions(TestCluster cluster, String node) {
+  private static ClusterPartitions partitions(RealCluster cluster, String node) {
     return cluster.get(node).node().cluster().partitions();
   }
 
@@ -71,14 +71,14 @@ class ReshapedDataTest {
         : read.toString();
   }
 
-  private static RaftClient<String, String, String> ledger(TestCluster cluster, String node) {
+  private static RaftClient<String, String, String> ledger(RealCluster cluster, String node) {
     return cluster
         .get(node)
         .client()
         .forPartition(partitions(cluster, node).named("ledger").orElseThrow().id());
   }
 
-  private static void assertHoldsAll(TestCluster cluster, String node) {
+  private static void assertHoldsAll(RealCluster cluster, String node) {
     assertThat(KEYS).map(key -> read(cluster.get(node).client(), key)).isEqualTo(KEYS);
     assertThat(read(ledger(cluster, node), "sum")).isEqualTo("7");
   }
@@ -86,7 +86,7 @@ class ReshapedDataTest {
   @Test
   void everyKey_isFound_afterBackupRestoreAndRecovery() throws Exception {
     Path backup = directory.resolve("backup");
-    try (TestCluster old = new TestCluster(directory, "n1", "n2")) {
+    try (RealCluster old = new RealCluster(directory, "n1", "n2")) {
       old.founder("n1", List.of("n1"), "raft-actors.node.partitions = " + INITIAL);
       old.awaitReady();
       KEYS.forEach(key -> old.put("n1", key, key));
@@ -109,7 +109,7 @@ class ReshapedDataTest {
       recoverWithoutP3(old);
     }
     Path elsewhere = directory.resolve("elsewhere");
-    try (TestCluster restored = new TestCluster(elsewhere, "m1", "m2")) {
+    try (RealCluster restored = new RealCluster(elsewhere, "m1", "m2")) {
       Restore.restore(backup, elsewhere.resolve("m1"));
       restored.up("m1");
       promoteStandby(backup, elsewhere.resolve("m2"));
@@ -132,7 +132,7 @@ class ReshapedDataTest {
   }
 
   /** The empty partition that takes the place of the lost one knows its range. */
-  private void recoverWithoutP3(TestCluster cluster) throws IOException {
+  private void recoverWithoutP3(RealCluster cluster) throws IOException {
     KeyRange lost = partitions(cluster, "n1").get(p(3)).orElseThrow().range().orElseThrow();
     await().atMost(LONG).until(() -> cluster.get("n1").node().partition(p(3)).isEmpty());
     cluster.down("n2");
@@ -170,7 +170,7 @@ class ReshapedDataTest {
   }
 
   /** The survivor has the entries of a split and of a merge, and has applied neither. */
-  private static void recoverWithinPlans(TestCluster cluster, Path node) throws IOException {
+  private static void recoverWithinPlans(RealCluster cluster, Path node) throws IOException {
     KeyRange first = partitions(cluster, "m1").list().get(0).range().orElseThrow();
     ClusterPartition source = partitions(cluster, "m1").list().get(2);
     KeyRange absorbed = source.range().orElseThrow();

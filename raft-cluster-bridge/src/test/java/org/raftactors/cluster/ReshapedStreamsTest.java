@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -59,7 +59,7 @@ class ReshapedStreamsTest {
 
   @Test
   void streamsBackupsAndLeaderWork_findAChild_afterARestart() throws IOException {
-    try (TestCluster cluster = new TestCluster(directory, "a")) {
+    try (RealCluster cluster = new RealCluster(directory, "a")) {
       ClusterPartitions partitions = cluster.up("a").node().cluster().partitions();
       cluster.awaitReady();
       done(partitions.whenDone(done(partitions.splitAt("k"))));
@@ -67,7 +67,7 @@ class ReshapedStreamsTest {
       cluster.put("a", "k", "1");
       cluster.down("a");
 
-      TestCluster.Running at = cluster.up("a");
+      RealCluster.Running at = cluster.up("a");
       RaftStreams<String> streams = at.node().streams(Register.APPLICATION);
       var first =
           at.started().thenCompose(any -> streams.after(start).runWith(Sink.head(), at.system()));
@@ -94,8 +94,8 @@ class ReshapedStreamsTest {
 
   @Test
   void consumer_getsEachCommandOfAKey_acrossASplitAndAMerge() {
-    try (TestCluster cluster = new TestCluster(directory, "a")) {
-      TestCluster.Running at = cluster.up("a", "raft-actors.reshaping.give-up-after = 10m");
+    try (RealCluster cluster = new RealCluster(directory, "a")) {
+      RealCluster.Running at = cluster.up("a", "raft-actors.reshaping.give-up-after = 10m");
       cluster.awaitReady();
       ClusterPartitions partitions = at.node().cluster().partitions();
       RaftStreams<String> streams = at.node().streams(Register.APPLICATION);

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import com.typesafe.config.Config;
@@ -58,7 +58,7 @@ class RestoreChecklistTest {
   @Test
   @Tag("long")
   void checklist_leadsToAWorkingCluster_afterANodeWasReplaced() throws IOException {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4")) {
       String oldId = foundAndReplaceANode(cluster);
       cluster.put("n4", "a", "saved");
       Path backup = directory.resolve("a.backup");
@@ -91,7 +91,7 @@ class RestoreChecklistTest {
     }
   }
 
-  private String foundAndReplaceANode(TestCluster cluster) throws IOException {
+  private String foundAndReplaceANode(RealCluster cluster) throws IOException {
     String backups = backupsIn(Files.createDirectory(directory.resolve("backups")));
     for (String id : FOUNDERS) {
       edit(id, cluster.nodes(FOUNDERS), backups);
@@ -130,7 +130,7 @@ class RestoreChecklistTest {
     files.merge(id, changes, (old, any) -> changes.withFallback(old));
   }
 
-  private void start(TestCluster cluster, String id) {
+  private void start(RealCluster cluster, String id) {
     cluster.up(
         id,
         files.getOrDefault(id, ConfigFactory.empty()).entrySet().stream()

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -24,11 +24,11 @@ class ReturningNodesTest {
 
   @TempDir private Path directory;
 
-  private static ClusterMap map(TestCluster cluster, String node) {
+  private static ClusterMap map(RealCluster cluster, String node) {
     return cluster.get(node).node().map();
   }
 
-  private static void awaitGone(TestCluster cluster, String asked, String gone) {
+  private static void awaitGone(RealCluster cluster, String asked, String gone) {
     await()
         .atMost(LONG)
         .untilAsserted(
@@ -40,7 +40,7 @@ class ReturningNodesTest {
   }
 
   /** As soon as the node that joined before is up. */
-  private static void leave(TestCluster cluster, String asked, String leaving) {
+  private static void leave(RealCluster cluster, String asked, String leaving) {
     await()
         .atMost(LONG)
         .until(
@@ -50,7 +50,7 @@ class ReturningNodesTest {
 
   @Test
   void nodeThatWasDown_comesBack_afterTheOthersWereExchanged() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4", "n5")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));
       cluster.awaitReady();
       cluster.awaitIntroduced();
@@ -84,7 +84,7 @@ class ReturningNodesTest {
   /** n1 does not know n4, and n4 cannot start without n1. */
   @Test
   void majority_starts_whenOneOfItsNodesMissedTheOthersJoin() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));
       cluster.awaitReady();
       cluster.awaitIntroduced();
@@ -107,7 +107,7 @@ class ReturningNodesTest {
 
   @Test
   void nodeThatMayNotLeaveYet_costsNoReplicas() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       FIRST.forEach(id -> cluster.founder(id, FIRST));
       cluster.awaitReady();
       cluster.awaitIntroduced();

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 import static org.raftactors.fixtures.FileTrees.copy;
 
@@ -35,7 +35,7 @@ class RollingCopiesTest {
   @Test
   void copiesOfAllDisks_becomeACluster_byARecovery() throws Exception {
     Path night = Files.createDirectories(directory.resolve("night"));
-    TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3");
+    RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3");
     try (cluster) {
       IDS.forEach(id -> cluster.up(id, ONE));
       for (String id : IDS) {
@@ -50,14 +50,14 @@ class RollingCopiesTest {
         }
       }
     }
-    try (TestCluster unsaid = new TestCluster(night, cluster.roster)) {
+    try (RealCluster unsaid = new RealCluster(night, cluster.roster)) {
       IDS.forEach(id -> unsaid.up(id, ONE));
       await().atMost(LONG).until(() -> !done(unsaid.get("n1").node().live()));
     }
 
     recover(night);
 
-    try (TestCluster restored = new TestCluster(night, cluster.roster)) {
+    try (RealCluster restored = new RealCluster(night, cluster.roster)) {
       IDS.forEach(id -> restored.up(id, ONE));
       restored.awaitReady();
       for (String id : IDS) {

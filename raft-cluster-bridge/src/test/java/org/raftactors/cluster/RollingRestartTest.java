@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -32,8 +32,8 @@ class RollingRestartTest {
 
   @Test
   void cluster_knowsWhoMayStopAndWhoWentBack(@TempDir Path directory) {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
-      TestCluster.Running first = cluster.up("n1");
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
+      RealCluster.Running first = cluster.up("n1");
       RaftCluster operator = first.node().cluster();
       assertThatThrownBy(() -> done(operator.readiness(Set.of())))
           .hasCauseInstanceOf(IllegalStateException.class);
@@ -96,7 +96,7 @@ class RollingRestartTest {
   }
 
   /** Sends the hello that n3 would send after a downgrade. */
-  private static void greetAsFirstRelease(TestCluster.Running to, String name) {
+  private static void greetAsFirstRelease(RealCluster.Running to, String name) {
     Map<String, String> stores = new TreeMap<>();
     to.node().map().nodes().forEach(node -> stores.put(node.id().value(), node.store()));
     NodeRecord record = new NodeRecord(done(to.started()).clusterId(), 2, stores, "");

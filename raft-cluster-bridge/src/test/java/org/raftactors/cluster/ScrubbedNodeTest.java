@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -48,13 +48,13 @@ class ScrubbedNodeTest {
 
   @TempDir Path directory;
 
-  private TestCluster cluster;
+  private RealCluster cluster;
   private PartitionId partition = new PartitionId(1);
   private StoppedStore.Found damaged;
 
   @BeforeEach
   void damageOneReplica() throws Exception {
-    cluster = new TestCluster(directory, "n1", "n2", "n3");
+    cluster = new RealCluster(directory, "n1", "n2", "n3");
     for (String id : List.of("n1", "n2", "n3")) {
       cluster.up(id, SMALL);
     }

@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ class SelfPlacingClusterTest {
   @Test
   @DisplayName("L-5: placement knows the zones of founders and of nodes that join")
   void cluster_followsZonesAndLoad() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3", "n4")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3", "n4")) {
       FOUNDERS.forEach(
           id -> cluster.founder(id, FOUNDERS, AUTOMATIC, zone(id.equals("n3") ? "b" : "a")));
       cluster.awaitReady();
@@ -91,8 +91,8 @@ class SelfPlacingClusterTest {
 
   /** Waits for no answer, so that the load holds however slow the nodes are. */
   private static void readUntil(
-      TestCluster cluster, IntFunction<String> keys, Supplier<Boolean> end) {
-    TestCluster.Running reader = cluster.get("n2");
+      RealCluster cluster, IntFunction<String> keys, Supplier<Boolean> end) {
+    RealCluster.Running reader = cluster.get("n2");
     Runnable burst =
         () -> {
           for (int i = 0; i < KEYS; i++) {

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -28,13 +28,13 @@ class SleepingPartitionsTest {
   private static final PartitionId ONLY = new PartitionId(1);
   private static final List<String> ALL = List.of("n1", "n2", "n3");
   private static final String[] SLEEPY = {
-    "raft-actors.sleep.after = 100ms", "raft-actors.node.partitions = 1", TestCluster.ABRUPT
+    "raft-actors.sleep.after = 100ms", "raft-actors.node.partitions = 1", RealCluster.ABRUPT
   };
 
   @Test
   @DisplayName("102, L-2: a sleeping partition wakes when it must, and sleeps again")
   void partition_wakesAndSleepsAgain_afterEachFault(@TempDir Path directory) {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       ALL.forEach(id -> cluster.up(id, SLEEPY));
       cluster.awaitReady();
       timerFires(cluster);
@@ -50,7 +50,7 @@ class SleepingPartitionsTest {
     }
   }
 
-  private static void timerFires(TestCluster cluster) {
+  private static void timerFires(RealCluster cluster) {
     RaftClient<String, String, String> client = cluster.get(awaitAsleep(cluster, ALL)).client();
     var set =
         await()
@@ -66,7 +66,7 @@ class SleepingPartitionsTest {
             () -> assertThat(cluster.read("n1", "k", ReadLevel.LINEARIZABLE)).isEqualTo("fired"));
   }
 
-  private static void killedLeaderIsReplacedAndCatchesUp(TestCluster cluster) {
+  private static void killedLeaderIsReplacedAndCatchesUp(RealCluster cluster) {
     String killed = awaitAsleep(cluster, ALL);
     cluster.kill(killed);
     cluster.put(awaitAsleep(cluster, without(killed)), "k", "missed");
@@ -79,7 +79,7 @@ class SleepingPartitionsTest {
         .untilAsserted(() -> assertThat(cluster.read(killed, "k", freshest)).isEqualTo("missed"));
   }
 
-  private static void lonelyLeaderStepsDown(TestCluster cluster) {
+  private static void lonelyLeaderStepsDown(RealCluster cluster) {
     String leader = awaitAsleep(cluster, ALL);
     without(leader).forEach(cluster::kill);
     await()
@@ -91,7 +91,7 @@ class SleepingPartitionsTest {
     cluster.awaitReady();
   }
 
-  private static void stoppedLeaderIsReplacedWhileItsNodeLives(TestCluster cluster) {
+  private static void stoppedLeaderIsReplacedWhileItsNodeLives(RealCluster cluster) {
     String stuck = awaitAsleep(cluster, ALL);
     cluster
         .get(stuck)
@@ -103,7 +103,7 @@ class SleepingPartitionsTest {
   }
 
   /** Waits until the nodes sleep with the same state, and returns the one that leads. */
-  private static String awaitAsleep(TestCluster cluster, List<String> nodes) {
+  private static String awaitAsleep(RealCluster cluster, List<String> nodes) {
     return await()
         .atMost(LONG)
         .until(
@@ -112,13 +112,13 @@ class SleepingPartitionsTest {
         .orElseThrow();
   }
 
-  private static boolean sleepAlike(TestCluster cluster, List<String> nodes) {
+  private static boolean sleepAlike(RealCluster cluster, List<String> nodes) {
     List<PartitionStatus> statuses = nodes.stream().map(id -> cluster.status(id, ONLY)).toList();
     long last = statuses.get(0).lastIndex();
     return statuses.stream().allMatch(status -> status.asleep() && status.appliedIndex() == last);
   }
 
-  private static Optional<String> leaderAmong(TestCluster cluster, List<String> nodes) {
+  private static Optional<String> leaderAmong(RealCluster cluster, List<String> nodes) {
     return nodes.stream().filter(id -> cluster.status(id, ONLY).role() == Role.LEADER).findFirst();
   }
 

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -41,7 +41,7 @@ class StandbyTest {
 
   @BeforeAll
   static void writeAndBackUp() throws IOException {
-    try (TestCluster primary = new TestCluster(source, "old")) {
+    try (RealCluster primary = new RealCluster(source, "old")) {
       primary.up("old");
       primary.awaitReady();
       for (int i = 0; i < 5; i++) {
@@ -98,7 +98,7 @@ class StandbyTest {
 
     ahead.promote(directory.resolve("n2"), standby().promote(directory.resolve("n1")).label().id());
 
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2")) {
       cluster.up("n1");
       cluster.up("n2");
       cluster.awaitReady();

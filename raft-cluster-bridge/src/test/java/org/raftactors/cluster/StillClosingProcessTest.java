@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -71,7 +71,7 @@ class StillClosingProcessTest {
 
   @Test
   void nextProcess_waitsForTheStore() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       cluster.up("n1");
       cluster.awaitReady();
       cluster.down("n1");
@@ -87,7 +87,7 @@ class StillClosingProcessTest {
               .start();
       try {
         assertThat(before.getInputStream().read()).isEqualTo(1);
-        TestCluster.Running next = cluster.up("n1");
+        RealCluster.Running next = cluster.up("n1");
         await()
             .atMost(LONG)
             .until(() -> !lines.isEmpty() || next.started().toCompletableFuture().isDone());

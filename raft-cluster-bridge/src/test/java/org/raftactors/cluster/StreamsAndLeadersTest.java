@@ -3,7 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -66,7 +66,7 @@ class StreamsAndLeadersTest {
 
   @Test
   void streamAndWork_goOn_whileNodesStop() {
-    try (TestCluster cluster = new TestCluster(directory, "a", "b", "c", "d")) {
+    try (RealCluster cluster = new RealCluster(directory, "a", "b", "c", "d")) {
       List<String> founders = List.of("a", "b", "c");
       RaftNode first = cluster.founder("a", founders).node();
       PartitionId partition = first.partitionFor("k");
@@ -77,7 +77,7 @@ class StreamsAndLeadersTest {
       cluster.founder("c", founders);
       assertThat(done(early).partition()).isEqualTo(partition);
       cluster.awaitReady();
-      TestCluster.Running outsider = cluster.join("d", "", "a", "b", "c");
+      RealCluster.Running outsider = cluster.join("d", "", "a", "b", "c");
       RaftNode node = outsider.node();
       cluster.all().forEach(each -> each.node().leaders().run("work", this::work));
       assertThatThrownBy(() -> node.leaders().run("work", this::work))
@@ -98,7 +98,7 @@ class StreamsAndLeadersTest {
       awaitWorkAtTheLeadersOnly(node);
 
       List<Committed<String>> all = List.copyOf(seen);
-      TestCluster.Running other = cluster.get("c");
+      RealCluster.Running other = cluster.get("c");
       var local = other.node().streams(Register.APPLICATION).fromStart(partition).take(all.size());
       assertThat(done(local.runWith(Sink.<Committed<String>>seq(), other.system()))).isEqualTo(all);
       assertThat(remote).isNotDone();
@@ -113,8 +113,8 @@ class StreamsAndLeadersTest {
 
   @Test
   void readers_getOnlyWhatHadAnEffect_afterARestartFromASnapshot() {
-    try (TestCluster cluster = new TestCluster(directory, "a")) {
-      TestCluster.Running first = cluster.up("a");
+    try (RealCluster cluster = new RealCluster(directory, "a")) {
+      RealCluster.Running first = cluster.up("a");
       PartitionId partition = first.node().partitionFor("k");
       var live = untilTheTimer(first, partition);
       cluster.awaitReady();
@@ -130,7 +130,7 @@ class StreamsAndLeadersTest {
       assertThat(done(first.node().takeSnapshot(partition, LONG)))
           .isInstanceOf(SnapshotResult.Taken.class);
       cluster.down("a");
-      TestCluster.Running again = cluster.up("a");
+      RealCluster.Running again = cluster.up("a");
       assertThat(done(untilTheTimer(again, partition))).isEqualTo(entries);
       LogPage batch = readLog(again, partition, 1);
       assertThat(batch.commands())
@@ -165,7 +165,7 @@ class StreamsAndLeadersTest {
   }
 
   private static CompletionStage<List<Committed<String>>> untilTheTimer(
-      TestCluster.Running at, PartitionId partition) {
+      RealCluster.Running at, PartitionId partition) {
     return at.node()
         .streams(Register.APPLICATION)
         .fromStart(partition)
@@ -175,7 +175,7 @@ class StreamsAndLeadersTest {
 
   /** Reads the smallest page. */
   @SuppressWarnings("deprecation") // released programs still send ReadLog
-  private static LogPage readLog(TestCluster.Running at, PartitionId partition, long from) {
+  private static LogPage readLog(RealCluster.Running at, PartitionId partition, long from) {
     return done(
         AskPattern.<RaftPartition.Command, LogPage>ask(
             at.node().partition(partition).orElseThrow(),
@@ -185,7 +185,7 @@ class StreamsAndLeadersTest {
   }
 
   private static void writeAndAwait(
-      TestCluster cluster, List<Committed<String>> seen, String text) {
+      RealCluster cluster, List<Committed<String>> seen, String text) {
     cluster.put("b", "k", text);
     await()
         .atMost(LONG)

@@ -1,7 +1,7 @@
 package org.raftactors.cluster;
 
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -20,8 +20,8 @@ class SwappedAddressesTest {
 
   @Test
   void runningNodeAndClient_followBothNodes() {
-    try (TestCluster cluster =
-        new TestCluster(directory, "n1", "n2", "n3").through(Via.REMOTE_TLS)) {
+    try (RealCluster cluster =
+        new RealCluster(directory, "n1", "n2", "n3").through(Via.REMOTE_TLS)) {
       ALL.forEach(id -> cluster.founder(id, ALL));
       cluster.awaitReady();
       cluster.awaitIntroduced();

@@ -3,8 +3,8 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.cluster.Tally.committed;
-import static org.raftactors.cluster.TestCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -53,7 +53,7 @@ class ThrowingApplicationTest {
           partition -> new Echo());
 
   @TempDir static Path directory;
-  private static TestCluster cluster;
+  private static RealCluster cluster;
   private static RaftNode node;
   private static RaftClient<String, String, String> client;
 
@@ -70,7 +70,7 @@ class ThrowingApplicationTest {
 
   @BeforeAll
   static void start() {
-    cluster = new TestCluster(directory, "n1");
+    cluster = new RealCluster(directory, "n1");
     String settings =
         """
         raft-actors.node.partitions = 1

@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -50,7 +50,7 @@ class TornEndsTest {
   }
 
   /** The write that is torn is to be the account, and not a late note of the start. */
-  private static void awaitNotesWritten(TestCluster.Running node) {
+  private static void awaitNotesWritten(RealCluster.Running node) {
     RocksDbStore store = RocksDbStores.get(node.system()).open();
     AtomicLong last = new AtomicLong(-1);
     await()
@@ -66,7 +66,7 @@ class TornEndsTest {
   @Test
   void writesLostOnTwoDisks_areThere_onceTheThirdIsUp() throws Exception {
     Path after = Files.createDirectories(directory.resolve("after"));
-    TestCluster cluster = new TestCluster(directory, "n1", "n2", "n3");
+    RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3");
     try (cluster) {
       IDS.forEach(id -> cluster.up(id, SETTINGS));
       cluster.awaitReady();
@@ -88,7 +88,7 @@ class TornEndsTest {
     }
     RealStoreFaults.tearLastBlock(after.resolve("n1"));
     RealStoreFaults.tearLastBlock(after.resolve("n2"));
-    try (TestCluster back = new TestCluster(after, cluster.roster)) {
+    try (RealCluster back = new RealCluster(after, cluster.roster)) {
       back.up("n1", SETTINGS);
       back.up("n2", SETTINGS);
       back.all().forEach(each -> done(each.started()));

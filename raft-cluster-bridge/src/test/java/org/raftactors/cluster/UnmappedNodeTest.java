@@ -12,7 +12,7 @@ class UnmappedNodeTest {
 
   @Test
   void joiningNode_listsNoPartitions_untilItKnowsItsCluster(@TempDir Path directory) {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2")) {
       ClusterPartitions partitions = cluster.join("n2", "", "n1").node().cluster().partitions();
 
       assertThat(partitions.list()).isEmpty();

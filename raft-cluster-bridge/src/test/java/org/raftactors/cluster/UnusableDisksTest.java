@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.io.IOException;
@@ -36,7 +36,7 @@ class UnusableDisksTest {
 
   @Test
   void idleNode_isNotReady_whenItsDirectoryHasVanished() throws IOException {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       RaftNode n1 = cluster.up("n1", ONE_PARTITION).node();
       cluster.awaitReady();
 
@@ -48,7 +48,7 @@ class UnusableDisksTest {
 
   @Test
   void newNode_namesTheDisk_whenItHasNoRoomForTheMap() {
-    try (TestCluster cluster = new TestCluster(directory, "n1", "n2")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1", "n2")) {
       List<String> first = List.of("n1");
       String shortLog =
           "raft-actors.partition { snapshots-kept = 1, log-kept-entries = 1, log-kept-bytes = 1 }";

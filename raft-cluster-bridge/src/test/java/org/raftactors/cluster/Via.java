@@ -1,6 +1,6 @@
 package org.raftactors.cluster;
 
-/** The process in which the clients of a {@link TestCluster} run. */
+/** The process in which the clients of a {@link RealCluster} run. */
 enum Via {
   /** Each node has its own client. */
   NODE,

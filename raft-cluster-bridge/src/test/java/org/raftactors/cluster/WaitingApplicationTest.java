@@ -15,8 +15,8 @@ class WaitingApplicationTest {
 
   @Test
   void node_starts_whileComponentsWaitForIt() throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
-      TestCluster.Running one = cluster.up("n1");
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
+      RealCluster.Running one = cluster.up("n1");
       Executor blocking = one.system().dispatchers().lookup(DispatcherSelector.blocking());
       CountDownLatch over = new CountDownLatch(1);
       for (int i = 0; i < 16; i++) {

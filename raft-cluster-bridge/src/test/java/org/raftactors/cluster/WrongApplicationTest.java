@@ -2,7 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -95,7 +95,7 @@ class WrongApplicationTest {
     var main = application(CborCodec.of(Deposit.class));
     var audits = NamedApplication.of("audits", 1, application(CborCodec.of(Audit.class)));
     var codecs = audits.application().codecs().withKeys(Audit::account);
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       ActorSystem<Void> system =
           ActorSystem.create(
               Behaviors.empty(), "node-test", NodeConfigs.of("n1", cluster.roster, directory));

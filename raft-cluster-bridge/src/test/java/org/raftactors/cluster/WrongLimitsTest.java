@@ -32,7 +32,7 @@ class WrongLimitsTest {
     "raft-actors.replication-link, timeout, 2 sec"
   })
   void start_failsNamingTheSetting(String section, String key, String value) {
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       String setting = "%s.%s = \"%s\"".formatted(section, key, value);
       // Otherwise the actor system could end before the test cluster has made its client.
       String all = setting + "\nraft-actors.node.terminate-when-refused = off";
@@ -49,7 +49,7 @@ class WrongLimitsTest {
     log.list = new CopyOnWriteArrayList<>();
     log.start();
     logger.addAppender(log);
-    try (TestCluster cluster = new TestCluster(directory, "n1")) {
+    try (RealCluster cluster = new RealCluster(directory, "n1")) {
       String settings =
           """
           raft-actors.tails.memry = 1 MiB

@@ -304,7 +304,7 @@ class ArchivedLedgerIT {
   }
 
   private ConditionFactory awaiting(String what) {
-    return TestCluster.awaiting(what + "; the logs are in " + LOGS)
+    return ProcessCluster.awaiting(what + "; the logs are in " + LOGS)
         .atMost(Duration.ofMinutes(5))
         .pollInterval(Duration.ofMillis(500))
         .pollInSameThread()
@@ -329,7 +329,7 @@ class ArchivedLedgerIT {
 
   private static HttpRequest.Builder to(int port, String path) {
     return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/" + path))
-        .timeout(TestCluster.CEILING);
+        .timeout(ProcessCluster.CEILING);
   }
 
   private String onArchive(AdminTool tool, int status, String line) throws InterruptedException {

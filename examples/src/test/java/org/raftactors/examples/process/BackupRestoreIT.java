@@ -1,7 +1,7 @@
 package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,8 +32,8 @@ class BackupRestoreIT {
 
   private static final int LARGE = 60_000;
 
-  @RegisterExtension final TestCluster old = new TestCluster("old", List.of());
-  @RegisterExtension final TestCluster restored = new TestCluster("restored", List.of());
+  @RegisterExtension final ProcessCluster old = new ProcessCluster("old", List.of());
+  @RegisterExtension final ProcessCluster restored = new ProcessCluster("restored", List.of());
 
   private record Ended(int status, String output) {}
 

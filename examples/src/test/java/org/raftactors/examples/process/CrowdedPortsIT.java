@@ -2,8 +2,8 @@ package org.raftactors.examples.process;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.process.TestCluster.HOST;
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.HOST;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,7 +33,7 @@ class CrowdedPortsIT {
   private static final int RETRY_MILLIS = 50;
   private static final byte[] NOTHING = {};
 
-  @RegisterExtension final TestCluster cluster = new TestCluster();
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   private final List<Integer> ports = FreePorts.find(3);
   private final int remoting = ports.get(0);
@@ -110,7 +110,7 @@ class CrowdedPortsIT {
 
   /** Retries sooner than TCP, which waits a second when the node's backlog is full. */
   private Socket connect(int port) throws IOException {
-    long deadline = System.nanoTime() + TestCluster.CEILING.toNanos();
+    long deadline = System.nanoTime() + ProcessCluster.CEILING.toNanos();
     while (true) {
       Socket socket = new Socket();
       sockets.add(socket);

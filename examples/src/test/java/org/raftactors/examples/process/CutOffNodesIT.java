@@ -1,7 +1,7 @@
 package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 class CutOffNodesIT {
 
-  @RegisterExtension final TestCluster cluster = new TestCluster();
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   private final List<Attempt> attempts = new ArrayList<>();
 

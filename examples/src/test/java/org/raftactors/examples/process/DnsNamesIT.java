@@ -1,7 +1,7 @@
 package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one loopback address")
 class DnsNamesIT {
 
-  @RegisterExtension final TestCluster cluster = new TestCluster();
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   @Test
   void node_isFound_whenItsNameComesLateAndThenMoves() throws Exception {

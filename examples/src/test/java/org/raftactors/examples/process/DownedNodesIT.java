@@ -16,8 +16,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class DownedNodesIT {
 
   @RegisterExtension
-  final TestCluster cluster =
-      new TestCluster(
+  final ProcessCluster cluster =
+      new ProcessCluster(
           "pekko.cluster.downing-provider-class=org.apache.pekko.cluster.sbr.SplitBrainResolverProvider",
           "pekko.cluster.split-brain-resolver.stable-after=5s",
           // A machine that is busy with other things could look like a network that is never

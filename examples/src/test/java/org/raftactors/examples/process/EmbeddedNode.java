@@ -22,7 +22,7 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.NodeConfig;
 
 /**
- * A node of a {@link TestCluster} in the JVM of the test, with a named application. It keeps no
+ * A node of a {@link ProcessCluster} in the JVM of the test, with a named application. It keeps no
  * state, so the test must not write to the key-value service.
  */
 final class EmbeddedNode implements AutoCloseable {
@@ -57,8 +57,8 @@ final class EmbeddedNode implements AutoCloseable {
   final RaftNode node;
   private final ActorSystem<Void> system;
 
-  EmbeddedNode(TestCluster cluster, int number) {
-    String host = TestCluster.HOST;
+  EmbeddedNode(ProcessCluster cluster, int number) {
+    String host = ProcessCluster.HOST;
     List<String> initial =
         IntStream.rangeClosed(1, 3)
             .mapToObj(n -> "n" + n + "@" + host + ":" + cluster.port(n))
@@ -71,7 +71,7 @@ final class EmbeddedNode implements AutoCloseable {
             host,
             initial,
             cluster.dataDir(number),
-            TestCluster.PARTITIONS);
+            ProcessCluster.PARTITIONS);
     system = ActorSystem.create(Behaviors.empty(), "kv", asGuestOfTheTest(config.load()));
     node = RaftNode.get(system);
     var unused = node.start(ECHO, List.of(NAMED));
@@ -97,7 +97,7 @@ final class EmbeddedNode implements AutoCloseable {
     system
         .getWhenTerminated()
         .toCompletableFuture()
-        .orTimeout(TestCluster.CEILING.toSeconds(), TimeUnit.SECONDS)
+        .orTimeout(ProcessCluster.CEILING.toSeconds(), TimeUnit.SECONDS)
         .join();
   }
 }

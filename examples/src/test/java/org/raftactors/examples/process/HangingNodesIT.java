@@ -126,7 +126,7 @@ class HangingNodesIT {
       assertThat(askAll("assume-fast-disk")).containsOnly("done");
       Files.createDirectory(disksHang());
       CompletableFuture<String> write = ask(0, "write/1");
-      TestCluster.awaiting("a hanging sync in each process")
+      ProcessCluster.awaiting("a hanging sync in each process")
           .until(() -> write.isDone() || IntStream.range(0, 3).allMatch(this::hasHangingSync));
       stacks = askAll("committing-stack");
       if (IntStream.range(0, 3).allMatch(this::hasHangingSync)
@@ -173,7 +173,7 @@ class HangingNodesIT {
   }
 
   private void awaitResult(int node, String path, String kind) {
-    TestCluster.awaiting(path + "; the logs are in " + LOGS)
+    ProcessCluster.awaiting(path + "; the logs are in " + LOGS)
         .atMost(Duration.ofMinutes(5))
         .failFast("a node has ended", () -> !nodes.stream().allMatch(Process::isAlive))
         .until(() -> ask(node, path).exceptionally(Throwable::toString).join().startsWith(kind));
@@ -182,7 +182,7 @@ class HangingNodesIT {
   private CompletableFuture<String> ask(int node, String path) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(3 + node) + "/" + path))
-            .timeout(TestCluster.CEILING)
+            .timeout(ProcessCluster.CEILING)
             .POST(HttpRequest.BodyPublishers.noBody())
             .build();
     return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())

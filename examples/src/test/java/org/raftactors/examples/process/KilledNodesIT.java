@@ -1,7 +1,7 @@
 package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 class KilledNodesIT {
 
-  @RegisterExtension final TestCluster cluster = new TestCluster();
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   @Test
   @DisplayName("49: every acknowledged write is there once after kills under load")

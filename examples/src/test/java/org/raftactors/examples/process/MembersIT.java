@@ -17,12 +17,12 @@ import org.raftactors.fixtures.FileTrees;
 @Tag("long")
 class MembersIT {
 
-  @RegisterExtension final TestCluster cluster = new TestCluster();
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   private static boolean holdsAll(JsonNode node) {
     return node.path("state").asText().equals("up")
-        && node.path("replicas").asInt() == TestCluster.PARTITIONS
-        && node.path("caughtUp").asInt() >= TestCluster.PARTITIONS;
+        && node.path("replicas").asInt() == ProcessCluster.PARTITIONS
+        && node.path("caughtUp").asInt() >= ProcessCluster.PARTITIONS;
   }
 
   private static boolean isGone(JsonNode node) {

@@ -1,6 +1,6 @@
 package org.raftactors.examples.process;
 
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class NodesWatch implements AutoCloseable {
   private static final List<String> LIFE = List.of("joining", "up", "leaving", "gone");
   private static final long PAUSE_MILLIS = 200;
 
-  private final TestCluster cluster;
+  private final ProcessCluster cluster;
   private final NodeProcess asked;
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final Map<String, Integer> reached = new HashMap<>();
@@ -42,7 +42,7 @@ final class NodesWatch implements AutoCloseable {
    * @param cluster its nodes run, but for those that are forgotten
    * @param asked a node that stays
    */
-  NodesWatch(TestCluster cluster, NodeProcess asked) {
+  NodesWatch(ProcessCluster cluster, NodeProcess asked) {
     this.cluster = cluster;
     this.asked = asked;
     var unused = thread.scheduleWithFixedDelay(this::look, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
@@ -66,7 +66,7 @@ final class NodesWatch implements AutoCloseable {
           (before != null && life < before)
               || (life == LIFE.indexOf("gone") && node.get("replicas").asInt() > 0)
               || (isSilent && running.contains(id) && started.contains(id));
-      if (node.path("caughtUp").asInt() >= TestCluster.PARTITIONS) {
+      if (node.path("caughtUp").asInt() >= ProcessCluster.PARTITIONS) {
         started.add(id);
       }
       if (wrong) {
@@ -74,7 +74,7 @@ final class NodesWatch implements AutoCloseable {
       }
       replicas += node.get("replicas").asInt();
     }
-    if (replicas < 3 * TestCluster.PARTITIONS) {
+    if (replicas < 3 * ProcessCluster.PARTITIONS) {
       lies.add("too few replicas: " + reply.body());
     }
   }

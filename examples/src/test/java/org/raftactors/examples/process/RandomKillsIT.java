@@ -1,7 +1,7 @@
 package org.raftactors.examples.process;
 
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ class RandomKillsIT {
 
   private static final int WRITERS_OF_EACH_NODE = 4;
 
-  @RegisterExtension final TestCluster cluster = new TestCluster(TestCluster.BALANCED);
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster(ProcessCluster.BALANCED);
 
   private final long seed = Long.getLong("kills.seed", System.nanoTime());
   private final Random random = new Random(seed);

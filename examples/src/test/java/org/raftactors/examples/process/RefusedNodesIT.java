@@ -15,8 +15,8 @@ import org.raftactors.testkit.ports.FreePorts;
 class RefusedNodesIT {
 
   @RegisterExtension
-  final TestCluster cluster =
-      new TestCluster("raft-actors.persistence.rocksdb.store.close-timeout=5s");
+  final ProcessCluster cluster =
+      new ProcessCluster("raft-actors.persistence.rocksdb.store.close-timeout=5s");
 
   @Test
   @DisplayName("78: a node that lost its disk ends, and the others go on")
@@ -54,7 +54,7 @@ class RefusedNodesIT {
 
   /** Writes through the first node. An election may outlast one request. */
   private void put(String key, String value) {
-    TestCluster.awaiting(key + " is written")
+    ProcessCluster.awaiting(key + " is written")
         .until(() -> cluster.client.put(cluster.node(1), key, value).status() == 200);
   }
 

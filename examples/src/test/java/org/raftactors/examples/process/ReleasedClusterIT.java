@@ -1,7 +1,7 @@
 package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -38,7 +38,7 @@ class ReleasedClusterIT {
   private static final Path RELEASED = Path.of("src/test/resources/released");
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  @RegisterExtension final TestCluster cluster = new TestCluster();
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   private final HttpClient http = HttpClient.newHttpClient();
 

@@ -2,7 +2,7 @@ package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import java.io.IOException;
 import java.net.URI;

@@ -2,7 +2,7 @@ package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ class SmallHeapIT {
   private static final int KEYS = 60;
   private static final int WRITERS = 6;
 
-  @RegisterExtension final TestCluster cluster = new TestCluster(settings());
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster(settings());
 
   /** Buffers of the defaults, as much smaller as the heap is. */
   private static String[] settings() {
@@ -122,7 +122,7 @@ class SmallHeapIT {
   /** Digests that the replicas agree on, without log positions: each election adds an entry. */
   private List<String> states() {
     List<String> states = new ArrayList<>();
-    for (int partition = 1; partition <= TestCluster.PARTITIONS; partition++) {
+    for (int partition = 1; partition <= ProcessCluster.PARTITIONS; partition++) {
       int asked = partition;
       states.add(
           await("the replicas agree")
@@ -144,7 +144,7 @@ class SmallHeapIT {
   }
 
   private void awaitSnapshots(NodeProcess node) {
-    for (int partition = 1; partition <= TestCluster.PARTITIONS; partition++) {
+    for (int partition = 1; partition <= ProcessCluster.PARTITIONS; partition++) {
       int asked = partition;
       awaiting(node + " has snapshots")
           .until(
@@ -158,7 +158,7 @@ class SmallHeapIT {
 
   private void write() throws Exception {
     AtomicInteger left =
-        new AtomicInteger((int) (((long) LOG << 20) * TestCluster.PARTITIONS / VALUE));
+        new AtomicInteger((int) (((long) LOG << 20) * ProcessCluster.PARTITIONS / VALUE));
     ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
     List<Future<?>> all = new ArrayList<>();
     for (int i = 0; i < WRITERS; i++) {
@@ -196,7 +196,7 @@ class SmallHeapIT {
             + " heap in use before and after a collection, at most:%s%n",
         HEAP,
         LOG,
-        TestCluster.PARTITIONS,
+        ProcessCluster.PARTITIONS,
         what,
         (System.nanoTime() - from) / 1e9,
         line);

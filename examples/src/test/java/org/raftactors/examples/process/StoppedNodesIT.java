@@ -1,7 +1,7 @@
 package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,8 +20,8 @@ class StoppedNodesIT {
    * leadership changes only by hand-overs. A successor whose hellos are late may hand over again.
    */
   @RegisterExtension
-  final TestCluster cluster =
-      new TestCluster(
+  final ProcessCluster cluster =
+      new ProcessCluster(
           "raft-actors.partition.election-timeout-min=4s",
           "raft-actors.partition.election-timeout-max=5s",
           // A write that waits for a slow start must not be sent just before its deadline.

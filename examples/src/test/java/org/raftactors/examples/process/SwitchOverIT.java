@@ -256,7 +256,7 @@ class SwitchOverIT {
     succeed("ready --without n" + node);
     Process process = Objects.requireNonNull(nodes.get(node));
     process.destroy();
-    TestCluster.awaiting("the end of n" + node).until(() -> !process.isAlive());
+    ProcessCluster.awaiting("the end of n" + node).until(() -> !process.isAlive());
     nodes.remove(node);
   }
 
@@ -317,7 +317,7 @@ class SwitchOverIT {
   }
 
   private ConditionFactory awaiting(String what) {
-    return TestCluster.awaiting(what + "; the logs are in " + LOGS)
+    return ProcessCluster.awaiting(what + "; the logs are in " + LOGS)
         .atMost(Duration.ofMinutes(5))
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(250))
@@ -332,7 +332,7 @@ class SwitchOverIT {
 
   private String send(int node, String path) throws IOException, InterruptedException {
     URI uri = URI.create("http://127.0.0.1:" + ports.get(3 + node) + "/" + path);
-    var request = HttpRequest.newBuilder(uri).timeout(TestCluster.CEILING).build();
+    var request = HttpRequest.newBuilder(uri).timeout(ProcessCluster.CEILING).build();
     var answer = http.send(request, HttpResponse.BodyHandlers.ofString());
     if (answer.statusCode() != 200) {
       throw new IOException(answer.body());

@@ -1,7 +1,7 @@
 package org.raftactors.examples.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -57,7 +57,7 @@ class UpgradeIT {
   /** Between two writes through a node. The test is long, and each write is read back. */
   private static final Duration PAUSE = Duration.ofMillis(150);
 
-  @RegisterExtension final TestCluster cluster = new TestCluster(TestCluster.BALANCED);
+  @RegisterExtension final ProcessCluster cluster = new ProcessCluster(ProcessCluster.BALANCED);
 
   private final Set<NodeProcess> upgraded = new HashSet<>();
   private final Set<String> excusedErrors = new HashSet<>();
@@ -150,9 +150,9 @@ class UpgradeIT {
     int http = FreePorts.one();
     List<String> arguments = new ArrayList<>(List.of("" + http));
     for (int number = 1; number <= 3; number++) {
-      arguments.add("n%d@%s:%d".formatted(number, TestCluster.HOST, cluster.port(number)));
+      arguments.add("n%d@%s:%d".formatted(number, ProcessCluster.HOST, cluster.port(number)));
     }
-    NodeProcess client = cluster.process("client", TestCluster.HOST, http, arguments, "client");
+    NodeProcess client = cluster.process("client", ProcessCluster.HOST, http, arguments, "client");
     String classPath = "target/test-classes:" + release.classPath() + ":" + release.examples();
     client.install(script("client", classPath, CountingClient.class));
     client.start();
@@ -298,7 +298,7 @@ class UpgradeIT {
             .map(Object::toString)
             .toList();
     NodeProcess member =
-        cluster.process("n" + number, TestCluster.HOST, http, arguments, "member-" + number);
+        cluster.process("n" + number, ProcessCluster.HOST, http, arguments, "member-" + number);
     // A slow machine must not get a running member downed.
     member.javaOptions(
         "-Dpekko.cluster.failure-detector.acceptable-heartbeat-pause=10s",
@@ -359,7 +359,7 @@ class UpgradeIT {
                   assertThat(view.explain().toCompletableFuture().join().findings())
                       .anyMatch(
                           each -> each.text().contains("nodes [n1] were started without it")));
-      assertThat(view.partitions().list()).hasSize(TestCluster.PARTITIONS);
+      assertThat(view.partitions().list()).hasSize(ProcessCluster.PARTITIONS);
       assertThat(view.level()).isZero();
       assertThat(old.terminate()).isZero();
       assertThat(old.output()).doesNotContain(" ERROR ");
@@ -369,7 +369,7 @@ class UpgradeIT {
                 first
                     .node
                     .client(EmbeddedNode.NAMED)
-                    .proposeOnce("key", "b", RequestId.of("b", ""), TestCluster.CEILING)
+                    .proposeOnce("key", "b", RequestId.of("b", ""), ProcessCluster.CEILING)
                     .toCompletableFuture()
                     .join())
             .isInstanceOf(ProposalResult.Committed.class);

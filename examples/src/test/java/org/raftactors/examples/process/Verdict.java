@@ -24,7 +24,7 @@ final class Verdict {
    *
    * @return number of writes by outcome, for a person to read
    */
-  static Map<String, Long> check(TestCluster cluster, List<Attempt> attempts) {
+  static Map<String, Long> check(ProcessCluster cluster, List<Attempt> attempts) {
     return check(cluster, attempts, 0);
   }
 
@@ -33,7 +33,7 @@ final class Verdict {
    *
    * @param others number of further commands, each of which must have been applied exactly once
    */
-  static Map<String, Long> check(TestCluster cluster, List<Attempt> attempts, int others) {
+  static Map<String, Long> check(ProcessCluster cluster, List<Attempt> attempts, int others) {
     Set<String> places = new HashSet<>();
     for (Attempt attempt : attempts) {
       if (attempt.outcome() == Attempt.Outcome.ACKNOWLEDGED) {
@@ -66,7 +66,7 @@ final class Verdict {
   }
 
   /** Checks a write against its outcome; true if it is there. */
-  private static boolean checkOne(TestCluster cluster, Attempt attempt) {
+  private static boolean checkOne(ProcessCluster cluster, Attempt attempt) {
     Reply reply = cluster.read(cluster.nodes().get(0), attempt.key());
     boolean there = reply.status() == 200;
     assertThat(reply.status()).as("%s: %s", attempt, reply).isIn(200, 404);

@@ -1,6 +1,6 @@
 package org.raftactors.examples.process;
 
-import static org.raftactors.examples.process.TestCluster.awaiting;
+import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package org.raftactors.cluster.reshape;
 
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.util.Map;

@@ -1,7 +1,7 @@
 package org.raftactors.cluster.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.raftactors.cluster.TestCluster.LONG;
+import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;

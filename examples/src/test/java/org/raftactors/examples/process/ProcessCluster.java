@@ -29,7 +29,7 @@ import org.raftactors.testkit.ports.FreePorts;
  * After the test they are killed, and if it failed, the ends of their logs are printed. The
  * failure's message has a {@link ProcessReport}.
  */
-final class TestCluster
+final class ProcessCluster
     implements BeforeEachCallback, AfterEachCallback, TestExecutionExceptionHandler {
 
   static final String HOST = "127.0.0.1";
@@ -58,12 +58,12 @@ final class TestCluster
   private List<Integer> ports = List.of();
 
   /** Of nodes with further settings, each as {@code key=value}. */
-  TestCluster(String... settings) {
+  ProcessCluster(String... settings) {
     this("", List.of(settings));
   }
 
   /** One of several clusters of a test, with a name. */
-  TestCluster(String name, List<String> settings) {
+  ProcessCluster(String name, List<String> settings) {
     this.name = name;
     this.settings = Stream.concat(Stream.of(UNBALANCED), settings.stream()).toList();
   }

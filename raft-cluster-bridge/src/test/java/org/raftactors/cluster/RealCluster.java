@@ -30,7 +30,7 @@ import org.raftactors.fixtures.FileTrees;
 import org.raftactors.format.Feature;
 
 /** Nodes in one JVM, each with an actor system, remoting and a store of its own. */
-public final class TestCluster implements AutoCloseable {
+public final class RealCluster implements AutoCloseable {
 
   /** Longest wait for a condition. A machine under load needs a multiple of the usual time. */
   public static final Duration LONG = Duration.ofMinutes(2);
@@ -55,17 +55,17 @@ public final class TestCluster implements AutoCloseable {
   private Via via = Via.NODE;
   private @Nullable Certificates certificates;
 
-  TestCluster(Path directory, String... ids) {
+  RealCluster(Path directory, String... ids) {
     this(directory, Ports.roster(ids));
   }
 
-  TestCluster(Path directory, List<String> roster) {
+  RealCluster(Path directory, List<String> roster) {
     this.directory = directory;
     this.roster = roster;
   }
 
   /** Chooses where the clients of {@link Running} run. To be called before a node starts. */
-  TestCluster through(Via process) {
+  RealCluster through(Via process) {
     via = process;
     certificates = via == Via.REMOTE_TLS ? new Certificates(directory.resolve("tls")) : null;
     return this;
@@ -218,7 +218,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Copies the data of a node that is down, for the node of the same id in another cluster. */
-  void copyTo(TestCluster other, String id) throws IOException {
+  void copyTo(RealCluster other, String id) throws IOException {
     Files.createDirectories(other.directory);
     FileTrees.copy(directory.resolve(id), other.directory.resolve(id));
   }
