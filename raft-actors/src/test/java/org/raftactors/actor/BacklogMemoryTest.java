@@ -39,8 +39,7 @@ class BacklogMemoryTest {
       var unused = partition.describe(ONE); // The replica has now seen all proposals.
       gate.open();
 
-      assertThat(Await.done(last))
-          .hasFieldOrPropertyWithValue("reason", RejectReason.OVERLOADED);
+      assertThat(Await.done(last)).hasFieldOrPropertyWithValue("reason", RejectReason.OVERLOADED);
     } finally {
       partition.stopAll();
     }

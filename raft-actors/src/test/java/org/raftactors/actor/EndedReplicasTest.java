@@ -70,8 +70,7 @@ class EndedReplicasTest {
   }
 
   private static void end(TestPartition partition, LogStore store) {
-    Await.done(
-        RaftPartition.end(kit.system(), partition.settings(), partition.spec(THREE), store));
+    Await.done(RaftPartition.end(kit.system(), partition.settings(), partition.spec(THREE), store));
   }
 
   private static void assertRemoved(TestPartition partition) {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.raftactors.fixtures.Installed;
 
 /**
  * Checks the model of {@link Caution} with spin. With all rules, each search visits all states
@@ -77,7 +78,7 @@ class CautionModelTest {
 
   @BeforeAll
   static void compile() throws IOException, InterruptedException {
-    List.of("spin", "gcc").forEach(CautionModelTest::require);
+    List.of("spin", "gcc").forEach(Installed::program);
     Files.copy(MODEL, directory.resolve("caution.pml"));
     run(Map.of(), "spin", "-a", "caution.pml");
     String options = "-O1 -w -DSAFETY -DNOREDUCE -DMEMLIM=" + MOST_MEGABYTES;

@@ -169,8 +169,7 @@ class HonestOutcomesTest {
     assertThatThrownBy(() -> client.propose("k", "\ud800"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("surrogate");
-    assertThat(Await.done(client.propose("k", "1")))
-        .isInstanceOf(ProposalResult.Committed.class);
+    assertThat(Await.done(client.propose("k", "1"))).isInstanceOf(ProposalResult.Committed.class);
   }
 
   @Test
@@ -185,8 +184,7 @@ class HonestOutcomesTest {
         .until(
             () -> Await.done(client.propose("k", "1", Duration.ofMillis(300))),
             result -> result instanceof ProposalResult.Rejected<String>);
-    ProposalResult<String> result =
-        Await.done(client.propose("k", "1", Duration.ofMillis(300)));
+    ProposalResult<String> result = Await.done(client.propose("k", "1", Duration.ofMillis(300)));
     if (result instanceof ProposalResult.Rejected<String> no) {
       assertThat(no.leader()).isEmpty();
       assertThat(no.reason()).isEqualTo(RejectReason.NOT_LEADER);

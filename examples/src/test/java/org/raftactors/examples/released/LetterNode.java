@@ -136,7 +136,9 @@ final class LetterNode implements AutoCloseable {
   }
 
   StalledPair awaitStalledPair() {
-    return PATIENTLY.until(() -> done(node.cluster().stalledPairs()), all -> all.size() == 1).get(0);
+    return PATIENTLY
+        .until(() -> done(node.cluster().stalledPairs()), all -> all.size() == 1)
+        .get(0);
   }
 
   void redeliver(StalledPair pair) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class PortReservationTest {
 
   @Test
-  void portsOfABlock_canBeBound_butNotReservedAgain() throws IOException {
+  void portsOfABlock_canBeBoundButNotReservedAgain() throws IOException {
     int first = FreePorts.findBlock(3);
 
     assertThatThrownBy(() -> new PortReservation(first, first + 2).reserve(1))

@@ -163,18 +163,18 @@ class OneProcessTest {
   void membersThatEachBeginAJournal_getAWarning() {
     ActorSystem<Void> first = startNode(DEVELOPMENT);
     int otherPort = FreePorts.one();
-      ActorSystem<Void> second = startNode(DEVELOPMENT, otherPort, "second");
-      Join join = Join.create(first.address());
+    ActorSystem<Void> second = startNode(DEVELOPMENT, otherPort, "second");
+    Join join = Join.create(first.address());
 
-      LoggingTestKit.warn("is not a node of this process's journal")
-          .withOccurrences(2)
-          .expect(
-              first,
-              () -> {
-                Cluster.get(first).manager().tell(join);
-                Cluster.get(second).manager().tell(join);
-                return join;
-              });
+    LoggingTestKit.warn("is not a node of this process's journal")
+        .withOccurrences(2)
+        .expect(
+            first,
+            () -> {
+              Cluster.get(first).manager().tell(join);
+              Cluster.get(second).manager().tell(join);
+              return join;
+            });
   }
 
   private ActorSystem<Void> startNode(String settings) {

@@ -39,9 +39,9 @@ class LargeRebuildTest {
   void rebuild_continues_afterItsProcessHasDied(@TempDir Path directory) throws Exception {
     Totals totals = new Totals(directory.resolve("totals"), false);
     int port = FreePorts.one();
-      run(directory, port, KILLED);
-      assertThat(totals.read().rows).isBetween(ROWS / 4, ROWS / 2);
-      run(directory, port, 0);
+    run(directory, port, KILLED);
+    assertThat(totals.read().rows).isBetween(ROWS / 4, ROWS / 2);
+    run(directory, port, 0);
     long checksum = 0;
     for (long i = 0; i < ROWS; i++) {
       checksum += hash("key " + i / Cells.FILLED_ROWS, "row " + i % Cells.FILLED_ROWS);

@@ -73,8 +73,7 @@ class ShopTest {
     awaitService();
 
     assertThat(List.copyOf(confirmed)).isNotEmpty().allMatch(this::exists);
-    Explanation explanation =
-        Await.done(RaftNode.get(member(1).system()).cluster().explain());
+    Explanation explanation = Await.done(RaftNode.get(member(1).system()).cluster().explain());
     assertThat(explanation.findings()).map(Finding::code).noneMatch(code -> code.contains("pekko"));
     assertThat(explanation.events())
         .map(Explanation.Event::text)
@@ -127,8 +126,7 @@ class ShopTest {
         (place, each) -> {
           if (place < GUESTS) {
             RaftNode node = RaftNode.get(each.system());
-            await(
-                "node " + node.id() + " is ready", () -> Await.done(node.ready()));
+            await("node " + node.id() + " is ready", () -> Await.done(node.ready()));
           }
         });
     before.forEach(

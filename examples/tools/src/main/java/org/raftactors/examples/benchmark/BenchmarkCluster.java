@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.examples.ThrowAwayCa;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.examples.process.FreePorts;
 
 /** The three nodes, as the launcher sees them. */
 final class BenchmarkCluster implements AutoCloseable {

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.raftactors.examples.process.Folders;
-import org.raftactors.testkit.ports.FreePorts;
+import org.raftactors.examples.process.FreePorts;
 
 /** The processes of the scenarios {@code state} and {@code wallet}: one cluster at a time. */
 final class StateNodes {

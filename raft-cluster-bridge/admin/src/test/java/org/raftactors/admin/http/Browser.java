@@ -24,7 +24,9 @@ final class Browser {
                 "--no-proxy-server",
                 "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
     return new ChromeDriver(
-        new ChromeDriverService.Builder().usingDriverExecutable(Installed.program("chromedriver").toFile()).build(),
+        new ChromeDriverService.Builder()
+            .usingDriverExecutable(Installed.program("chromedriver").toFile())
+            .build(),
         options);
   }
 }
