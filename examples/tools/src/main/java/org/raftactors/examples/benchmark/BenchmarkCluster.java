@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.examples.ThrowAwayCa;
-import org.raftactors.examples.process.FreePorts;
 
 /** The three nodes, as the launcher sees them. */
 final class BenchmarkCluster implements AutoCloseable {
@@ -59,7 +58,7 @@ final class BenchmarkCluster implements AutoCloseable {
   private final Options options;
   private final Path root;
   private final Class<?> program;
-  private final String seeds = seeds();
+  private final NodeLauncher launcher;
   private final List<ServerProcess> nodes = new ArrayList<>();
   private @Nullable ServerProcess loader;
   private int httpPort;
@@ -75,6 +74,7 @@ final class BenchmarkCluster implements AutoCloseable {
     this.options = options;
     this.program = program;
     this.root = root;
+    this.launcher = new NodeLauncher(root, NODES, options.partitions());
     if (options.tls()) {
       issueCertificates();
     }
@@ -95,7 +95,6 @@ final class BenchmarkCluster implements AutoCloseable {
   }
 
   private ServerProcess start(int i) throws IOException {
-    Path data = Files.createDirectories(root.resolve("n" + i));
     List<String> jvm = new ArrayList<>();
     if (options.scenario() == Scenario.RESTART) {
       jvm.addAll(WITHOUT_SNAPSHOTS);
@@ -121,19 +120,7 @@ final class BenchmarkCluster implements AutoCloseable {
       jvm.add("-Draft-actors.node.join=on");
     }
     jvm.addAll(options.jvm());
-    return ServerProcess.java(
-        "n" + i,
-        root.resolve("n" + i + ".log"),
-        jvm,
-        program,
-        List.of(
-            "n" + i,
-            i > NODES ? seeds + ",n" + i + "@127.0.0.1:" + FreePorts.find(1).get(0) : seeds,
-            data.toString(),
-            Integer.toString(options.partitions()),
-            Integer.toString(options.keys()),
-            options.mode().name(),
-            Integer.toString(options.applyMicros())));
+    return (i > NODES ? launcher.withFurtherNode() : launcher).start(i, jvm, program, options.keys(), options.mode().name(), options.applyMicros());
   }
 
   /** Returns the options that a process needs for a client, with the certificate of node i. */
@@ -174,6 +161,7 @@ final class BenchmarkCluster implements AutoCloseable {
 
   private ServerProcess startRemote() throws IOException, InterruptedException {
     List<String> jvm = clientOptions(NODES + 1);
+    String seeds = String.join(",", launcher.seeds());
     jvm.addAll(options.jvm());
     ServerProcess started =
         ServerProcess.java(
@@ -320,15 +308,6 @@ final class BenchmarkCluster implements AutoCloseable {
       all.add(Machine.diskMib(root.resolve("n" + i)));
     }
     return all;
-  }
-
-  private static String seeds() {
-    List<Integer> ports = FreePorts.find(NODES);
-    List<String> seeds = new ArrayList<>();
-    for (int i = 1; i <= NODES; i++) {
-      seeds.add("n" + i + "@127.0.0.1:" + ports.get(i - 1));
-    }
-    return String.join(",", seeds);
   }
 
   List<ServerProcess> nodes() {

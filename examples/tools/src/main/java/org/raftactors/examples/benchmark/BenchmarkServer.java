@@ -56,7 +56,8 @@ final class BenchmarkServer {
   private final Map<PartitionId, Tally> tallies;
   private final LoadRunner runner;
   private final FirstCommits firstCommits;
-  private final OpenLoad openLoad;
+  private final OpenLoad openLoad = new OpenLoad();
+  private final ClientTarget.Writer openWriter;
   private final PartitionWriter partitionWriter;
 
   private BenchmarkServer(
@@ -74,8 +75,7 @@ final class BenchmarkServer {
     this.runner = new LoadRunner(system, DispatcherSelector.fromConfig(DISPATCHER), sayings);
     this.firstCommits = new FirstCommits(system, node);
     this.partitionWriter = new PartitionWriter(node, client);
-    this.openLoad =
-        new OpenLoad(mode == Mode.SESSION ? client.renewingSession()::propose : client::propose);
+    this.openWriter = mode == Mode.SESSION ? client.renewingSession()::propose : client::propose;
   }
 
   /**
@@ -142,7 +142,7 @@ final class BenchmarkServer {
       case "load" -> sayings.inBackground(this::load, words);
       case "client-commit" -> sayings.inBackground(this::clientCommit, words);
       case "try-commits" -> sayings.say(firstCommits.attempt());
-      case "offer" -> sayings.inBackground(openLoad::offer, words);
+      case "offer" -> sayings.inBackground(same -> openLoad.offer(openWriter, same), words);
       case "outcomes" -> sayings.say(openLoad.outcomes());
       case "terms" ->
           sayings.say("terms " + describeAll().stream().mapToLong(PartitionStatus::term).sum());

@@ -15,7 +15,7 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Callers that each send their next request when they get an answer. They retry a failed request
+ * Callers that each send their next request when they get an answer. By default, they retry a failed request
  * until it succeeds, so no outcome is in doubt when the money is counted.
  */
 final class Callers {
@@ -29,34 +29,59 @@ final class Callers {
   private static final Executor AFTER_PAUSE =
       CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
 
+  private final long patienceNanos;
   private final LongPredicate more;
   private final LongFunction<Request> requests;
   private final AtomicLong numbers = new AtomicLong();
   private final LongAdder sum = new LongAdder();
   private final LongAdder errors = new LongAdder();
   private final Histogram micros = new ConcurrentHistogram(2);
+  private volatile boolean hasGivenUp;
 
   Callers(LongPredicate more, LongFunction<Request> requests) {
+    this(more, requests, PATIENCE_NANOS);
+  }
+
+  private Callers(LongPredicate more, LongFunction<Request> requests, long patienceNanos) {
+    this.patienceNanos = patienceNanos;
     this.more = more;
     this.requests = requests;
   }
 
+  /** Keeps a number of requests in flight, and throws if any of them fails. */
+  static ObjectNode withoutRetries(int callers, LongPredicate more, LongFunction<CompletionStage<?>> request) {
+    return new Callers(more, i -> () -> request.apply(i).thenApply(any -> 0L), 0)
+        .run(callers)
+        .retain("seconds", "ops_s", "p50_us", "p99_us");
+  }
+
+  /** Returns a condition that holds for so many seconds from now. */
+  static LongPredicate during(int seconds) {
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+    return i -> System.nanoTime() - end < 0;
+  }
+
   /** Returns the figures when all callers have ended, and throws if a request kept failing. */
   ObjectNode run(int callers) {
+    long start = System.nanoTime();
     var ends = Stream.generate(CompletableFuture<Boolean>::new).limit(callers).toList();
     ends.forEach(this::next);
     ends.forEach(CompletableFuture::join);
+    double seconds = (System.nanoTime() - start) / 1e9;
     return JsonNodeFactory.instance
         .objectNode()
         .put("done", micros.getTotalCount())
         .put("sum", sum.sum())
         .put("errors", errors.sum())
+        .put("seconds", Results.thousandths(seconds))
+        .put("ops_s", Math.round(micros.getTotalCount() / seconds))
+        .put("p50_us", micros.getValueAtPercentile(50))
         .put("p99_us", micros.getValueAtPercentile(99));
   }
 
   /** Loops over answers that are there at once, because a recursion could overflow the stack. */
   private void next(CompletableFuture<Boolean> end) {
-    for (long i = numbers.getAndIncrement(); more.test(i); i = numbers.getAndIncrement()) {
+    for (long i = numbers.getAndIncrement(); !hasGivenUp && more.test(i); i = numbers.getAndIncrement()) {
       CompletableFuture<Boolean> answered = new CompletableFuture<>();
       attempt(requests.apply(i), System.nanoTime(), answered, end);
       if (!answered.isDone()) {
@@ -83,7 +108,8 @@ final class Callers {
                       micros.recordValue(nanos / 1_000);
                       sum.add(result);
                       answered.complete(true);
-                    } else if (nanos > PATIENCE_NANOS) {
+                    } else if (nanos >= patienceNanos) {
+hasGivenUp = true;
                       end.completeExceptionally(failure);
                     } else {
                       errors.increment();
@@ -91,6 +117,7 @@ final class Callers {
                     }
                   });
     } catch (RuntimeException e) {
+hasGivenUp = true;
       end.completeExceptionally(e);
     }
   }

@@ -38,6 +38,10 @@ import org.raftactors.cluster.RaftSession;
  */
 final class ElasticServer {
 
+  private static final int WRITE_BYTES = 16;
+  private static final int AFFECTED_WINDOW = 256;
+  private static final int OTHERS_WINDOW = 768;
+  private static final long BEAT_NANOS = 200_000;
   private static final PartitionId FIRST = new PartitionId(1);
   private static final Duration ASK = Duration.ofMinutes(5);
   private static final int WINDOW = 256;
@@ -165,8 +169,30 @@ final class ElasticServer {
     return true;
   }
 
+  /** Writes to the keys of all partitions in turn, at a fixed rate, or with rate 0 in full windows. */
   private ObjectNode writeUntil(CompletableFuture<?> end, long rate) throws InterruptedException {
-    ObjectNode figures = new SteadyWrites(session, firstRange::contains).until(end, rate);
+    OpenLoad affected = new OpenLoad();
+    OpenLoad others = new OpenLoad();
+    Arrivals.Sender writer =
+        (turn, due) -> {
+          String key = ClientTarget.key(turn);
+          OpenLoad load = firstRange.contains(key) ? affected : others;
+          load.add(session.propose(key, key + " " + WRITE_BYTES), due);
+        };
+    long start = System.nanoTime();
+    if (rate > 0) {
+      Arrivals.even((double) rate, BEAT_NANOS).run(due -> !end.isDone(), writer);
+    } else {
+      for (long turn = 0; !end.isDone(); turn++) {
+        others.awaitAtMost(OTHERS_WINDOW - 1);
+        // Keys that wait are skipped, because they must not lighten the load of the others.
+        if (affected.inFlight() < AFFECTED_WINDOW || !firstRange.contains(ClientTarget.key(turn))) {
+          writer.send(turn, System.nanoTime());
+        }
+      }
+    }
+    double seconds = Results.thousandths((System.nanoTime() - start) / 1e9);
+    ObjectNode figures = affected.waitsBeside(others).put("seconds", seconds);
     end.join();
     return figures;
   }

@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 
 /** Processor time, memory and writes to disk as Linux counts them; -1 on other systems. */
 final class Machine {
@@ -16,7 +19,19 @@ final class Machine {
   /** Linux counts processor time in hundredths of a second. */
   private static final double TICKS_PER_SECOND = 100;
 
+  private static final double IDLE_CORES = 0.25;
+
   private Machine() {}
+
+  /** Waits until compilers and compactions would not slow another system, or the time is over. */
+  static void awaitIdle(Callable<Double> cpuSeconds, int seconds) throws Exception {
+    LongPredicate inTime = Callers.during(seconds);
+    double before;
+    do {
+      before = cpuSeconds.call();
+      TimeUnit.MILLISECONDS.sleep(200);
+    } while (cpuSeconds.call() - before > IDLE_CORES * 0.2 && inTime.test(0));
+  }
 
   /** Processor seconds that a process has used. */
   static double cpuSeconds(long pid) throws IOException {

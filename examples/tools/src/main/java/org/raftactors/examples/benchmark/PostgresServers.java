@@ -107,7 +107,7 @@ final class PostgresServers {
 
   /** Waits until a query gives true. */
   void await(String query) throws IOException, InterruptedException {
-    LongPredicate inTime = KvLoad.during(300);
+    LongPredicate inTime = Callers.during(300);
     while (!sql(query).equals("t")) {
       if (!inTime.test(0)) {
         throw new IllegalStateException("PostgreSQL's standbys are not ready: " + query);

@@ -11,12 +11,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
-import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.raftactors.examples.process.Folders;
-import org.raftactors.examples.process.FreePorts;
 
 /** The processes of the scenarios {@code state} and {@code wallet}: one cluster at a time. */
 final class StateNodes {
@@ -27,22 +24,19 @@ final class StateNodes {
   private static final int REST_SECONDS = 3;
 
   private static final int REST_BYTES = 1 << 20;
-  private static final double IDLE_CORES = 0.25;
 
   private final ObjectMapper json = new ObjectMapper();
   private final Options options;
   private final Path root;
   private final List<ServerProcess> processes = new CopyOnWriteArrayList<>();
-  private List<Integer> ports = List.of();
   private List<String> jvm = List.of();
   private Class<?> program = StateServer.class;
-  private int partitions;
-  private Path home;
+  private NodeLauncher launcher;
 
   StateNodes(Options options, Path root) {
     this.options = options;
     this.root = root;
-    this.home = root;
+    this.launcher = new NodeLauncher(root, 0, 0);
   }
 
   /**
@@ -59,12 +53,11 @@ final class StateNodes {
       throws Exception {
     kill();
     program = main;
-    if (!home.equals(root) && !options.keep()) {
-      Folders.delete(home);
+    if (!launcher.home().equals(root) && !options.keep()) {
+      Folders.delete(launcher.home());
     }
-    home = Files.createTempDirectory(root, onDisk ? "disk-" : "heap-");
-    ports = FreePorts.find(nodes);
-    partitions = partitionCount;
+    Path home = Files.createTempDirectory(root, onDisk ? "disk-" : "heap-");
+    launcher = new NodeLauncher(home, nodes, partitionCount);
     jvm = new ArrayList<>(options.jvm());
     jvm.add("-Draft-actors.node.cluster-kind=" + (onDisk ? "disk" : ""));
     jvm.addAll(List.of(more));
@@ -72,14 +65,8 @@ final class StateNodes {
   }
 
   private void start() throws IOException, InterruptedException {
-    String seeds =
-        IntStream.range(0, ports.size())
-            .mapToObj(i -> "n%d@127.0.0.1:%d".formatted(i + 1, ports.get(i)))
-            .collect(Collectors.joining(","));
-    for (int i = 1; i <= ports.size(); i++) {
-      String id = "n" + i;
-      List<String> arguments = List.of(id, seeds, "" + home.resolve(id), "" + partitions);
-      processes.add(ServerProcess.java(id, home.resolve(id + ".log"), jvm, program, arguments));
+    for (int i = 1; i <= launcher.ports().size(); i++) {
+      processes.add(launcher.start(i, jvm, program));
     }
     for (ServerProcess process : processes) {
       processes.forEach(process::failWith);
@@ -141,23 +128,13 @@ final class StateNodes {
     return sum;
   }
 
-  /** Waits until compilers and compactions would not slow another system, or the time is over. */
-  void awaitIdle(int seconds) throws IOException, InterruptedException {
-    LongPredicate inTime = KvLoad.during(seconds);
-    double before;
-    do {
-      before = cpuSeconds();
-      TimeUnit.MILLISECONDS.sleep(200);
-    } while (cpuSeconds() - before > IDLE_CORES * 0.2 && inTime.test(0));
-  }
-
   long peakResidentMib() throws IOException {
     return Machine.peakResidentMib(processes.get(0).pid());
   }
 
   /** The size of a folder of the first node, or of all its files for an empty name. */
   long diskMib(String folder) throws IOException {
-    return Machine.diskMib(home.resolve("n1").resolve(folder));
+    return Machine.diskMib(launcher.home().resolve("n1").resolve(folder));
   }
 
   long freeMib() throws IOException {

@@ -1,5 +1,8 @@
 package org.raftactors.examples.benchmark;
 
+import static org.raftactors.examples.benchmark.Bank.Operation.DEPOSIT;
+import static org.raftactors.examples.benchmark.Bank.Operation.TRANSFER;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,6 +21,7 @@ final class StateScenario {
   private static final int LARGE_PARTITIONS = 16;
   private static final int BUSY_WINDOW = 256;
   private static final int TRANSFER_WINDOW = 1_024;
+  private static final int ACCOUNTS = 10_000;
 
   /** The rows, two snapshots, and the log back to the older snapshot. */
   private static final int DISK_FACTOR = 4;
@@ -119,17 +123,20 @@ final class StateScenario {
   /** Compares transfers with deposits in turns, because the machine's speed changes. */
   private void transfers() throws Exception {
     System.err.println("benchmark: the case transfers");
-    nodes.create(LedgerServer.class, true, 3, LARGE_PARTITIONS);
-    nodes.ask("open", TRANSFER_WINDOW);
-    nodes.ask("deposit", TRANSFER_WINDOW, options.prewarmSeconds() / 4);
-    nodes.ask("credit", options.prewarmSeconds() / 4);
-    nodes.ask("transfer", TRANSFER_WINDOW, options.prewarmSeconds() / 2);
+    String partitions = "-Draft-actors.node.partitions=" + LARGE_PARTITIONS;
+    WalletCluster wallet = new WalletCluster(options, nodes, Results.OURS, partitions);
+    wallet.start();
+    wallet.openUpTo(ACCOUNTS);
+    wallet.load(DEPOSIT, ACCOUNTS, TRANSFER_WINDOW, options.prewarmSeconds() / 4);
+    wallet.credits(ACCOUNTS, options.prewarmSeconds() / 4);
+    wallet.load(TRANSFER, ACCOUNTS, TRANSFER_WINDOW, options.prewarmSeconds() / 2);
     List<JsonNode> rounds = new ArrayList<>();
     for (int i = 0; i < REPETITIONS; i++) {
-      JsonNode deposits = nodes.ask("deposit", TRANSFER_WINDOW, options.measureSeconds());
-      JsonNode transfers = nodes.ask("transfer", TRANSFER_WINDOW, options.measureSeconds());
-      JsonNode write = nodes.ask("deposit", 1, options.warmSeconds());
-      JsonNode credit = nodes.ask("credit", options.warmSeconds());
+      JsonNode deposits = wallet.load(DEPOSIT, ACCOUNTS, TRANSFER_WINDOW, options.measureSeconds());
+      ObjectNode transfers = wallet.load(TRANSFER, ACCOUNTS, TRANSFER_WINDOW, options.measureSeconds());
+      transfers.set("seconds_to_last_credit", transfers.path("seconds"));
+      JsonNode write = wallet.load(DEPOSIT, ACCOUNTS, 1, options.warmSeconds());
+      JsonNode credit = wallet.credits(ACCOUNTS, options.warmSeconds());
       ObjectNode round = Results.line("state", options).put("case", Case.TRANSFERS.word());
       round.put("groups", LARGE_PARTITIONS).put("state", "disk");
       round.setAll(

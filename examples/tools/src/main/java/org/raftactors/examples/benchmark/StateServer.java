@@ -79,7 +79,7 @@ final class StateServer {
   }
 
   /** Writes until a second after the split, because keys may still wait at its end. */
-  private ObjectNode split(int rate) throws InterruptedException {
+  private ObjectNode split(int rate) {
     CompletableFuture<?> end =
         CompletableFuture.runAsync(() -> change(() -> partitions.split(FIRST)))
             .thenCompose(done -> later(1_000));
@@ -106,16 +106,16 @@ final class StateServer {
   }
 
   /** Returns when every partition has answered a read. */
-  private ObjectNode answer() throws InterruptedException {
+  private ObjectNode answer() {
     List<String> keys = keyOfEachPartition();
-    return KvLoad.run(STARTS_IN_FLIGHT, i -> i < keys.size(), i -> store.get(keys.get((int) i)));
+    return Callers.withoutRetries(STARTS_IN_FLIGHT, i -> i < keys.size(), i -> store.get(keys.get((int) i)));
   }
 
   /** Writes a key of each partition, and returns when all partitions sleep. */
-  private ObjectNode sleep() throws InterruptedException {
+  private ObjectNode sleep() {
     List<String> keys = keyOfEachPartition();
     ObjectNode figures =
-        KvLoad.run(
+        Callers.withoutRetries(
             STARTS_IN_FLIGHT,
             i -> i < keys.size(),
             i -> store.put(keys.get((int) i), new byte[16]));

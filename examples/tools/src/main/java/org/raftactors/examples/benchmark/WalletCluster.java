@@ -3,7 +3,6 @@ package org.raftactors.examples.benchmark;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -22,25 +21,29 @@ final class WalletCluster implements Bank {
 
   private final Options options;
   private final StateNodes nodes;
-  private final boolean records;
+  private final String name;
+  private final List<String> settings;
   private int opened;
   private long storedIds;
   private long paidIn;
 
-  WalletCluster(Options options, Path root, boolean records) {
+  /** Prepares a cluster whose settings, each written as {@code -Dkey=value}, win over the wallet's. */
+  WalletCluster(Options options, StateNodes nodes, String name, String... settings) {
     this.options = options;
-    this.nodes = new StateNodes(options, root);
-    this.records = records;
+    this.nodes = nodes;
+    this.name = name;
+    this.settings = List.of(settings);
+  }
+
+  static WalletCluster withFactory(Options options, StateNodes nodes) {
+    // These ids are on the heap, which would soon be full.
+    String shortIds = "-Draft-actors.node.client.exactly-once.id-time-to-live=1m";
+    return new WalletCluster(options, nodes, FACTORY, "-D" + WalletServer.FACTORY + "=true", shortIds);
   }
 
   void start() throws Exception {
-    List<String> jvm = new ArrayList<>();
+    List<String> jvm = new ArrayList<>(settings);
     jvm.add("-D" + WalletServer.ACCOUNTS + "=" + options.wallet().accounts());
-    if (!records) {
-      jvm.add("-D" + WalletServer.FACTORY + "=true");
-      // These ids are on the heap, which would soon be full.
-      jvm.add("-Draft-actors.node.client.exactly-once.id-time-to-live=1m");
-    }
     nodes.create(WalletServer.class, true, NODES, options.partitions(), jvm.toArray(String[]::new));
   }
 
@@ -50,7 +53,7 @@ final class WalletCluster implements Bank {
 
   @Override
   public String name() {
-    return records ? Results.OURS : FACTORY;
+    return name;
   }
 
   @Override
@@ -72,7 +75,7 @@ final class WalletCluster implements Bank {
   /** Small and large batches of each operation take turns, so that all their code gets hot. */
   @Override
   public void prewarm(int accounts, int seconds) throws Exception {
-    LongPredicate inTime = KvLoad.during(seconds);
+    LongPredicate inTime = Callers.during(seconds);
     List<Operation> all = List.of(Operation.values());
     for (int i = 0; inTime.test(i); i++) {
       load(all.get(i % all.size()), accounts, i % 2 == 0 ? 6 : 256, 1);
@@ -83,11 +86,16 @@ final class WalletCluster implements Bank {
   public ObjectNode measure(Operation operation, int accounts, int window) throws Exception {
     load(operation, accounts, window, options.warmSeconds());
     ObjectNode figures = load(operation, accounts, window, options.measureSeconds());
-    nodes.awaitIdle(options.measureSeconds());
+    Machine.awaitIdle(nodes::cpuSeconds, options.measureSeconds());
     return figures;
   }
 
-  private ObjectNode load(Operation operation, int accounts, int window, int seconds)
+  /** Makes one transfer at a time, and measures the time until a read shows its credit. */
+  ObjectNode credits(int accounts, int seconds) throws Exception {
+    return nodes.ask("credit", 1, seconds, 0, accounts).retain("seconds", "ops_s", "p50_us", "p99_us", "errors");
+  }
+
+  ObjectNode load(Operation operation, int accounts, int window, int seconds)
       throws Exception {
     String word = operation.name().toLowerCase(Locale.ROOT);
     double cpu = nodes.cpuSeconds();
@@ -104,9 +112,9 @@ final class WalletCluster implements Bank {
     return JsonNodeFactory.instance
         .objectNode()
         .put("ops_s", Results.thousandths(done / took))
-        .put(
-            "p99_us",
-            parts.stream().mapToLong(part -> part.path("p99_us").asLong()).max().orElse(0))
+        .put("seconds", Results.thousandths(took))
+        .put("p50_us", highest(parts, "p50_us"))
+        .put("p99_us", highest(parts, "p99_us"))
         .put("cpu_us", Math.round(1e6 * (nodes.cpuSeconds() - cpu) / Math.max(1, done)))
         .put("errors", sum(parts, "errors"))
         .put("ids", storedIds);
@@ -114,7 +122,7 @@ final class WalletCluster implements Bank {
 
   /** A message leaves the backlog only after its credit has been committed. */
   private void awaitCredits() throws Exception {
-    LongPredicate inTime = KvLoad.during(CREDIT_SECONDS);
+    LongPredicate inTime = Callers.during(CREDIT_SECONDS);
     do {
       if (!inTime.test(0)) {
         throw new IllegalStateException("credits are missing after " + CREDIT_SECONDS + " s");
@@ -138,6 +146,10 @@ final class WalletCluster implements Bank {
     long size = (long) to - from;
     return nodes.askEach(
         i -> List.of(word, BUSY, 0, from + size * i / NODES, from + size * (i + 1) / NODES));
+  }
+
+  private static long highest(List<JsonNode> parts, String figure) {
+    return parts.stream().mapToLong(part -> part.path(figure).asLong()).max().orElse(0);
   }
 
   private static long sum(List<JsonNode> parts, String figure) {

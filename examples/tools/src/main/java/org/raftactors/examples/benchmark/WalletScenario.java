@@ -27,9 +27,10 @@ final class WalletScenario {
   }
 
   static Benchmark.Run prepare(Options options, Path root, Results results) {
-    List<WalletCluster> clusters = new ArrayList<>(List.of(new WalletCluster(options, root, true)));
+    List<WalletCluster> clusters = new ArrayList<>();
+    clusters.add(new WalletCluster(options, new StateNodes(options, root), Results.OURS));
     if (options.wallet().besideFactory()) {
-      clusters.add(new WalletCluster(options, root, false));
+      clusters.add(WalletCluster.withFactory(options, new StateNodes(options, root)));
     }
     Optional<PostgresServers> postgres =
         PostgresServers.find(options.wallet().postgres())

@@ -6,6 +6,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -14,13 +16,14 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.examples.embedding.WalletNode;
 import org.raftactors.post.Posts;
 
-/** One node of the scenario {@code wallet}, which also makes its share of the load. */
+/** One node of the wallet without HTTP, which also makes its share of the load. */
 final class WalletServer {
 
   static final String FACTORY = "benchmark.factory";
   static final String ACCOUNTS = "benchmark.accounts";
 
   private static final int LONGEST_NAME = 64;
+  private static final int CREDIT_SECONDS = 60;
 
   private final int usualAccounts = Integer.getInteger(ACCOUNTS, 0);
   private final WalletNode wallet;
@@ -63,7 +66,7 @@ final class WalletServer {
       return JsonNodeFactory.instance.objectNode().put("messages", posts.backlog().messages());
     }
     int[] n = words.stream().skip(1).mapToInt(Integer::parseInt).toArray();
-    LongPredicate inTime = KvLoad.during(n[1]);
+    LongPredicate inTime = Callers.during(n[1]);
     LongPredicate inRange = i -> n[2] + i < n[3];
     Supplier<String> any = () -> name(ThreadLocalRandom.current().nextInt(n[2], n[3]));
     Callers callers =
@@ -73,9 +76,37 @@ final class WalletServer {
           case "deposit" -> new Callers(inTime, i -> deposit(any.get(), 1));
           case "transfer" -> new Callers(inTime, i -> transfer(any.get(), any.get()));
           case "read" -> new Callers(inTime, i -> read(any.get()));
+          case "credit" -> credits(inTime, n[2], n[3]);
           default -> throw Sayings.unknown(words);
         };
     return callers.run(n[0]);
+  }
+
+  /** Returns a lone caller that pays the first account from the others, and awaits each credit. */
+  private Callers credits(LongPredicate inTime, int first, int end) {
+    String payee = name(first);
+    long before = wallet.balance(payee).toCompletableFuture().join();
+    return new Callers(
+        inTime,
+        i -> {
+          var debit = transfer(name(ThreadLocalRandom.current().nextInt(first + 1, end)), payee);
+          LongPredicate isPatient = Callers.during(CREDIT_SECONDS);
+          return () -> debit.send().thenCompose(any -> balanceAbove(payee, before + i, isPatient));
+        });
+  }
+
+  private CompletionStage<Long> balanceAbove(String account, long cents, LongPredicate isPatient) {
+    return wallet
+        .balance(account)
+        .thenCompose(
+            balance -> {
+              if (balance > cents) {
+                return CompletableFuture.completedStage(balance);
+              } else if (isPatient.test(0)) {
+                return balanceAbove(account, cents, isPatient);
+              }
+              throw new IllegalStateException("a credit is missing after " + CREDIT_SECONDS + " s");
+            });
   }
 
   /** The further accounts of the case {@code many} have long names, to outgrow the caches. */
