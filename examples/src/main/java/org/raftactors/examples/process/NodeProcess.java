@@ -156,6 +156,15 @@ public final class NodeProcess {
   }
 
   /**
+   * The id of the process.
+   *
+   * @return that of its latest start
+   */
+  public long pid() {
+    return running().pid();
+  }
+
+  /**
    * {@code kill -9}.
    *
    * @throws InterruptedException if the waiting for its end is interrupted

@@ -25,7 +25,7 @@ interface Bank {
   void prewarm(int accounts, int seconds) throws Exception;
 
   /** Loads the first accounts at random, and returns at least {@code ops_s} and {@code p99_us}. */
-  ObjectNode measure(Operation operation, int accounts, int window) throws Exception;
+  ObjectNode measure(Operation operation, int accounts, int window, int seconds) throws Exception;
 
   /** Returns the cents that were paid in, minus the sum of all balances. */
   long missingCents() throws Exception;

@@ -57,6 +57,8 @@ public final class Benchmark {
           case TABLE -> new Table(options, results).run();
           case WALLET ->
               inNewDirectory(options, root -> WalletScenario.prepare(options, root, results));
+          case SERVICE ->
+              inNewDirectory(options, root -> ServiceScenario.prepare(options, root, results));
           default -> rounds(options, results);
         };
     if (!options.chart().toString().isEmpty()) {
@@ -143,7 +145,7 @@ public final class Benchmark {
       case SPLIT -> new ElasticScenario(options, cluster, results).split();
       case JOIN -> new ElasticScenario(options, cluster, results).join();
       case IDLE -> new IdleScenario(options, cluster, results).run();
-      case STATE, TABLE, WALLET ->
+      case STATE, TABLE, WALLET, SERVICE ->
           throw new IllegalArgumentException(options.scenario() + " starts its own nodes");
     };
   }

@@ -120,7 +120,8 @@ final class BenchmarkCluster implements AutoCloseable {
       jvm.add("-Draft-actors.node.join=on");
     }
     jvm.addAll(options.jvm());
-    return (i > NODES ? launcher.withFurtherNode() : launcher).start(i, jvm, program, options.keys(), options.mode().name(), options.applyMicros());
+    return (i > NODES ? launcher.withFurtherNode() : launcher)
+        .start(i, jvm, program, options.keys(), options.mode().name(), options.applyMicros());
   }
 
   /** Returns the options that a process needs for a client, with the certificate of node i. */

@@ -15,8 +15,8 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Callers that each send their next request when they get an answer. By default, they retry a failed request
- * until it succeeds, so no outcome is in doubt when the money is counted.
+ * Callers that each send their next request when they get an answer. By default, they retry a
+ * failed request until it succeeds, so no outcome is in doubt when the money is counted.
  */
 final class Callers {
 
@@ -49,7 +49,8 @@ final class Callers {
   }
 
   /** Keeps a number of requests in flight, and throws if any of them fails. */
-  static ObjectNode withoutRetries(int callers, LongPredicate more, LongFunction<CompletionStage<?>> request) {
+  static ObjectNode withoutRetries(
+      int callers, LongPredicate more, LongFunction<CompletionStage<?>> request) {
     return new Callers(more, i -> () -> request.apply(i).thenApply(any -> 0L), 0)
         .run(callers)
         .retain("seconds", "ops_s", "p50_us", "p99_us");
@@ -81,7 +82,9 @@ final class Callers {
 
   /** Loops over answers that are there at once, because a recursion could overflow the stack. */
   private void next(CompletableFuture<Boolean> end) {
-    for (long i = numbers.getAndIncrement(); !hasGivenUp && more.test(i); i = numbers.getAndIncrement()) {
+    for (long i = numbers.getAndIncrement();
+        !hasGivenUp && more.test(i);
+        i = numbers.getAndIncrement()) {
       CompletableFuture<Boolean> answered = new CompletableFuture<>();
       attempt(requests.apply(i), System.nanoTime(), answered, end);
       if (!answered.isDone()) {
@@ -109,7 +112,7 @@ final class Callers {
                       sum.add(result);
                       answered.complete(true);
                     } else if (nanos >= patienceNanos) {
-hasGivenUp = true;
+                      hasGivenUp = true;
                       end.completeExceptionally(failure);
                     } else {
                       errors.increment();
@@ -117,7 +120,7 @@ hasGivenUp = true;
                     }
                   });
     } catch (RuntimeException e) {
-hasGivenUp = true;
+      hasGivenUp = true;
       end.completeExceptionally(e);
     }
   }

@@ -169,7 +169,9 @@ final class ElasticServer {
     return true;
   }
 
-  /** Writes to the keys of all partitions in turn, at a fixed rate, or with rate 0 in full windows. */
+  /**
+   * Writes to the keys of all partitions in turn, at a fixed rate, or with rate 0 in full windows.
+   */
   private ObjectNode writeUntil(CompletableFuture<?> end, long rate) throws InterruptedException {
     OpenLoad affected = new OpenLoad();
     OpenLoad others = new OpenLoad();

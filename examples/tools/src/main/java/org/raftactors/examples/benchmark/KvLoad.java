@@ -48,12 +48,18 @@ final class KvLoad {
 
   /** Overwrites random keys for some time. */
   ObjectNode write(int keys, int bytes, int window, int seconds) {
-    return Callers.withoutRetries(window, Callers.during(seconds), i -> put(ThreadLocalRandom.current().nextInt(keys), bytes));
+    return Callers.withoutRetries(
+        window,
+        Callers.during(seconds),
+        i -> put(ThreadLocalRandom.current().nextInt(keys), bytes));
   }
 
   /** Reads random keys for some time. */
   ObjectNode read(int keys, int bytes, int window, int seconds) {
-    return Callers.withoutRetries(window, Callers.during(seconds), i -> check(ThreadLocalRandom.current().nextInt(keys), bytes));
+    return Callers.withoutRetries(
+        window,
+        Callers.during(seconds),
+        i -> check(ThreadLocalRandom.current().nextInt(keys), bytes));
   }
 
   /**
@@ -62,8 +68,7 @@ final class KvLoad {
    *
    * @param stays tells afterwards whether a key has stayed in its partition
    */
-  ObjectNode waits(CompletableFuture<?> end, int rate, Predicate<String> stays)
-      {
+  ObjectNode waits(CompletableFuture<?> end, int rate, Predicate<String> stays) {
     AtomicLongArray longest = new AtomicLongArray(WATCHED_KEYS);
     long start = System.nanoTime();
     List<CompletableFuture<?>> writes = new ArrayList<>();
@@ -73,7 +78,8 @@ final class KvLoad {
           writes.add(
               store
                   .put("watched" + watched, value(i, SMALL_VALUE))
-                  .thenRun(() -> longest.accumulateAndGet(watched, System.nanoTime() - due, Math::max))
+                  .thenRun(
+                      () -> longest.accumulateAndGet(watched, System.nanoTime() - due, Math::max))
                   .toCompletableFuture());
         };
     Arrivals.even(rate, 0).run(due -> !end.isDone(), writer);

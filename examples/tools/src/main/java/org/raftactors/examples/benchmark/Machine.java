@@ -1,5 +1,6 @@
 package org.raftactors.examples.benchmark;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /** Processor time, memory and writes to disk as Linux counts them; -1 on other systems. */
 final class Machine {
@@ -31,6 +33,12 @@ final class Machine {
       before = cpuSeconds.call();
       TimeUnit.MILLISECONDS.sleep(200);
     } while (cpuSeconds.call() - before > IDLE_CORES * 0.2 && inTime.test(0));
+  }
+
+  /** The directories of the PATH. */
+  static Stream<Path> searchPath() {
+    return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+        .map(Path::of);
   }
 
   /** Processor seconds that a process has used. */

@@ -23,14 +23,18 @@ record NodeLauncher(Path home, List<Integer> ports, int partitions) {
   }
 
   NodeLauncher withFurtherNode() {
-    return new NodeLauncher(home, Stream.concat(ports.stream(), FreePorts.find(1).stream()).toList(), partitions);
+    return new NodeLauncher(
+        home, Stream.concat(ports.stream(), FreePorts.find(1).stream()).toList(), partitions);
   }
 
   List<String> seeds() {
-    return IntStream.range(0, ports.size()).mapToObj(i -> "n" + (i + 1) + "@127.0.0.1:" + ports.get(i)).toList();
+    return IntStream.range(0, ports.size())
+        .mapToObj(i -> "n" + (i + 1) + "@127.0.0.1:" + ports.get(i))
+        .toList();
   }
 
-  ServerProcess start(int number, List<String> jvm, Class<?> program, Object... more) throws IOException {
+  ServerProcess start(int number, List<String> jvm, Class<?> program, Object... more)
+      throws IOException {
     String id = "n" + number;
     Path data = Files.createDirectories(home.resolve(id));
     Stream<Object> usual = Stream.of(id, String.join(",", seeds()), data, partitions);

@@ -91,7 +91,9 @@ final class OpenLoad {
     return JsonNodeFactory.instance
         .objectNode()
         .put("writes", offered.sum() + others.offered.sum())
-        .put("errors", failed.sum() + overloaded.sum() + others.failed.sum() + others.overloaded.sum())
+        .put(
+            "errors",
+            failed.sum() + overloaded.sum() + others.failed.sum() + others.overloaded.sum())
         .put("longest_wait_ms", longestNanos.get() / 1_000_000)
         .put("others_p50_us", micros.getValueAtPercentile(50))
         .put("others_p99_us", micros.getValueAtPercentile(99));

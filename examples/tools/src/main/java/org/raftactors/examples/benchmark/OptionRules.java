@@ -84,12 +84,27 @@ final class OptionRules {
           "--many-accounts",
           "--ids",
           "--beside-factory",
+          "--beside-rocksdb-log",
+          "--steady",
+          "--steady-rounds",
           "--postgres",
           "--prewarm",
           "--warm",
           "--measure");
 
-  /** These would make the comparisons of the table and of the wallet unequal. */
+  private static final Set<String> OF_SERVICE =
+      Set.of(
+          "--cases",
+          "--accounts",
+          "--rate",
+          "--restart-rate",
+          "--ids",
+          "--etcd",
+          "--prewarm",
+          "--warm",
+          "--measure");
+
+  /** These would make the comparisons with other systems unequal. */
   private static final Set<String> NOT_OF_TABLE =
       Set.of("--partitions", "--tls", "--sync", "--peer-command");
 
@@ -116,6 +131,8 @@ final class OptionRules {
       return OF_TABLE.contains(name);
     } else if (scenario == Scenario.WALLET) {
       return OF_WALLET.contains(name);
+    } else if (scenario == Scenario.SERVICE) {
+      return OF_SERVICE.contains(name);
     }
     return NOT_OF_TABLE.contains(name)
         || (scenario == Scenario.STATE ? OF_STATE : OWN.getOrDefault(scenario, Set.of()))
@@ -158,7 +175,11 @@ final class OptionRules {
             && given.contains("--mebibytes")
             && options.table().of("split").isEmpty(),
         "--mebibytes has no effect unless --rows has split");
-    checkWallet(options.wallet(), given);
+    if (options.scenario() == Scenario.SERVICE) {
+      checkService(options, given);
+    } else {
+      checkWallet(options.wallet(), given);
+    }
     Path chart = options.chart().getParent();
     refuse(
         chart != null && !Files.isDirectory(chart),
@@ -173,19 +194,38 @@ final class OptionRules {
   }
 
   private static void checkWallet(WalletOptions wallet, Set<String> given) {
-    boolean hasMany = wallet.cases().contains(WalletOptions.Case.MANY);
+    Cases cases = new Cases(wallet.cases(), given);
+    cases.need("--many-accounts", "many");
     refuse(
-        given.contains("--many-accounts") && !hasMany,
-        "--many-accounts has no effect unless --cases has many");
-    refuse(
-        hasMany && wallet.manyAccounts() <= wallet.accounts(),
+        wallet.cases().contains(WalletOptions.Case.MANY)
+            && wallet.manyAccounts() <= wallet.accounts(),
         "--many-accounts is " + wallet.manyAccounts() + ", but must be above --accounts");
-    refuse(
-        given.contains("--ids") && !wallet.cases().contains(WalletOptions.Case.LATE),
-        "--ids has no effect unless --cases has late");
-    refuse(
-        wallet.besideFactory() && wallet.cases().stream().noneMatch(WalletOptions.Case::hasFactory),
-        "--beside-factory has no effect unless --cases has deposit or transfer");
+    cases.need("--ids", "late");
+    cases.need("--beside-factory", "deposit", "transfer");
+    cases.need("--beside-rocksdb-log", "deposit", "transfer");
+    cases.need("--steady", "steady");
+    cases.need("--steady-rounds", "steady");
+  }
+
+  private static void checkService(Options options, Set<String> given) {
+    refuse(options.rate() == 0, "--scenario service needs a --rate above 0");
+    Cases cases = new Cases(options.service().cases(), given);
+    cases.need("--measure", "latency");
+    cases.need("--restart-rate", "roll", "kill");
+    cases.need("--ids", "start");
+    for (String option : List.of("--rate", "--prewarm", "--warm", "--etcd")) {
+      cases.need(option, "latency", "roll", "kill");
+    }
+  }
+
+  private record Cases(List<? extends Enum<?>> chosen, Set<String> given) {
+    /** Refuses a given option unless one of these cases is chosen. */
+    void need(String option, String... any) {
+      refuse(
+          given.contains(option)
+              && chosen.stream().noneMatch(each -> List.of(any).contains(wordOf(each))),
+          option + " has no effect unless --cases has " + String.join(" or ", any));
+    }
   }
 
   private static void refuse(boolean bad, String message) {

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param state the cases and sizes of the scenario {@code state}
  * @param table the rows and peers of the scenario {@code table}
  * @param wallet the cases and sizes of the scenario {@code wallet}
+ * @param service the cases and sizes of the scenario {@code service}
  * @param classArchive true if restarted nodes load their classes from an archive
  * @param tls true if the nodes talk to each other by mutual TLS
  * @param sync true if each commit is synced to disk
@@ -53,6 +54,7 @@ record Options(
     StateOptions state,
     TableOptions table,
     WalletOptions wallet,
+    ServiceOptions service,
     boolean classArchive,
     boolean tls,
     boolean sync,

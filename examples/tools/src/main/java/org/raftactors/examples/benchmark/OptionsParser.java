@@ -94,6 +94,24 @@ final class OptionsParser {
   @Option(names = "--beside-factory")
   boolean besideFactory;
 
+  @Option(names = "--beside-rocksdb-log")
+  boolean besideRocksDbLog;
+
+  @Option(names = "--steady", paramLabel = "SECONDS")
+  @Range(min = 1, max = 3600)
+  int steady = WITH_COMPACTIONS;
+
+  @Option(names = "--steady-rounds", paramLabel = "N")
+  @Range(min = 1, max = 100)
+  int steadyRounds = 1;
+
+  @Option(names = "--restart-rate", paramLabel = "N")
+  @Range(min = 1, max = 100_000)
+  int restartRate = 200;
+
+  @Option(names = "--etcd", paramLabel = "DIR")
+  @Nullable Path etcd;
+
   @Option(names = "--postgres", paramLabel = "DIR")
   @Nullable Path postgres;
 
@@ -172,6 +190,8 @@ final class OptionsParser {
       tableDefaults();
     } else if (scenario == Scenario.WALLET) {
       walletDefaults();
+    } else if (scenario == Scenario.SERVICE) {
+      serviceDefaults();
     } else if (scenario == Scenario.LOAD && !given.contains("--measure")) {
       measure = WITH_COMPACTIONS;
     }
@@ -218,6 +238,15 @@ final class OptionsParser {
     addNodeOptions();
   }
 
+  private void serviceDefaults() {
+    cases = given.contains("--cases") ? cases : ServiceOptions.ALL_CASES;
+    accounts = given.contains("--accounts") ? accounts : 1_000;
+    rate = given.contains("--rate") ? rate : 1_000;
+    rounds = given.contains("--rounds") ? rounds : 3;
+    prewarm = given.contains("--prewarm") ? prewarm : 120;
+    warm = given.contains("--warm") ? warm : 2;
+  }
+
   private void tableDefaults() {
     rounds = given.contains("--rounds") ? rounds : 3;
     mebibytes = given.contains("--mebibytes") ? mebibytes : 100;
@@ -237,11 +266,38 @@ final class OptionsParser {
             .toList());
   }
 
-  private static boolean isCollector(String option) {
+  static boolean isCollector(String option) {
     return option.matches("-XX:\\+Use.*GC");
   }
 
-  private Options build() {
+  /** Returns the chosen cases in the order of their constants, or none in another scenario. */
+  private <C extends Enum<C>> List<C> casesOf(Scenario owner, C[] all) {
+    List<String> known = Stream.of(all).map(ProgramOptions::wordOf).toList();
+    List<String> words = scenario == owner ? List.of(cases.split(",", -1)) : List.of();
+    for (String word : words) {
+      if (!known.contains(word)) {
+        throw new IllegalArgumentException(
+            "--cases has '%s', but the scenario %s has %s"
+                .formatted(word, ProgramOptions.wordOf(owner), String.join(",", known)));
+      }
+    }
+    return Stream.of(all).filter(each -> words.contains(ProgramOptions.wordOf(each))).toList();
+  }
+
+  private WalletOptions wallet() {
+    return new WalletOptions(
+        casesOf(Scenario.WALLET, WalletOptions.Case.values()),
+        accounts,
+        manyAccounts,
+        ids,
+        besideFactory,
+        besideRocksDbLog,
+        steady,
+        steadyRounds,
+        postgres);
+  }
+
+  private void addSettings() {
     if (jvm.stream().noneMatch(option -> option.startsWith("-Xmx"))) {
       jvm.add("-Xmx1g");
     }
@@ -259,11 +315,14 @@ final class OptionsParser {
     if (scenario == Scenario.REQUESTS || readLevel == Reads.LEASE) {
       jvm.add(0, "-Draft-actors.partition.lease-reads=on");
     }
+  }
+
+  private Options build() {
+    addSettings();
     if (scenario == Scenario.REQUESTS
         || (scenario == Scenario.OVERLOAD && !given.contains("--mode"))) {
       mode = Mode.CLIENT;
     }
-    boolean isWallet = scenario == Scenario.WALLET;
     return new Options(
         scenario,
         Cell.parse(cells == null ? scenario.cells() : cells),
@@ -278,15 +337,17 @@ final class OptionsParser {
         entries,
         mebibytes,
         new StateOptions(
-            isWallet ? List.of() : StateOptions.cases(cases), largeMebibytes, valueBytes),
+            scenario == Scenario.STATE ? StateOptions.cases(cases) : List.of(),
+            largeMebibytes,
+            valueBytes),
         TableOptions.parse(rows, peers),
-        new WalletOptions(
-            isWallet ? WalletOptions.cases(cases) : List.of(),
+        wallet(),
+        new ServiceOptions(
+            casesOf(Scenario.SERVICE, ServiceOptions.Case.values()),
             accounts,
-            manyAccounts,
+            restartRate,
             ids,
-            besideFactory,
-            postgres),
+            etcd),
         classArchive,
         tls,
         sync == Switch.ON,

@@ -57,8 +57,7 @@ final class PostgresServers {
         Objects.requireNonNullElse(new File("/usr/lib/postgresql").listFiles(), new File[0]);
     Stream<Path> usual =
         Stream.concat(
-            Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-                .map(Path::of),
+            Machine.searchPath(),
             Stream.of(versions)
                 .sorted(Comparator.reverseOrder())
                 .map(each -> each.toPath().resolve("bin")));

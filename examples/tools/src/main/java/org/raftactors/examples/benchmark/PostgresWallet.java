@@ -74,12 +74,13 @@ final class PostgresWallet implements Bank {
   @Override
   public void prewarm(int accounts, int seconds) throws Exception {
     if (seconds > 0) {
-      measure(Operation.TRANSFER, accounts, 64);
+      measure(Operation.TRANSFER, accounts, 64, options.measureSeconds());
     }
   }
 
   @Override
-  public ObjectNode measure(Operation operation, int accounts, int window) throws Exception {
+  public ObjectNode measure(Operation operation, int accounts, int window, int seconds)
+      throws Exception {
     int connections = Math.min(window, accounts == 1 ? CONNECTIONS_FOR_ONE_ROW : MOST_CONNECTIONS);
     double logged = operation == Operation.READ ? LOGGED_READS : 1;
     String script =
@@ -98,10 +99,10 @@ final class PostgresWallet implements Bank {
         "-f-",
         "-c" + connections,
         "-j" + Math.min(2, connections),
-        "-T" + (options.warmSeconds() + options.measureSeconds()),
+        "-T" + (options.warmSeconds() + seconds),
         "-l",
         "--sampling-rate=" + logged);
-    return figures(takeLog(), options.measureSeconds(), logged).put("connections", connections);
+    return figures(takeLog(), seconds, logged).put("connections", connections);
   }
 
   private static String statement(Operation operation) {

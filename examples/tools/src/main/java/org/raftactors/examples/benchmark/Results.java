@@ -47,14 +47,19 @@ final class Results {
 
   /** The beginning of a line of ours. */
   static ObjectNode line(String kind, Options options) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("ts", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString())
-        .put("peer", OURS)
-        .put("kind", kind)
+    return line(kind, OURS)
         .put("groups", options.partitions())
         .put("tls", options.tls())
         .put("sync", options.sync());
+  }
+
+  /** The beginning of a line about any system. */
+  static ObjectNode line(String kind, String peer) {
+    return JsonNodeFactory.instance
+        .objectNode()
+        .put("ts", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString())
+        .put("peer", peer)
+        .put("kind", kind);
   }
 
   static double thousandths(double value) {
@@ -69,6 +74,17 @@ final class Results {
   void add(ObjectNode line) {
     lines.add(round == 0 ? line : line.put("round", round));
     out.println(line);
+  }
+
+  /** Reports the count of a system's money, and returns true if it adds up. */
+  boolean addMoney(String peer, long missingCents) {
+    add(line("money", peer).put("missing_cents", missingCents));
+    if (missingCents != 0) {
+      System.err.printf(
+          "benchmark: the balances of %s differ from its deposits by %s cents%n",
+          peer, -missingCents);
+    }
+    return missingCents == 0;
   }
 
   /** Takes a line that another program printed, if it is one of these. */

@@ -39,7 +39,10 @@ enum Scenario {
   TABLE("256:1"),
 
   /** The first service beside PostgreSQL. Its cases choose their own loads. */
-  WALLET("256:1");
+  WALLET("256:1"),
+
+  /** The first service over HTTP beside etcd, at a moderate load and through restarts. */
+  SERVICE("256:1");
 
   private final String cells;
 

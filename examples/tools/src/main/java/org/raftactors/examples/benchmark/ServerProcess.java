@@ -25,6 +25,8 @@ import java.util.stream.Stream;
  */
 final class ServerProcess {
 
+  static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
+
   private static final String END = "end-of-output";
 
   private final String name;
@@ -68,7 +70,7 @@ final class ServerProcess {
       String name, Path log, List<String> jvm, Class<?> program, List<String> arguments)
       throws IOException {
     List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.add(JAVA.toString());
     command.addAll(compilation());
     command.addAll(jvm);
     command.addAll(List.of("-cp", classPath(), program.getName()));
@@ -77,7 +79,7 @@ final class ServerProcess {
   }
 
   /** Leaves out the signed jars of the throw-away CA, whose verification slows each start. */
-  private static String classPath() {
+  static String classPath() {
     return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
         .filter(jar -> !Path.of(jar).resolveSibling("").endsWith(Path.of("lib", "ca")))
         .collect(Collectors.joining(File.pathSeparator));

@@ -133,7 +133,8 @@ final class StateScenario {
     List<JsonNode> rounds = new ArrayList<>();
     for (int i = 0; i < REPETITIONS; i++) {
       JsonNode deposits = wallet.load(DEPOSIT, ACCOUNTS, TRANSFER_WINDOW, options.measureSeconds());
-      ObjectNode transfers = wallet.load(TRANSFER, ACCOUNTS, TRANSFER_WINDOW, options.measureSeconds());
+      ObjectNode transfers =
+          wallet.load(TRANSFER, ACCOUNTS, TRANSFER_WINDOW, options.measureSeconds());
       transfers.set("seconds_to_last_credit", transfers.path("seconds"));
       JsonNode write = wallet.load(DEPOSIT, ACCOUNTS, 1, options.warmSeconds());
       JsonNode credit = wallet.credits(ACCOUNTS, options.warmSeconds());

@@ -108,7 +108,8 @@ final class StateServer {
   /** Returns when every partition has answered a read. */
   private ObjectNode answer() {
     List<String> keys = keyOfEachPartition();
-    return Callers.withoutRetries(STARTS_IN_FLIGHT, i -> i < keys.size(), i -> store.get(keys.get((int) i)));
+    return Callers.withoutRetries(
+        STARTS_IN_FLIGHT, i -> i < keys.size(), i -> store.get(keys.get((int) i)));
   }
 
   /** Writes a key of each partition, and returns when all partitions sleep. */

@@ -2,7 +2,6 @@ package org.raftactors.examples.benchmark;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,8 +53,8 @@ final class Table {
   }
 
   private static boolean isInstalled(String program) {
-    return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-        .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+    return Machine.searchPath()
+        .anyMatch(directory -> Files.isExecutable(directory.resolve(program)));
   }
 
   /** False if a turn has failed, a row lacks a round, or there was nothing to measure. */

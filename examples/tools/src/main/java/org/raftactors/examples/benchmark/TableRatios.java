@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.raftactors.examples.benchmark.TableOptions.Row;
 
@@ -82,6 +83,29 @@ final class TableRatios {
         RATE,
         best(OURS, kind, window, window),
         best(peer, kind, peer.equals(PostgresWallet.NAME) ? 1 : window, window));
+  }
+
+  /** The row has no errors, because those of each system are a result of their own. */
+  ObjectNode ofService(String kind, String figure, String peer, String base) {
+    return compare(
+            kind,
+            figure + " of " + peer + " beside " + base,
+            figure,
+            round -> printed(peer, kind, round).toList(),
+            round -> printed(base, kind, round).toList())
+        .without("errors");
+  }
+
+  /** Returns a line with the medians of a system's rounds, and the sum of their errors. */
+  ObjectNode medians(String kind, String peer, List<String> figures) {
+    List<JsonNode> all =
+        IntStream.rangeClosed(1, rounds)
+            .boxed()
+            .flatMap(round -> printed(peer, kind, round))
+            .toList();
+    ObjectNode line = Results.line("median", peer).put("of", kind);
+    figures.forEach(figure -> line.put(figure, thousandths(Results.median(all, figure))));
+    return line.put("errors", all.stream().mapToLong(each -> each.path("errors").asLong()).sum());
   }
 
   private IntFunction<List<JsonNode>> best(String peer, String kind, int least, int most) {

@@ -13,6 +13,7 @@ import java.util.function.LongPredicate;
 final class WalletCluster implements Bank {
 
   static final String FACTORY = "factory";
+  static final String ROCKSDB_LOG = "rocksdb-log";
 
   private static final int NODES = 3;
   private static final int BUSY = 1_024;
@@ -27,7 +28,9 @@ final class WalletCluster implements Bank {
   private long storedIds;
   private long paidIn;
 
-  /** Prepares a cluster whose settings, each written as {@code -Dkey=value}, win over the wallet's. */
+  /**
+   * Prepares a cluster whose settings, each written as {@code -Dkey=value}, win over the wallet's.
+   */
   WalletCluster(Options options, StateNodes nodes, String name, String... settings) {
     this.options = options;
     this.nodes = nodes;
@@ -38,7 +41,13 @@ final class WalletCluster implements Bank {
   static WalletCluster withFactory(Options options, StateNodes nodes) {
     // These ids are on the heap, which would soon be full.
     String shortIds = "-Draft-actors.node.client.exactly-once.id-time-to-live=1m";
-    return new WalletCluster(options, nodes, FACTORY, "-D" + WalletServer.FACTORY + "=true", shortIds);
+    return new WalletCluster(
+        options, nodes, FACTORY, "-D" + WalletServer.FACTORY + "=true", shortIds);
+  }
+
+  static WalletCluster withRocksDbLog(Options options, StateNodes nodes) {
+    String form = "-Draft-actors.persistence.rocksdb.store.log-form=rocksdb";
+    return new WalletCluster(options, nodes, ROCKSDB_LOG, form);
   }
 
   void start() throws Exception {
@@ -83,20 +92,22 @@ final class WalletCluster implements Bank {
   }
 
   @Override
-  public ObjectNode measure(Operation operation, int accounts, int window) throws Exception {
+  public ObjectNode measure(Operation operation, int accounts, int window, int seconds)
+      throws Exception {
     load(operation, accounts, window, options.warmSeconds());
-    ObjectNode figures = load(operation, accounts, window, options.measureSeconds());
+    ObjectNode figures = load(operation, accounts, window, seconds);
     Machine.awaitIdle(nodes::cpuSeconds, options.measureSeconds());
     return figures;
   }
 
   /** Makes one transfer at a time, and measures the time until a read shows its credit. */
   ObjectNode credits(int accounts, int seconds) throws Exception {
-    return nodes.ask("credit", 1, seconds, 0, accounts).retain("seconds", "ops_s", "p50_us", "p99_us", "errors");
+    return nodes
+        .ask("credit", 1, seconds, 0, accounts)
+        .retain("seconds", "ops_s", "p50_us", "p99_us", "errors");
   }
 
-  ObjectNode load(Operation operation, int accounts, int window, int seconds)
-      throws Exception {
+  ObjectNode load(Operation operation, int accounts, int window, int seconds) throws Exception {
     String word = operation.name().toLowerCase(Locale.ROOT);
     double cpu = nodes.cpuSeconds();
     long start = System.nanoTime();

@@ -3,7 +3,6 @@ package org.raftactors.examples.benchmark;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.examples.benchmark.Bank.Operation;
 
@@ -15,6 +14,9 @@ import org.raftactors.examples.benchmark.Bank.Operation;
  * @param manyAccounts that number in the case {@code many}
  * @param ids the number of request ids before the case {@code late}
  * @param besideFactory true if a cluster with {@code StateStore.factory} takes turns, too
+ * @param besideRocksDbLog true if a cluster with the log form {@code rocksdb} takes turns, too
+ * @param steadySeconds the length of a turn in the case {@code steady}
+ * @param steadyRounds the number of rounds in that case
  * @param postgres the directory with PostgreSQL's programs, or null to search for it
  */
 record WalletOptions(
@@ -23,15 +25,19 @@ record WalletOptions(
     int manyAccounts,
     int ids,
     boolean besideFactory,
+    boolean besideRocksDbLog,
+    int steadySeconds,
+    int steadyRounds,
     @Nullable Path postgres) {
 
-  static final String ALL_CASES = "deposit,transfer,read,hot,many,late";
+  static final String ALL_CASES = "deposit,transfer,read,hot,steady,many,late";
 
   enum Case {
     DEPOSIT,
     TRANSFER,
     READ,
     HOT,
+    STEADY,
     MANY,
     LATE;
 
@@ -51,13 +57,17 @@ record WalletOptions(
     List<Integer> windows() {
       return switch (this) {
         case HOT -> List.of(64);
+        case STEADY -> List.of(1_024);
         case MANY, LATE -> List.of(64, 1_024);
         default -> List.of(1, 64, 1_024);
       };
     }
 
-    /** With {@code factory}, reads are the same, and the heap cannot hold millions of ids. */
-    boolean hasFactory() {
+    /**
+     * Tells whether the clusters with other settings take turns. Their reads are the same, and with
+     * {@code factory} the heap cannot hold millions of ids.
+     */
+    boolean hasVariants() {
       return this == DEPOSIT || this == TRANSFER;
     }
   }
@@ -68,16 +78,5 @@ record WalletOptions(
       case MANY -> manyAccounts;
       default -> accounts;
     };
-  }
-
-  static List<Case> cases(String list) {
-    List<String> words = List.of(list.split(",", -1));
-    for (String word : words) {
-      if (Stream.of(Case.values()).noneMatch(each -> each.word().equals(word))) {
-        throw new IllegalArgumentException(
-            "--cases has '" + word + "', but the scenario wallet has " + ALL_CASES);
-      }
-    }
-    return Stream.of(Case.values()).filter(each -> words.contains(each.word())).toList();
   }
 }

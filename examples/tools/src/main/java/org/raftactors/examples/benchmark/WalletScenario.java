@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.raftactors.examples.benchmark.WalletOptions.Case;
 
 /**
@@ -13,6 +14,10 @@ import org.raftactors.examples.benchmark.WalletOptions.Case;
  * machine's speed drifts. Every second round has the reverse order.
  */
 final class WalletScenario {
+
+  private static final Set<Case> LARGE = Set.of(Case.STEADY, Case.MANY, Case.LATE);
+  private static final Set<String> VARIANTS =
+      Set.of(WalletCluster.FACTORY, WalletCluster.ROCKSDB_LOG);
 
   private final Options options;
   private final WalletOptions sizes;
@@ -31,6 +36,9 @@ final class WalletScenario {
     clusters.add(new WalletCluster(options, new StateNodes(options, root), Results.OURS));
     if (options.wallet().besideFactory()) {
       clusters.add(WalletCluster.withFactory(options, new StateNodes(options, root)));
+    }
+    if (options.wallet().besideRocksDbLog()) {
+      clusters.add(WalletCluster.withRocksDbLog(options, new StateNodes(options, root)));
     }
     Optional<PostgresServers> postgres =
         PostgresServers.find(options.wallet().postgres())
@@ -65,7 +73,10 @@ final class WalletScenario {
       bank.openUpTo(sizes.accounts());
       bank.prewarm(sizes.accounts(), options.prewarmSeconds());
     }
-    rounds(sizes.cases().stream().filter(each -> each != Case.MANY && each != Case.LATE).toList());
+    rounds(sizes.cases().stream().filter(each -> !LARGE.contains(each)).toList());
+    if (sizes.cases().contains(Case.STEADY)) {
+      rounds(List.of(Case.STEADY), sizes.steadyRounds(), sizes.steadySeconds());
+    }
     if (sizes.cases().contains(Case.MANY)) {
       for (Bank bank : banksOf(Case.MANY)) {
         System.err.println("benchmark: opening many accounts of " + bank.name());
@@ -81,62 +92,56 @@ final class WalletScenario {
     }
     boolean good = true;
     for (Bank bank : banks) {
-      long missing = bank.missingCents();
-      results.add(line("money", bank).put("missing_cents", missing));
-      if (missing != 0) {
-        System.err.printf(
-            "benchmark: the balances of %s differ from its deposits by %s cents%n",
-            bank.name(), -missing);
-        good = false;
-      }
+      good &= results.addMoney(bank.name(), bank.missingCents());
     }
     return good;
   }
 
   private List<Bank> banksOf(Case chosen) {
     return banks.stream()
-        .filter(bank -> chosen.hasFactory() || !bank.name().equals(WalletCluster.FACTORY))
+        .filter(bank -> chosen.hasVariants() || !VARIANTS.contains(bank.name()))
         .toList();
   }
 
   private void rounds(List<Case> cases) throws Exception {
-    for (int round = 1; round <= options.rounds(); round++) {
+    rounds(cases, options.rounds(), options.measureSeconds());
+  }
+
+  private void rounds(List<Case> cases, int rounds, int seconds) throws Exception {
+    for (int round = 1; round <= rounds; round++) {
       results.beginRound(round);
       for (Case each : cases) {
         List<Bank> turns = new ArrayList<>(banksOf(each));
         if (round % 2 == 0) {
           Collections.reverse(turns);
         }
-        measure(each, turns);
+        measure(each, turns, seconds);
       }
     }
     results.beginRound(0);
-    cases.forEach(this::compare);
+    cases.forEach(each -> compare(each, rounds));
   }
 
-  private void measure(Case chosen, List<Bank> turns) throws Exception {
+  private void measure(Case chosen, List<Bank> turns, int seconds) throws Exception {
     for (int window : chosen.windows()) {
       for (Bank bank : turns) {
-        ObjectNode figures = bank.measure(chosen.operation(), sizes.accountsOf(chosen), window);
-        results.add(line(chosen.word(), bank).put("window", window).setAll(figures));
+        ObjectNode figures =
+            bank.measure(chosen.operation(), sizes.accountsOf(chosen), window, seconds);
+        results.add(Results.line(chosen.word(), bank.name()).put("window", window).setAll(figures));
       }
     }
   }
 
-  private void compare(Case chosen) {
-    TableRatios ratios = new TableRatios(results.lines(), options.rounds());
+  private void compare(Case chosen, int rounds) {
+    TableRatios ratios = new TableRatios(results.lines(), rounds);
     for (Bank bank : banksOf(chosen)) {
       if (!bank.name().equals(Results.OURS)) {
         for (int window : chosen.windows()) {
           ObjectNode row = ratios.ofWallet(chosen.word(), window, bank.name());
           results.add(row);
-          System.err.println(TableRatios.text(row, options.rounds()));
+          System.err.println(TableRatios.text(row, rounds));
         }
       }
     }
-  }
-
-  private ObjectNode line(String kind, Bank bank) {
-    return Results.line(kind, options).retain("ts", "kind").put("peer", bank.name());
   }
 }

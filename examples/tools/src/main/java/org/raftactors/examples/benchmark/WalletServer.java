@@ -60,7 +60,7 @@ final class WalletServer {
         words -> sayings.inBackground(same -> sayings.say("done " + server.obey(same)), words));
   }
 
-  /** A load is written as its name, window, seconds, and the two ends of a range of accounts. */
+  /** A load is written as its name, window, seconds, and the two ends of a range of numbers. */
   private ObjectNode obey(List<String> words) throws Exception {
     if (words.get(0).equals("backlog")) {
       return JsonNodeFactory.instance.objectNode().put("messages", posts.backlog().messages());
@@ -72,6 +72,7 @@ final class WalletServer {
     Callers callers =
         switch (words.get(0)) {
           case "open" -> new Callers(inRange, i -> deposit(name(n[2] + i), Bank.OPENING_CENTS));
+          case "fill" -> new Callers(inRange, i -> deposit(name(i % usualAccounts), 1));
           case "audit" -> new Callers(inRange, i -> read(name(n[2] + i)));
           case "deposit" -> new Callers(inTime, i -> deposit(any.get(), 1));
           case "transfer" -> new Callers(inTime, i -> transfer(any.get(), any.get()));

@@ -8,7 +8,7 @@ import java.util.function.IntPredicate;
 final class AgingClient implements AutoCloseable {
 
   private final ChaosOptions options;
-  private final List<AgingConnection> connections;
+  private final List<HttpConnection> connections;
   private final IntPredicate serves;
   private final AtomicLong slowestMillis;
   private final Waiting waiting;
@@ -21,14 +21,14 @@ final class AgingClient implements AutoCloseable {
       int turn,
       AtomicLong slowestMillis) {
     this.options = options;
-    this.connections = places.stream().map(AgingConnection::new).toList();
+    this.connections = places.stream().map(HttpConnection::new).toList();
     this.serves = serves;
     this.turn = turn;
     this.slowestMillis = slowestMillis;
     this.waiting = new Waiting(options.patienceSeconds());
   }
 
-  AgingConnection.Answer decide(String request, String id) throws InterruptedException {
+  HttpConnection.Answer decide(String request, String id) throws InterruptedException {
     Clock clock = new Clock(0);
     for (int attempt = 0; ; attempt++) {
       do {
@@ -47,6 +47,6 @@ final class AgingClient implements AutoCloseable {
 
   @Override
   public void close() {
-    connections.forEach(AgingConnection::close);
+    connections.forEach(HttpConnection::close);
   }
 }

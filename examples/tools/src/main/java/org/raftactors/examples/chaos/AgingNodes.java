@@ -85,7 +85,7 @@ final class AgingNodes {
     if (place.number() == absent) {
       return "";
     }
-    try (AgingConnection connection = new AgingConnection(place)) {
+    try (HttpConnection connection = new HttpConnection(place)) {
       var answer = connection.send("GET /-/" + what, "");
       return answer.status() == 200 ? answer.text() : "";
     }

@@ -194,7 +194,7 @@ final class WalletLoad implements AutoCloseable {
     }
 
     /** Repeats one write in a hundred, as if its answer had been lost. */
-    AgingConnection.Answer write(int account, String operation, long id)
+    HttpConnection.Answer write(int account, String operation, long id)
         throws InterruptedException {
       String request = "POST /a" + account + "/" + operation;
       var first = decide(request, "order-" + id);
@@ -205,7 +205,7 @@ final class WalletLoad implements AutoCloseable {
       return first;
     }
 
-    AgingConnection.Answer decide(String request, String id) throws InterruptedException {
+    HttpConnection.Answer decide(String request, String id) throws InterruptedException {
       return client.decide(request, id);
     }
   }

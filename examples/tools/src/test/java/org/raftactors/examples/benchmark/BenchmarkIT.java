@@ -177,6 +177,36 @@ class BenchmarkIT {
   }
 
   @Test
+  void service_isMeasuredAlone_withoutEtcd() throws Exception {
+    List<JsonNode> lines =
+        run(
+            "--scenario service --cases latency --accounts 20 --rate 20 --rounds 1 --prewarm 0"
+                + " --warm 0 --measure 1 --etcd "
+                + directory);
+
+    assertThat(output.resolve("err")).content().contains("measuring only the wallet");
+    assertThat(lines)
+        .extracting(line -> line.path("kind").asText())
+        .containsExactly("latency", "median", "money");
+    assertThat(lines.get(2).path("missing_cents").asLong(-1)).isZero();
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "benchmark.scenarios", matches = "all")
+  void service_isMeasuredThroughRestarts() throws Exception {
+    List<JsonNode> lines =
+        run(
+            "--scenario service --cases start,kill,roll --accounts 20 --restart-rate 10 --ids 100"
+                + " --rounds 1 --prewarm 0 --warm 0");
+
+    assertThat(lines)
+        .filteredOn(line -> line.has("of"))
+        .allMatch(line -> line.path("gap_ms").asDouble() > 0 || line.path("ready_s").asDouble() > 0)
+        .extracting(line -> line.path("of").asText())
+        .containsSubsequence("roll", "kill", "start", "start");
+  }
+
+  @Test
   void failover_isMeasuredForEveryPartitionAndBesideAPeer() throws Exception {
     List<JsonNode> lines =
         run(

@@ -65,7 +65,7 @@ class OptionsTest {
         "--read-level | any | --read-level is 'any', but must be linearizable, lease, token or"
             + " stale",
         "--scenario | rest | --scenario is 'rest', but must be load, failover, restart, idle,"
-            + " overload, requests, clients, sleep, split, join, state, table or wallet",
+            + " overload, requests, clients, sleep, split, join, state, table, wallet or service",
         "--sync | maybe | --sync is 'maybe', but must be on or off",
         "--reads | 101 | --reads is '101', but must be a number from 0 to 100",
         "--colour | red | is not an argument of benchmark"
@@ -118,6 +118,11 @@ class OptionsTest {
         "--scenario wallet --cases hot --ids 1 | --ids has no effect unless --cases has late",
         "--scenario wallet --cases hot --beside-factory | --beside-factory has no effect unless",
         "--scenario wallet --many-accounts 9 | --many-accounts is 9, but must be above --accounts",
+        "--scenario wallet --cases hot --steady 5 | --steady has no effect unless --cases has",
+        "--scenario service --cases hot | the scenario service has latency,roll,kill,start",
+        "--scenario service --rate 0 | needs a --rate above 0",
+        "--scenario service --cases kill --ids 1 | --ids has no effect unless --cases has start",
+        "--scenario service --cases start --restart-rate 1 | unless --cases has roll or kill",
         "--read-level stale | --read-level has no effect without --reads",
         "--prewarm 0 --prewarm-window 3 | --prewarm-window has no effect without a --prewarm",
         "--chart /no/such/place/c.svg | is to be drawn in /no/such/place, which is not a directory",

@@ -2,6 +2,7 @@ package org.raftactors.examples.benchmark;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,7 +12,9 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,8 +42,8 @@ class WalletScenarioTest {
     public void prewarm(int accounts, int seconds) {}
 
     @Override
-    public ObjectNode measure(Operation operation, int accounts, int window) {
-      calls.add(name + " loads " + accounts);
+    public ObjectNode measure(Operation operation, int accounts, int window, int seconds) {
+      calls.add(name + " loads " + accounts + " for " + seconds);
       return JsonNodeFactory.instance.objectNode().put("ops_s", rates.next());
     }
   }
@@ -73,7 +76,7 @@ class WalletScenarioTest {
 
     assertThat(ratios()).containsExactly(3.0);
     assertThat(calls)
-        .filteredOn(call -> call.endsWith("loads 1"))
+        .filteredOn(call -> call.endsWith("loads 1 for 6"))
         .map(call -> call.charAt(0))
         .containsExactly('r', 'p', 'p', 'r', 'r', 'p');
   }
@@ -96,7 +99,33 @@ class WalletScenarioTest {
         bank("p", 0, 1, 1, 1, 1));
 
     assertThat(calls.stream().distinct())
-        .containsExactly("p opens 5", "p opens 7", "p loads 7", "p fills 9", "p loads 5");
+        .containsExactly(
+            "p opens 5", "p opens 7", "p loads 7 for 6", "p fills 9", "p loads 5 for 6");
+  }
+
+  @Test
+  void steadyCase_isOneMinuteWithoutTheVariants() throws Exception {
+    run(
+        "--cases steady --accounts 5",
+        bank(Results.OURS, 0, 8),
+        bank("p", 0, 2),
+        bank(WalletCluster.ROCKSDB_LOG, 0));
+
+    assertThat(calls).endsWith("raft-actors loads 5 for 60", "p loads 5 for 60");
+    assertThat(ratios()).containsExactly(4.0);
+  }
+
+  @Test
+  void callersWithoutRetries_endAtTheFirstFailure() {
+    var failure = new IllegalStateException();
+    LongFunction<CompletionStage<?>> request =
+        i -> {
+          calls.add("request " + i);
+          return CompletableFuture.failedStage(failure);
+        };
+
+    assertThatThrownBy(() -> Callers.withoutRetries(2, i -> true, request)).hasCause(failure);
+    assertThat(calls).containsExactly("request 0");
   }
 
   @Test
