@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.examples.chaos.HttpConnection;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.examples.process.NodeProcess;
+import org.raftactors.testkit.ports.FreePorts;
 
 /** Three nodes of etcd with its defaults. Each write is a put, and each read is linearizable. */
 final class EtcdService extends Service {

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
 import org.raftactors.examples.chaos.HttpConnection;
-import org.raftactors.examples.process.FreePorts;
 import org.raftactors.examples.process.NodeProcess;
 import org.raftactors.examples.wallet.Training;
 import org.raftactors.examples.wallet.WalletService;
+import org.raftactors.testkit.ports.FreePorts;
 
 /**
  * Nodes of the unchanged starter project, with the JVM options and the class archive that the first

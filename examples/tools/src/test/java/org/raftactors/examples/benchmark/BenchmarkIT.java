@@ -44,15 +44,7 @@ class BenchmarkIT {
     Path err = output.resolve("err");
     ProcessBuilder builder =
         new ProcessBuilder(arguments).redirectOutput(out.toFile()).redirectError(err.toFile());
-    builder
-        .environment()
-        .put(
-            "JAVA_OPTS",
-            String.join(" ", SMALL)
-                + " "
-                + SharedClasses.options()
-                + " -Dtest.fork="
-                + Integer.getInteger("test.fork", 0));
+    builder.environment().put("JAVA_OPTS", String.join(" ", SMALL) + " " + SharedClasses.options());
     Process benchmark = builder.start();
     try {
       assertThat(benchmark.waitFor(10, TimeUnit.MINUTES)).as("%s ends", arguments).isTrue();
