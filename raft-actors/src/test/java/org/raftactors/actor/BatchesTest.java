@@ -80,7 +80,7 @@ class BatchesTest {
 
   @Test
   void batchedCommands_areAppliedInOrder() {
-    TestPartition partition = TestPartition.started(kit, 3);
+    TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     ReplicaId leader = partition.awaitLeader();
     partition.ref(leader).tell(batch("a", "b", "c"));
     List<ProposalResult<byte[]>> outcomes = outcomes(3);
@@ -96,7 +96,7 @@ class BatchesTest {
 
   @Test
   void follower_rejectsAWholeBatchAndNamesTheLeader() {
-    TestPartition partition = TestPartition.started(kit, 3);
+    TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     ReplicaId leader = partition.awaitLeader();
     ReplicaId other = partition.ids().stream().filter(id -> !id.equals(leader)).findAny().get();
     TestPartition.await(() -> partition.describe(other).leader().equals(Optional.of(leader)));
@@ -114,7 +114,7 @@ class BatchesTest {
   @Test
   void largeResults_endTheBatchEarlyAndEachIsAnsweredOnce() {
     Verbose machine = new Verbose();
-    TestPartition partition = new TestPartition(kit, 1, TestPartition.PATIENT, () -> machine);
+    TestPartition partition = new TestPartition(kit, 1, TestPartition.FIXED_LEADER, () -> machine);
     partition.start(ONE);
     partition.awaitLeader();
 
@@ -129,7 +129,7 @@ class BatchesTest {
   }
 
   private TestPartition start(Receipts machine) {
-    TestPartition partition = new TestPartition(kit, 1, TestPartition.PATIENT, () -> machine);
+    TestPartition partition = new TestPartition(kit, 1, TestPartition.FIXED_LEADER, () -> machine);
     partition.resultCodec(machine);
     partition.start(ONE);
     partition.awaitLeader();
@@ -200,7 +200,7 @@ class BatchesTest {
   @Test
   void unencodableResult_isLostAlone() {
     TestPartition partition =
-        new TestPartition(kit, 1, TestPartition.PATIENT, FailingStateMachine::new);
+        new TestPartition(kit, 1, TestPartition.FIXED_LEADER, FailingStateMachine::new);
     partition.start(ONE);
     partition.awaitLeader();
     partition.ref(ONE).tell(batch("a", "no result", "b"));
@@ -214,7 +214,7 @@ class BatchesTest {
 
   @Test
   void fullLeader_rejectsAWholeBatch() {
-    TestPartition partition = TestPartition.started(kit, 1, TestPartition.PATIENT);
+    TestPartition partition = TestPartition.started(kit, 1, TestPartition.FIXED_LEADER);
     partition.awaitLeader();
     partition.full(ONE, true);
     partition.ref(ONE).tell(batch("a", "b"));
@@ -229,7 +229,7 @@ class BatchesTest {
   @Test
   void throwingStateMachine_leavesNoCommandUnanswered() {
     TestPartition partition =
-        new TestPartition(kit, 1, TestPartition.PATIENT, FailingStateMachine::new);
+        new TestPartition(kit, 1, TestPartition.FIXED_LEADER, FailingStateMachine::new);
     partition.start(ONE);
     partition.awaitLeader();
     partition.ref(ONE).tell(batch("a", "b", "poison", "c"));
@@ -244,7 +244,7 @@ class BatchesTest {
 
   @Test
   void failedWrite_leavesNoCommandUnanswered() {
-    TestPartition partition = TestPartition.started(kit, 1, TestPartition.PATIENT);
+    TestPartition partition = TestPartition.started(kit, 1, TestPartition.FIXED_LEADER);
     partition.awaitLeader();
     partition.store(ONE).hold();
     partition.ref(ONE).tell(batch("a", "b"));

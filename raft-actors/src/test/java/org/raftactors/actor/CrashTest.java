@@ -156,7 +156,7 @@ class CrashTest {
   @Test
   void throwingQuery_isRejectedAndTheReplicaContinues() {
     TestPartition partition =
-        new TestPartition(kit, 1, TestPartition.PATIENT, FailingStateMachine::new);
+        new TestPartition(kit, 1, TestPartition.FIXED_LEADER, FailingStateMachine::new);
     partition.start(ONE);
     partition.awaitLeader();
     partition.commit("a");
@@ -176,14 +176,14 @@ class CrashTest {
   @Test
   void unencodableResult_isLostAndTheReplicaContinues() {
     TestPartition partition =
-        new TestPartition(kit, 1, TestPartition.PATIENT, FailingStateMachine::new);
+        new TestPartition(kit, 1, TestPartition.FIXED_LEADER, FailingStateMachine::new);
     partition.start(ONE);
     partition.awaitLeader();
 
     TestProbe<ProposalResult<byte[]>> proposer = kit.createTestProbe();
     byte[] command = "no result".getBytes(StandardCharsets.UTF_8);
     partition.ref(ONE).tell(Propose.encoded(command, proposer.getRef()));
-    assertThat(proposer.receiveMessage())
+    assertThat(proposer.receiveMessage(TestPartition.CEILING))
         .isEqualTo(new ProposalResult.Unknown<byte[]>(UnknownReason.RESULT_LOST));
 
     partition.commit("b");
@@ -199,7 +199,7 @@ class CrashTest {
         new TestPartition(
             kit,
             1,
-            TestPartition.PATIENT,
+            TestPartition.FIXED_LEADER,
             () -> {
               made.incrementAndGet();
               return new FailingStateMachine();

@@ -44,7 +44,7 @@ class DoubtfulJournalTest {
 
     partition.doubtful.clear();
     partition.commit("c");
-    assertThat(partition.read(doubtful, anyAge)).isInstanceOf(ReadResult.Answered.class);
+    assertThat(partition.answer(doubtful, anyAge)).startsWith("a");
     assertThat(partition.awaitConverged()).contains("a", "b", "c");
     assertThat(partition.crashes()).isEmpty();
     partition.stopAll();

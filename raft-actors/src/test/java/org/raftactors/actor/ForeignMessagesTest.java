@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.raftactors.PartitionId;
+import org.raftactors.PartitionStatus;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
@@ -22,6 +23,7 @@ class ForeignMessagesTest {
   void foreignMessages_changeNothing() {
     TestPartition partition = TestPartition.started(kit, 3);
     partition.awaitLeader();
+    partition.awaitState(ONE, PartitionStatus.State.RUNNING);
     ReplicaSpec own = partition.spec(ONE);
     ReplicaSpec otherCluster =
         new ReplicaSpec("another", own.partition(), ONE, own.initialVoters());

@@ -14,8 +14,10 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadLog;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
+import org.raftactors.Rejection;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
+import org.raftactors.fixtures.Retry;
 
 /** Replicas whose disks are full or nearly so. */
 @Tag("long")
@@ -30,7 +32,11 @@ class FullDiskTest {
     partition.ids().forEach(id -> partition.full(id, true));
     ReplicaId leader = partition.awaitLeader();
 
-    assertThat(partition.proposed(leader, "never"))
+    ProposalResult<String> outcome =
+        Retry.repeat(
+            () -> partition.proposeAtLeader("never"),
+            each -> each instanceof Rejection no && no.reason() != RejectReason.NO_SPACE);
+    assertThat(outcome)
         .isInstanceOfSatisfying(
             ProposalResult.Rejected.class,
             rejected -> assertThat(rejected.reason()).isEqualTo(RejectReason.NO_SPACE));
@@ -69,7 +75,7 @@ class FullDiskTest {
 
   @Test
   void fullFollower_takesNoEntries_untilThereIsRoom() {
-    TestPartition partition = TestPartition.started(kit, 3);
+    TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     partition.commit("a");
     partition.awaitConverged();
     ReplicaId follower = partition.other(partition.awaitLeader());
@@ -87,7 +93,7 @@ class FullDiskTest {
 
   @Test
   void leader_rejectsWaitingProposals_whenItsDiskFillsUp() {
-    TestPartition partition = TestPartition.started(kit, 3);
+    TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     partition.commit("a");
     partition.awaitConverged();
     ReplicaId leader = partition.awaitLeader();
@@ -112,7 +118,7 @@ class FullDiskTest {
 
   @Test
   void nearlyFullFollowers_takeEntriesInFlight() {
-    TestPartition partition = TestPartition.started(kit, 3);
+    TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     partition.commit("a");
     partition.awaitConverged();
     ReplicaId leader = partition.awaitLeader();

@@ -191,7 +191,7 @@ class HostedEntriesTest {
   void manyTimers_takeOneEntryEach_withOrWithoutRoomAtTheLeader() {
     create(
         1,
-        TestPartition.PATIENT
+        TestPartition.FIXED_LEADER
             + "raft-actors.partition { max-entry-bytes = 1 KiB, max-append-bytes = 2 KiB,"
             + " max-write-bytes = 2 KiB, max-uncommitted-bytes = 2 KiB }",
         Ledger::new);
@@ -347,7 +347,7 @@ class HostedEntriesTest {
 
   @Test
   void leader_keepsUselessAndUnreadableRequestsOutOfItsLog() {
-    create(1, TestPartition.PATIENT, Ledger::new);
+    create(1, TestPartition.FIXED_LEADER, Ledger::new);
     partition.commandCodec(ONE, withoutQuestions());
     partition.start(ONE);
     LaneId lane = client.open();
@@ -411,7 +411,7 @@ class HostedEntriesTest {
     CompletableFuture<String> released = new CompletableFuture<>();
     create(
         1,
-        TestPartition.PATIENT,
+        TestPartition.FIXED_LEADER,
         () ->
             new Ledger() {
               @Override

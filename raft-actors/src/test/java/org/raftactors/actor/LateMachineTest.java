@@ -181,7 +181,7 @@ class LateMachineTest {
   @Test
   void nextIncarnation_votes_whileACallOfThePreviousOneHangs() {
     TestPartition partition = partition();
-    partition.commit("a");
+    partition.commitOnce("a");
     ReplicaId hung = partition.awaitLeader();
     Gate gate = new Gate();
     calls.put(hung, gate);
@@ -195,7 +195,7 @@ class LateMachineTest {
         .isEqualTo(List.of(new ProposalResult.Unknown<String>(UnknownReason.STOPPED)));
     partition.stop(partition.awaitLeader());
 
-    partition.commit("c");
+    partition.commitOnce("c");
 
     restoring(partition, hung);
     gate.open();

@@ -210,7 +210,7 @@ class MailboxAndJournalTest {
   @Test
   @DisplayName("12: a single voter acknowledges and applies only what its journal has")
   void singleVoter_acknowledgesOnlyWhatIsDurable() {
-    TestPartition partition = TestPartition.started(kit, 1, TestPartition.PATIENT);
+    TestPartition partition = TestPartition.started(kit, 1, TestPartition.FIXED_LEADER);
     partition.awaitLeader();
     long committed = partition.commit("a").token().index();
     TestStore store = partition.store(ONE);
@@ -232,7 +232,7 @@ class MailboxAndJournalTest {
   @Test
   @DisplayName("41: a follower whose disk hangs does not hold up the others")
   void otherReplicas_continue_whileTheJournalOfAFollowerHangs() {
-    TestPartition partition = TestPartition.started(kit, 3, TestPartition.PATIENT);
+    TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     ReplicaId hung = partition.other(partition.awaitLeader());
     partition.commit("before");
     partition.awaitConverged();
@@ -251,7 +251,11 @@ class MailboxAndJournalTest {
   @DisplayName("42: to a follower that falls silent the leader sends no more than its window")
   void silentFollower_isSentNoMoreThanTheWindow() {
     TestPartition partition =
-        new TestPartition(kit, 3, "raft-actors.partition.max-inflight-appends = 3", Ledger::new);
+        new TestPartition(
+            kit,
+            3,
+            TestPartition.FIXED_LEADER + "raft-actors.partition.max-inflight-appends = 3",
+            Ledger::new);
     partition.start(ONE);
     partition.start(TWO);
     ConcurrentLinkedQueue<AppendRequest> sent = new ConcurrentLinkedQueue<>();

@@ -2,9 +2,7 @@ package org.raftactors.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,9 +63,9 @@ class PartitionMembersTest {
           CompletableFuture.supplyAsync(
               () -> {
                 int count = 0;
-                while (!stopped.get()) {
+                do {
                   partition.commit("c" + count++);
-                }
+                } while (!stopped.get());
                 return count;
               });
     }
@@ -140,11 +138,12 @@ class PartitionMembersTest {
     partition.startJoining(learner);
     partition.changeMembers(ids(1, 2, 3), ids(4));
     partition.commit("first");
-    assertThat(readAt(partition, learner)).contains("first");
+    assertThat(partition.answer(learner, ReadLevel.LINEARIZABLE)).contains("first");
 
     partition.store(learner).hold();
     partition.commit("second"); // The write does not wait for the learner.
-    var read = CompletableFuture.supplyAsync(() -> readAt(partition, learner));
+    var read =
+        CompletableFuture.supplyAsync(() -> partition.answer(learner, ReadLevel.LINEARIZABLE));
     partition.commit("third");
     assertThat(read).isNotDone();
     partition.store(learner).release();
@@ -154,17 +153,6 @@ class PartitionMembersTest {
     ids(1, 2, 3).forEach(partition::stop);
     assertThat(partition.read(learner, ReadLevel.LINEARIZABLE)).isInstanceOf(Rejection.class);
     partition.stop(learner);
-  }
-
-  /** Retries, because an election rejects reads. */
-  private static String readAt(TestPartition partition, ReplicaId replica) {
-    return await()
-        .atMost(TestPartition.CEILING)
-        .pollDelay(Duration.ZERO)
-        .until(
-            () -> partition.read(replica, ReadLevel.LINEARIZABLE),
-            read -> !(read instanceof Rejection))
-        .resultOrThrow();
   }
 
   @Test

@@ -57,7 +57,7 @@ class ReplicaOnLoopTest {
 
   @Test
   void commandsThatWaitInTheMailbox_becomeOneEvent() {
-    TestPartition partition = TestPartition.started(kit, 1, TestPartition.PATIENT);
+    TestPartition partition = TestPartition.started(kit, 1, TestPartition.FIXED_LEADER);
     ReplicaId leader = partition.awaitLeader();
     partition.commit("alone");
 

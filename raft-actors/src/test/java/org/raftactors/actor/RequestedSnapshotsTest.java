@@ -50,8 +50,9 @@ class RequestedSnapshotsTest {
 
   @Test
   void upToDateSnapshot_holdsAllAcknowledgedWrites_onAnyReplica() {
-    TestPartition partition = TestPartition.started(kit, 3);
+    TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     partition.commit("a");
+    partition.awaitConverged(); // Each replica has started and knows the leader.
     for (int round = 0; round < 20; round++) {
       ReplicaId leader = partition.awaitLeader();
       ProposalResult.Committed<String> last = partition.commit("b" + round);

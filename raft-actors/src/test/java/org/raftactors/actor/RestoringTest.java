@@ -149,7 +149,11 @@ class RestoringTest {
   /** It would lead for ever, and never bring the follower up to date. */
   @Test
   void leader_failsAndAnotherLeads_whenItReadsDamageForAFollower() {
-    TestPartition partition = new TestPartition(kit, 3, SMALL + TestPartition.PATIENT, Ledger::new);
+    // The leader must stay until it has read the damage, and another must be elected then.
+    String patient =
+        "raft-actors.partition { election-timeout-min = 5s, election-timeout-max = 6s,"
+            + " write-stall-timeout = 60s }";
+    TestPartition partition = new TestPartition(kit, 3, SMALL + patient, Ledger::new);
     partition.start(ONE);
     partition.start(TWO);
     for (int i = 0; i < 200; i++) {
@@ -193,7 +197,8 @@ class RestoringTest {
 
   @Test
   void leader_readsAgain_afterAPassingFailureOfItsJournal() {
-    TestPartition partition = new TestPartition(kit, 3, SMALL + TestPartition.PATIENT, Ledger::new);
+    TestPartition partition =
+        new TestPartition(kit, 3, SMALL + TestPartition.FIXED_LEADER, Ledger::new);
     partition.start(ONE);
     partition.start(TWO);
     for (int i = 0; i < 200; i++) {

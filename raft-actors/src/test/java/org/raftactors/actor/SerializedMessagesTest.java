@@ -35,7 +35,7 @@ class SerializedMessagesTest {
   @Test
   @SuppressWarnings("deprecation") // released programs still send ReadLog
   void partition_works_whenEveryMessageIsSerialized() {
-    TestPartition partition = TestPartition.started(kit, 3);
+    TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     for (int i = 0; i < 20; i++) {
       partition.commit("c" + i);
     }

@@ -37,8 +37,8 @@ class StorageAheadOfLogTest {
   private TestPartition afterPowerCut(int size) {
     TestPartition partition = new TestPartition(kit, size, this::machine, "");
     partition.ids().forEach(partition::start);
-    partition.commit("a");
-    partition.commit("b");
+    partition.commitOnce("a");
+    partition.commitOnce("b");
     awaitRows(partition, "a", "b");
     TestPartition.await(() -> partition.describe(ONE).appliedIndex() == lastIndex(partition));
     partition.stopAll();
@@ -71,7 +71,7 @@ class StorageAheadOfLogTest {
         .contains("claims to have applied index", "power cut", "storage aside");
 
     moveStorageAside(partition);
-    partition.commit("c");
+    partition.commitOnce("c");
     awaitRows(partition, "a", "b", "c");
     partition.stopAll();
   }
@@ -82,7 +82,7 @@ class StorageAheadOfLogTest {
 
     partition.awaitState(ONE, State.FAILED);
     moveStorageAside(partition);
-    partition.commit("c");
+    partition.commitOnce("c");
     awaitRows(partition, "a", "c");
     partition.stopAll();
   }

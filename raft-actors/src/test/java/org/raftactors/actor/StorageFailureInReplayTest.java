@@ -15,8 +15,7 @@ import org.raftactors.StorageFailure;
 @Tag("long")
 class StorageFailureInReplayTest {
 
-  @RegisterExtension
-  static final TestSystem kit = new TestSystem("pekko.actor.testkit.typed.filter-leeway = 60s");
+  @RegisterExtension static final TestSystem kit = new TestSystem();
 
   /** The replicas of a node share their storage, so another replica can make it fail any time. */
   @Test

@@ -60,6 +60,7 @@ import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.write.Written;
+import org.raftactors.fixtures.Retry;
 import org.raftactors.link.ReplicaLinks;
 import org.raftactors.snapshot.SnapshotLimits;
 
@@ -101,17 +102,23 @@ public final class TestPartition {
       raft-actors.starts.max-concurrent = 1000
       """;
 
-  /** For tests that hold the journal: for less than this, a leader goes on taking proposals. */
-  static final String PATIENT =
+  /**
+   * For tests that an election would disturb. Only the second replica campaigns, or the only one,
+   * and no timeout deposes it. Such a test must not need another leader.
+   */
+  public static final String FIXED_LEADER =
       """
+      test-partition.fixed-leader = on
       raft-actors.partition {
-        election-timeout-min = 5s
-        election-timeout-max = 6s
-        write-stall-timeout = 60s
+        election-timeout-min = 1h
+        election-timeout-max = 2h
+        write-stall-timeout = 2h
+        apply-stall-timeout = 2h
       }
       """;
 
   private final TestSystem kit;
+  private final boolean hasFixedLeader;
   private final String clusterId = "test" + PARTITIONS.incrementAndGet();
   private volatile PartitionSettings settings;
   private final List<ReplicaId> ids;
@@ -172,6 +179,7 @@ public final class TestPartition {
     Config config =
         ConfigFactory.parseString(overrides).withFallback(kit.system().settings().config());
     this.settings = PartitionSettings.of(config);
+    this.hasFixedLeader = config.hasPath("test-partition.fixed-leader");
     this.ids = LongStream.rangeClosed(1, size).mapToObj(ReplicaId::new).toList();
     this.machines = machines;
     this.committer = ids.get(0);
@@ -181,7 +189,7 @@ public final class TestPartition {
     return started(kit, size, "");
   }
 
-  static TestPartition started(TestSystem kit, int size, String overrides) {
+  public static TestPartition started(TestSystem kit, int size, String overrides) {
     TestPartition partition = new TestPartition(kit, size, overrides, Ledger::new);
     partition.ids.forEach(partition::start);
     return partition;
@@ -392,6 +400,9 @@ public final class TestPartition {
    */
   private RandomGenerator electionRandom(ReplicaId id) {
     RandomGenerator random = new SplittableRandom(id.value() * 7919 + System.nanoTime());
+    if (hasFixedLeader) {
+      return ids.size() == 1 || id.equals(ids.get(1)) ? new AlwaysSoon(random) : random;
+    }
     boolean first = ids.size() == 1 || (id.equals(ids.get(1)) && began.compareAndSet(false, true));
     return first ? new SoonFirst(random) : random;
   }
@@ -482,14 +493,20 @@ public final class TestPartition {
         && proposed(committer, command) instanceof ProposalResult.Committed<String> committed) {
       return committed;
     }
-    return (ProposalResult.Committed<String>)
-        awaiting()
-            .until(
-                () -> {
-                  committer = awaitLeader();
-                  return proposed(committer, command);
-                },
-                ProposalResult.Committed.class::isInstance);
+    return Retry.commit(unusedId -> proposeAtLeader(command));
+  }
+
+  /**
+   * Commits a unique command exactly once. A plain proposal has no id, so its text serves as one.
+   */
+  public void commitOnce(String command) {
+    await(() -> tookEffect(command, done(proposeAtLeader(command))));
+  }
+
+  CompletionStage<ProposalResult<String>> proposeAtLeader(String command) {
+    ReplicaId leader = awaitLeader();
+    committer = leader;
+    return propose(leader, command);
   }
 
   /**
@@ -500,11 +517,7 @@ public final class TestPartition {
     if (!(outcome instanceof ProposalResult.Unknown)) {
       return outcome instanceof ProposalResult.Committed;
     }
-    ReadResult<String> all =
-        awaiting()
-            .until(
-                () -> read(awaitLeader(), ReadLevel.LINEARIZABLE),
-                ReadResult.Answered.class::isInstance);
+    ReadResult<String> all = Retry.read(() -> ask(awaitLeader(), "all", ReadLevel.LINEARIZABLE));
     return List.of(all.resultOrThrow().split(",", -1)).contains(command);
   }
 
@@ -513,12 +526,20 @@ public final class TestPartition {
   }
 
   ReadResult<String> read(ReplicaId at, String query, ReadLevel level) {
-    return done(
-        AskPattern.<RaftPartition.Command, ReadResult<String>>ask(
-            ref(at),
-            replyTo -> Read.of(PlainCodecs.TEXT, query, level, replyTo),
-            CEILING,
-            kit.scheduler()));
+    return done(ask(at, query, level));
+  }
+
+  /** Returns the first answer of a replica, which rejects reads during an election. */
+  public String answer(ReplicaId at, ReadLevel level) {
+    return Retry.read(() -> ask(at, "all", level)).result();
+  }
+
+  private CompletionStage<ReadResult<String>> ask(ReplicaId at, String query, ReadLevel level) {
+    return AskPattern.ask(
+        ref(at),
+        replyTo -> Read.of(PlainCodecs.TEXT, query, level, replyTo),
+        CEILING,
+        kit.scheduler());
   }
 
   List<Written> events(ReplicaId id) {

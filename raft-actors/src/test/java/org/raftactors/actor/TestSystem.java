@@ -38,7 +38,8 @@ public final class TestSystem implements BeforeAllCallback, AfterAllCallback {
         ActorTestKit.create(
             context.getRequiredTestClass().getSimpleName(),
             ConfigFactory.parseString(overrides)
-                .withFallback(ConfigFactory.parseString(TestPartition.CONFIG)));
+                .withFallback(ConfigFactory.parseString(TestPartition.CONFIG))
+                .withFallback(ConfigFactory.parseResources("application-test.conf")));
   }
 
   @Override

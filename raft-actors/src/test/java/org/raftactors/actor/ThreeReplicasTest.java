@@ -73,23 +73,21 @@ class ThreeReplicasTest {
     TestPartition partition = TestPartition.started(kit, 3);
     List<String> acknowledged = new ArrayList<>();
     for (int round = 0; round < 3; round++) {
-      ReplicaId leader = partition.awaitLeader();
       for (int i = 0; i < 20; i++) {
         String command = round + "-" + i;
-        if (partition.proposed(leader, command) instanceof ProposalResult.Committed) {
-          acknowledged.add(command);
-        }
+        partition.commitOnce(command);
+        acknowledged.add(command);
       }
+      ReplicaId leader = partition.awaitLeader();
       partition.stop(leader);
-      partition.commit("without " + round);
+      partition.commitOnce("without " + round);
       acknowledged.add("without " + round);
       partition.start(leader);
     }
 
     List<String> applied = partition.awaitConverged();
 
-    assertThat(acknowledged).hasSizeGreaterThan(30);
-    assertThat(applied).containsAll(acknowledged);
+    assertThat(applied).isEqualTo(acknowledged);
     partition.stopAll();
     // The same from the journal alone.
     partition.ids().forEach(partition::start);

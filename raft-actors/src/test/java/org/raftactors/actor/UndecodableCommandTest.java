@@ -39,7 +39,7 @@ class UndecodableCommandTest {
 
   @Test
   void replica_staysAVoter_whenItCannotReadACommand() {
-    TestPartition partition = TestPartition.started(kit, 3);
+    TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     partition.commit("a");
     ReplicaId leader = partition.awaitLeader();
     ReplicaId older = partition.other(leader);

@@ -60,22 +60,23 @@ class WhoLeadsTest {
   void leader_handsOver_whileItsStateMachineHangs() {
     TestPartition partition = new TestPartition(kit, 3, IMPATIENT, GatedLedger::new);
     partition.ids().forEach(partition::start);
-    partition.commit("a");
+    partition.commitOnce("a");
     ReplicaId former = partition.awaitLeader();
+    partition.awaitConverged();
     Gate gate = GatedLedger.of(partition, former).holdApplies();
     CompletableFuture<ProposalResult<String>> waiting =
         partition.propose(former, "b").toCompletableFuture();
 
     awaitAnotherThan(partition, former);
 
-    partition.commit("c");
+    partition.commitOnce("c");
     PartitionStatus status = partition.describe(former);
     assertThat(status.state()).isEqualTo(PartitionStatus.State.RUNNING);
     assertThat(status.detail()).contains("raft-actors.partition.apply-stall-timeout");
     gate.open();
     assertThat(Await.done(waiting)).isInstanceOf(ProposalResult.Committed.class);
     assertThat(partition.awaitConverged()).hasSize(3);
-    assertThat(partition.describe(former).detail()).isEmpty();
+    TestPartition.await(() -> partition.describe(former).detail().isEmpty());
     assertThat(partition.crashes()).isEmpty();
     partition.stopAll();
   }

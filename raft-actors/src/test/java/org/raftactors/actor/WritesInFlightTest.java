@@ -38,7 +38,7 @@ class WritesInFlightTest {
 
   @Test
   void messages_areHandled_whileAWriteIsInFlight() {
-    TestPartition partition = TestPartition.started(kit, 1, TestPartition.PATIENT);
+    TestPartition partition = TestPartition.started(kit, 1, TestPartition.FIXED_LEADER);
     partition.awaitLeader();
     partition.commit("a");
     TestStore store = partition.store(ONE);
@@ -61,7 +61,7 @@ class WritesInFlightTest {
 
   @Test
   void thousandProposals_areWrittenInAFewEvents() {
-    TestPartition partition = TestPartition.started(kit, 1, TestPartition.PATIENT);
+    TestPartition partition = TestPartition.started(kit, 1, TestPartition.FIXED_LEADER);
     partition.awaitLeader();
     partition.commit("first");
     int before = partition.events(ONE).size();
@@ -91,10 +91,7 @@ class WritesInFlightTest {
   void messages_areNeverStashedOrDropped_whileAWriteIsInFlight() {
     TestProbe<Dropped> dropped = kit.createTestProbe();
     kit.system().eventStream().tell(new EventStream.Subscribe<>(Dropped.class, dropped.getRef()));
-    // However long a busy machine takes for so many messages.
-    String calm =
-        "raft-actors.partition { election-timeout-min = 50s, election-timeout-max = 51s }";
-    TestPartition partition = TestPartition.started(kit, 1, TestPartition.PATIENT + calm);
+    TestPartition partition = TestPartition.started(kit, 1, TestPartition.FIXED_LEADER);
     partition.awaitLeader();
     TestStore store = partition.store(ONE);
     store.hold();
@@ -120,7 +117,7 @@ class WritesInFlightTest {
     kit.system()
         .eventStream()
         .tell(new EventStream.Subscribe<>(PublishedEvent.class, published.getRef()));
-    TestPartition partition = TestPartition.started(kit, 1, TestPartition.PATIENT);
+    TestPartition partition = TestPartition.started(kit, 1, TestPartition.FIXED_LEADER);
     partition.awaitLeader();
     partition.commit("a");
     partition.commit("b");

@@ -84,7 +84,7 @@ class TenancyTest {
           PartitionStatus status = partition.describe(away);
           return status.state() == PartitionStatus.State.RUNNING && status.appliedIndex() >= last;
         });
-    assertThat(partition.read(away, ReadLevel.LINEARIZABLE).toString()).contains("a,b0", "x,y");
+    assertThat(partition.answer(away, ReadLevel.LINEARIZABLE)).contains("a,b0", "x,y");
     assertEachWasAlone(partition);
   }
 

@@ -37,7 +37,7 @@ class CommandCheckTest {
 
   @Test
   void leader_refusesAnUnreadableCommandAndContinues() {
-    TestPartition partition = TestPartition.started(kit, 3);
+    TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     ReplicaId leader = partition.awaitLeader();
     TestProbe<ProposalResult<byte[]>> proposer = kit.createTestProbe();
     partition.ref(leader).tell(Propose.encoded(UNREADABLE, proposer.getRef()));
@@ -49,7 +49,7 @@ class CommandCheckTest {
 
   @Test
   void refusedCommand_isNotDecoded() {
-    TestPartition partition = TestPartition.started(kit, 3);
+    TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     ReplicaId leader = partition.awaitLeader();
     ReplicaId away = partition.other(leader);
     partition.stop(away);
@@ -97,7 +97,7 @@ class CommandCheckTest {
 
   @Test
   void command_isRefused_whenItChangedAfterItsProposal() {
-    TestPartition partition = TestPartition.started(kit, 3);
+    TestPartition partition = TestPartition.started(kit, 3, TestPartition.FIXED_LEADER);
     ReplicaId leader = partition.awaitLeader();
     TestProbe<ProposalResult<byte[]>> proposer = kit.createTestProbe();
     byte[] buffer = PlainCodecs.TEXT.encode("good");
