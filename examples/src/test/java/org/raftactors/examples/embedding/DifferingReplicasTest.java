@@ -23,6 +23,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.fixtures.Retry;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
@@ -59,7 +60,7 @@ class DifferingReplicasTest {
                     + " raft-actors.determinism.mode = strict")
             .start()) {
       var client = cluster.remote().client(CODECS);
-      cluster.await(client.proposeOnce("a", "a", RequestId.forCommand("1"))).resultOrThrow();
+      Retry.commit(id -> client.proposeOnce("a", "a", RequestId.forCommand(id)));
       await().atMost(PATIENCE).until(() -> findings(cluster).contains("states-differ"));
       List<String> before = valueOfEachNode(cluster);
       assertThat(before).doesNotHaveDuplicates();

@@ -10,13 +10,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
 import org.raftactors.KeySpace;
@@ -35,14 +31,15 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.TicketOutcome;
 import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.fixtures.Retry;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
 
 /** A state machine on disk that touches a wrong key, or is not deterministic, on real nodes. */
+@SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
 @Tag("long")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class DiskMachineMistakesTest {
 
   private static final Codecs<String, String, String> CODECS =
@@ -53,8 +50,8 @@ class DiskMachineMistakesTest {
   private static final List<String> ELSEWHERE = keysOf(2);
   private static final String ODD = HERE.get(3);
 
-  private static TestCluster cluster;
-  private static RaftClient<String, String, String> client;
+  private TestCluster cluster;
+  private RaftClient<String, String, String> client;
 
   /** The actor system whose state machine writes another mark for {@link #ODD}; none at first. */
   private static volatile Object oddSystem = "none";
@@ -86,23 +83,24 @@ class DiskMachineMistakesTest {
         .toList();
   }
 
-  @BeforeAll
-  static void start() {
+  /** Tests of plain proposals start one node, so that no election leaves an outcome unknown. */
+  private void start(int nodes) {
     cluster =
         TestCluster.builderPerSystem(
                 system ->
                     RaftApplication.of(CODECS, StateStore.get(system).factory(new Marks(system))))
             .settings("raft-actors.node.partitions = 2, raft-actors.node.client.deadline = 30s")
+            .nodes(nodes)
             .start();
     client = cluster.remote().client(CODECS);
   }
 
-  @AfterAll
-  static void stop() {
+  @AfterEach
+  void stop() {
     cluster.close();
   }
 
-  private static void assertRefused(CompletionStage<?> request, String foreignKey) {
+  private void assertRefused(CompletionStage<?> request, String foreignKey) {
     assertThat((Object) cluster.await(request))
         .isInstanceOfSatisfying(
             Rejection.class,
@@ -113,17 +111,21 @@ class DiskMachineMistakesTest {
             });
   }
 
-  private static String marksOf(String key) {
-    return cluster.await(client.read(key, key, ReadLevel.LINEARIZABLE)).resultOrThrow();
+  private ProposalResult.Committed<String> mark(String key) {
+    return Retry.commit(id -> client.proposeOnce(key, key, RequestId.forCommand(id)));
   }
 
-  private static List<Finding> findings() {
+  private String marksOf(String key) {
+    return Retry.read(() -> client.read(key, key, ReadLevel.LINEARIZABLE)).result();
+  }
+
+  private List<Finding> findings() {
     return cluster.await(cluster.node(cluster.nodes().get(0)).cluster().explain()).findings();
   }
 
   @Test
-  @Order(1)
   void wrongKey_isRejectedAndHasNoEffect_howeverItArrives() {
+    start(1);
     String key = HERE.get(0);
     String foreign = ELSEWHERE.get(0);
     String both = key + " " + foreign;
@@ -153,12 +155,15 @@ class DiskMachineMistakesTest {
 
     assertThat(marksOf(key)).isEqualTo("x");
     assertThat(marksOf(foreign)).isEmpty();
-    assertThat(findings()).extracting(Finding::code).contains("key-not-owned");
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(
+            () -> assertThat(findings()).extracting(Finding::code).contains("key-not-owned"));
   }
 
   @Test
-  @Order(2)
   void wrongKeys_areEachNamed_whenTheClientGathersManyCommands() {
+    start(1);
     String key = HERE.get(1);
     List<String> foreign = ELSEWHERE.subList(0, 30);
     var refused =
@@ -177,18 +182,17 @@ class DiskMachineMistakesTest {
   }
 
   @Test
-  @Order(3)
   void differentRows_areReportedWithTheirEntry_whenANodeHasRestarted() {
+    start(3);
     String key = HERE.get(2);
     NodeId odd = cluster.nodes().get(2);
     cluster.restart(odd);
     cluster.awaitReady();
-    // The announcement of the stop may be lost, and only a write with an id is retried then.
-    cluster.await(client.proposeOnce(key, key, RequestId.of("restarted", ""))).resultOrThrow();
+    mark(key);
     oddSystem = cluster.system(odd);
 
-    var committed = (ProposalResult.Committed<String>) cluster.await(client.propose(ODD, ODD));
-    cluster.await(client.propose(key, key));
+    var committed = mark(ODD);
+    mark(key);
 
     String named = "first entry that differs is " + committed.token().index() + ".";
     await()

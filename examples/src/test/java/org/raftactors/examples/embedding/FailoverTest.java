@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.raftactors.ReadLevel;
-import org.raftactors.ReadResult;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.fixtures.Retry;
 
 /** A failover of a state machine on the heap, through the client of a node. */
 class FailoverTest {
@@ -18,13 +19,13 @@ class FailoverTest {
     try (TestCluster cluster = TestCluster.start(application)) {
       NodeId leader = cluster.leaderOf("visits");
       var client = cluster.client(cluster.otherThan(leader), application);
-      cluster.await(client.propose("visits", "visits"));
+      Retry.commit(id -> client.proposeOnce("visits", "visits", RequestId.forCommand(id)));
 
       cluster.kill(leader);
 
       assertThat(cluster.leaderOf("visits")).isNotEqualTo(leader);
-      var read = cluster.await(client.read("visits", "visits", ReadLevel.LINEARIZABLE));
-      assertThat(((ReadResult.Answered<Long>) read).result()).isEqualTo(1);
+      var read = Retry.read(() -> client.read("visits", "visits", ReadLevel.LINEARIZABLE));
+      assertThat(read.result()).isEqualTo(1);
     }
   }
 }

@@ -98,7 +98,7 @@ class HangingNodesIT {
     // Partition 1 is left out, because a leader whose own write hangs hands over its leadership.
     String terms = ask(0, "terms/1").join();
 
-    assertThat(writeThatHangsOnAllLoops().join()).startsWith("Unknown");
+    assertUnconfirmed(writeThatHangsOnAllLoops().join(), progress);
     for (int node = 0; node < 3; node++) { // Such a read needs a round of heartbeats.
       progress.assertThat(ask(node, "read/2").join()).startsWith("Answered");
     }
@@ -107,12 +107,18 @@ class HangingNodesIT {
 
     List<CompletableFuture<String>> hung =
         IntStream.range(1, PARTITIONS).mapToObj(partition -> ask(0, "hang/" + partition)).toList();
-    assertThat(hung).map(CompletableFuture::join).allMatch(result -> result.startsWith("Unknown"));
+    hung.forEach(write -> assertUnconfirmed(write.join(), progress));
     for (int node = 0; node < 3; node++) {
       progress.assertThat(ask(node, "write/" + PARTITIONS).join()).startsWith("Committed");
       progress.assertThat(ask(node, "terms/1").join()).isEqualTo(terms);
     }
     return progress;
+  }
+
+  /** A write that an election has rejected is safe, but it has made nothing hang. */
+  private static void assertUnconfirmed(String outcome, SoftAssertions progress) {
+    assertThat(outcome).containsPattern("^(Unknown|Rejected)");
+    progress.assertThat(outcome).startsWith("Unknown");
   }
 
   /**

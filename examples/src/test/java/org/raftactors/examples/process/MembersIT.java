@@ -12,7 +12,8 @@ import org.raftactors.fixtures.FileTrees;
 
 /**
  * Nodes join and leave a cluster under load, as an operator has them do it. {@code
- * WritesDuringMemberChangesTest} bounds the pauses of the writes, in virtual time.
+ * WritesDuringMemberChangesTest} bounds the pauses of the writes and the silence of running nodes,
+ * in virtual time.
  */
 @Tag("long")
 class MembersIT {
@@ -86,7 +87,11 @@ class MembersIT {
     try (Workload load = new Workload(cluster.nodes());
         NodesWatch watch = new NodesWatch(cluster, stays)) {
       load.awaitProgress(cluster.nodes(), 50);
-      Reply reply = cluster.client.post(stays, "/cluster/leave?node=" + leaves.id());
+      Reply reply =
+          ProcessCluster.awaiting("an answer to the request to leave")
+              .until(
+                  () -> cluster.client.post(stays, "/cluster/leave?node=" + leaves.id()),
+                  answer -> answer.status() != 503 && answer.status() != 504);
       assertThat(reply.status()).as(reply.body()).isEqualTo(200);
       cluster.forget(leaves);
       assertThat(leaves.awaitExit()).as("exit status of %s", leaves).isEqualTo(78);

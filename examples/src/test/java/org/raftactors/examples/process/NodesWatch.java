@@ -5,11 +5,9 @@ import static org.raftactors.examples.process.ProcessCluster.awaiting;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -19,7 +17,8 @@ import java.util.function.Predicate;
 /**
  * Reads {@code GET /cluster/nodes} of one node again and again, and notes each answer that cannot
  * be true: a node that goes back to an earlier state, one that has left and still counts replicas,
- * fewer replicas than the partitions need, or one that runs and is said to be silent.
+ * or fewer replicas than the partitions need. On a busy machine, a running node can truly be
+ * silent.
  */
 final class NodesWatch implements AutoCloseable {
 
@@ -31,15 +30,12 @@ final class NodesWatch implements AutoCloseable {
   private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
   private final Map<String, Integer> reached = new HashMap<>();
 
-  /** Nodes that were seen with all their replicas. Before, a slow start may be a true silence. */
-  private final Set<String> started = new HashSet<>();
-
   private final Queue<String> lies = new ConcurrentLinkedQueue<>();
 
   /**
    * Begins to ask.
    *
-   * @param cluster its nodes run, but for those that are forgotten
+   * @param cluster provides the client
    * @param asked a node that stays
    */
   NodesWatch(ProcessCluster cluster, NodeProcess asked) {
@@ -54,21 +50,16 @@ final class NodesWatch implements AutoCloseable {
       lies.add("no answer: " + reply);
       return;
     }
-    // Asked for afterwards: an answer may take longer than it takes to notice that a node is dead.
-    List<String> running = cluster.nodes().stream().map(NodeProcess::id).toList();
+
     int replicas = 0;
     for (JsonNode node : reply.json().get("nodes")) {
       int life = LIFE.indexOf(node.get("state").asText());
       String id = node.get("id").asText();
       Integer before = reached.put(id, life);
-      boolean isSilent = node.has("unreachableSince");
+
       boolean wrong =
           (before != null && life < before)
-              || (life == LIFE.indexOf("gone") && node.get("replicas").asInt() > 0)
-              || (isSilent && running.contains(id) && started.contains(id));
-      if (node.path("caughtUp").asInt() >= ProcessCluster.PARTITIONS) {
-        started.add(id);
-      }
+              || (life == LIFE.indexOf("gone") && node.get("replicas").asInt() > 0);
       if (wrong) {
         lies.add(reply.body());
       }

@@ -103,11 +103,6 @@ final class Workload implements AutoCloseable {
     return through(node).get();
   }
 
-  /** Returns the writes that have ended so far, in the order of their ends. */
-  List<Attempt> attempts() {
-    return List.copyOf(attempts);
-  }
-
   private void checkWriters() {
     for (Future<?> writer : writers) {
       if (writer.isDone()) {

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -52,6 +53,7 @@ import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.cluster.testkit.TestClusterBuilder;
 import org.raftactors.examples.embedding.Counters;
 import org.raftactors.examples.embedding.TicketOperators;
+import org.raftactors.fixtures.Retry;
 import org.raftactors.state.StateStore;
 
 /** Messages between the keys of a state machine on disk, on real nodes. */
@@ -98,12 +100,11 @@ class KeyMessagesTest {
   }
 
   private String run(String command) {
-    RequestId id = RequestId.of("" + System.nanoTime(), "");
-    return cluster.await(client.proposeOnce(command, id)).resultOrThrow();
+    return Retry.commit(id -> client.proposeOnce(command, RequestId.of(id, ""))).result();
   }
 
   private String notes(String key) {
-    return cluster.await(client.read(key, ReadLevel.LINEARIZABLE)).resultOrThrow();
+    return Retry.read(() -> client.read(key, ReadLevel.LINEARIZABLE)).result();
   }
 
   private static void eventually(ThrowingRunnable check) {
@@ -119,6 +120,13 @@ class KeyMessagesTest {
         .map(Finding::code)
         .filter(code -> code.startsWith("messages-"))
         .toList();
+  }
+
+  /** An election leaves even a command unknown that every leader would reject. */
+  private RejectCause causeOfPlain(String command) {
+    ProposalResult<String> outcome =
+        Retry.repeat(() -> client.propose(command), ProposalResult.Unknown.class::isInstance);
+    return causeOf(CompletableFuture.completedFuture(outcome));
   }
 
   private RejectCause causeOf(CompletionStage<? extends ProposalResult<?>> request) {
@@ -389,13 +397,12 @@ class KeyMessagesTest {
     Ticket ticket = cluster.await(client.prepare(A, more, Duration.ofHours(1))).resultOrThrow();
     var session = client.renewingSession();
 
-    assertThat(causeOf(client.propose(more))).isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
+    assertThat(causeOfPlain(more)).isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
     assertThat(causeOf(client.proposeOnce(more, RequestId.of("id", ""))))
         .isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
     assertThat(causeOf(session.propose(more))).isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
     assertThat(causeOf(client.commit(ticket))).isEqualTo(RejectCause.MESSAGE_BACKLOG_FULL);
-    assertThat(causeOf(client.propose(more + PADDING + PADDING)))
-        .isEqualTo(RejectCause.MESSAGE_TOO_LARGE);
+    assertThat(causeOfPlain(more + PADDING + PADDING)).isEqualTo(RejectCause.MESSAGE_TOO_LARGE);
     assertThat(cluster.await(session.propose(A + " note near")).resultOrThrow())
         .isEqualTo("sent 19");
     run(A + " send " + A2 + " note near");

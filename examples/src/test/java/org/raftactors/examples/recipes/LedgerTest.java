@@ -22,6 +22,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.recipes.Ledger.Order;
+import org.raftactors.fixtures.Retry;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskSimulation;
 import org.raftactors.state.DiskState;
@@ -121,17 +122,24 @@ class LedgerTest {
   @Test
   @Tag("long")
   void transfers_areCreditedOrRefunded_acrossARestartOfAllNodes() {
-    try (TestCluster cluster = TestCluster.builderPerSystem(LedgerTest::application).start()) {
+    try (TestCluster cluster =
+        TestCluster.builderPerSystem(LedgerTest::application)
+            .settings(Faults.PATIENT_CLIENTS)
+            .start()) {
       var client = cluster.remote().client(CODECS);
       for (String account : List.of("alice", "bob")) {
-        cluster.await(client.propose(new Order(account, 100, Optional.empty()))).resultOrThrow();
+        var deposit = new Order(account, 100, Optional.empty());
+        Retry.commit(id -> client.proposeOnce(deposit, RequestId.forCommand(id)));
       }
       var id = RequestId.of("pay-17", "30 to bob");
       var sent = client.proposeOnce(new Order("alice", 30, Optional.of("bob")), id);
       assertThat(cluster.await(sent).resultOrThrow()).isEqualTo(70);
       IntStream.range(0, 20)
           .mapToObj(
-              i -> client.propose(new Order("bob", 1, Optional.of(i < 5 ? "alice" : "x" + i))))
+              i ->
+                  client.proposeOnce(
+                      new Order("bob", 1, Optional.of(i < 5 ? "alice" : "x" + i)),
+                      RequestId.forCommand("transfer-" + i)))
           .toList()
           .forEach(transfer -> cluster.await(transfer).resultOrThrow());
 

@@ -55,6 +55,11 @@ class WritesDuringMemberChangesTest {
       assertThat(round).as("the seconds until n3 is gone").isLessThan(120);
       Clients.KEYS.forEach(key -> write(cluster, cluster.node(1), key));
       cluster.pass(1);
+      var nodes = cluster.ask(cluster.node(1), node -> node.cluster().nodes());
+      assertThat(nodes)
+          .filteredOn(each -> !each.node().equals(new NodeId("n3")))
+          .isNotEmpty()
+          .allSatisfy(running -> assertThat(running.silence()).isZero());
     }
   }
 
