@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,8 @@ import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
 import org.raftactors.cluster.Finding;
+import org.raftactors.cluster.RequestId;
+import org.raftactors.cluster.RequestIdReusedException;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.Ticket;
 
@@ -53,6 +56,19 @@ class RecordedCommandsTest {
               assertThat(rejection.cause()).isEqualTo(RejectCause.KEY_NOT_OWNED);
               assertThat(rejection.detail()).contains("the key at position");
             });
+  }
+
+  @Test
+  void storedId_isRefused_whenItsContentDiffers() {
+    RequestId first = RequestId.of("order", "one apple");
+    RequestId reused = RequestId.of("order", "two pears");
+    node.ask(at -> at.proposeOnce("a add", first)).resultOrThrow();
+
+    assertThatThrownBy(() -> node.ask(at -> at.proposeOnce("a add", reused)))
+        .hasRootCauseInstanceOf(RequestIdReusedException.class);
+
+    assertThat(node.ask(at -> at.proposeOnce("a add", first)).resultOrThrow()).isEqualTo("done");
+    assertThat(node.countOf("a")).isEqualTo(1);
   }
 
   @Test
