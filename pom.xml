@@ -45,7 +45,8 @@
 
     <!-- What the quick tier leaves out. The profile "long" adds all of it. -->
     <surefire.excluded.tag>long</surefire.excluded.tag>
-    <failsafe.excluded.tag>long</failsafe.excluded.tag>
+    <skipITs>true</skipITs>
+    <class.archive.phase>none</class.archive.phase>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Leaves out two lines for each test class. Failures and each module's closing counts are always printed. -->
     <surefire.quiet>true</surefire.quiet>
@@ -513,7 +514,6 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
-            <excludedGroups>${failsafe.excluded.tag}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.jvm.options} -Dtest.fork=${surefire.forkNumber}</argLine>
           </configuration>
@@ -667,7 +667,8 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <id>toolchain-and-dependencies</id>
+            <id>toolchain</id>
+            <inherited>false</inherited>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -680,8 +681,6 @@
                   <version>[17,)</version>
                   <message>Raft Actors needs JDK 17 or later, but Maven runs on ${java.version}. Point JAVA_HOME at a newer JDK.</message>
                 </requireJavaVersion>
-                <dependencyConvergence/>
-                <requirePluginVersions/>
               </rules>
             </configuration>
           </execution>
@@ -744,7 +743,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the tests with the tag "long" and the Javadoc jars. -->
+      <!-- Adds the tests with the tag "long", the process tests with their class archive, the Javadoc jars, and the check of versions. -->
       <id>long</id>
       <!-- These examples have libraries that must stay off the class path of examples/bin, and publishing needs the Javadoc. -->
       <modules>
@@ -756,9 +755,39 @@
       </modules>
       <properties>
         <surefire.excluded.tag/>
-        <failsafe.excluded.tag/>
+        <skipITs>false</skipITs>
+        <class.archive.phase>package</class.archive.phase>
         <maven.javadoc.skip>false</maven.javadoc.skip>
         <surefire.quiet>false</surefire.quiet>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>versions</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <dependencyConvergence/>
+                    <requirePluginVersions/>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Together with the profile "long", runs exactly the tests that "mvn verify" leaves out. -->
+      <id>without-quick</id>
+      <properties>
+        <surefire.excluded.tag>!long</surefire.excluded.tag>
       </properties>
     </profile>
     <profile>
@@ -823,7 +852,6 @@
         <classes.folder>unchecked-classes</classes.folder>
         <maven.test.skip>true</maven.test.skip>
         <exec.skip>true</exec.skip>
-        <enforcer.skipRules>dependencyConvergence,requirePluginVersions</enforcer.skipRules>
       </properties>
       <build>
         <pluginManagement>
@@ -898,7 +926,8 @@
         </property>
       </activation>
       <properties>
-        <failsafe.excluded.tag/>
+        <skipITs>false</skipITs>
+        <class.archive.phase>package</class.archive.phase>
       </properties>
     </profile>
   </profiles>

@@ -271,7 +271,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Runs two nodes for some seconds, on the loopback interface; -Dexec.skip does without. -->
+      <!-- Makes the class archive for the process tests. For that, two nodes run on loopback for some seconds. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -279,7 +279,7 @@
         <executions>
           <execution>
             <id>class-archive-of-the-nodes</id>
-            <phase>package</phase>
+            <phase>${class.archive.phase}</phase>
             <goals>
               <goal>exec</goal>
             </goals>

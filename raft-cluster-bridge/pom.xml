@@ -14,8 +14,7 @@
 
   <properties>
     <module.name>raft.cluster.bridge</module.name>
-    <!-- Most of these tests wait rather than work. -->
-    <forkCount>5</forkCount>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
@@ -161,4 +160,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>long</id>
+      <properties>
+        <!-- Most of the long tests wait rather than work. -->
+        <forkCount>5</forkCount>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -16,6 +16,8 @@
   <properties>
     <!-- Kotlin's compiler daemon would outlive the build. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
+    <!-- Only the long tier builds this module, so its tests run whatever their tags are. -->
+    <surefire.excluded.tag/>
   </properties>
 
   <dependencyManagement>
