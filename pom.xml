@@ -507,7 +507,7 @@
               <disable>${surefire.quiet}</disable>
             </statelessTestsetInfoReporter>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${test.jvm.options} -Dtest.fork=${surefire.forkNumber}</argLine>
+            <argLine>${test.jvm.options}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -515,7 +515,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${test.jvm.options} -Dtest.fork=${surefire.forkNumber}</argLine>
+            <argLine>${test.jvm.options}</argLine>
           </configuration>
         </plugin>
         <plugin>
