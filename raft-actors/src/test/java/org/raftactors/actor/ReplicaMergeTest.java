@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.raftactors.snapshot.SnapshotStore;
 import org.raftactors.testkit.InMemorySnapshots;
 
 /** A merge at real replicas, with a crash behind each step. */
+@Tag("long")
 class ReplicaMergeTest {
 
   @RegisterExtension static final TestSystem kit = new TestSystem();

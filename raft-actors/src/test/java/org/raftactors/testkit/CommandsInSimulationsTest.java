@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.raftactors.ApplyContext;
@@ -16,6 +17,7 @@ import org.raftactors.StateMachine;
 
 /** The application's own commands in a simulation. */
 @ExtendWith(QuietLogs.class)
+@Tag("long")
 class CommandsInSimulationsTest {
 
   /** Loses its count on the way, as all replicas would agree. */

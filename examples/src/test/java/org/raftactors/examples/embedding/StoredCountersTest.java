@@ -12,6 +12,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -25,6 +26,7 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.testkit.TestCluster;
 
 /** The state machine with storage of its own of src-docs/without-recording.md, on a node. */
+@Tag("long")
 class StoredCountersTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final PartitionId FIRST = new PartitionId(1);

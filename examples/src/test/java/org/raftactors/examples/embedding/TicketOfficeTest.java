@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
@@ -18,6 +19,7 @@ import org.raftactors.ReadResult;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** The ticket office, with its configuration, on a port and in a directory of its own. */
+@Tag("long")
 class TicketOfficeTest {
 
   @TempDir private Path directory = Path.of("");

@@ -21,6 +21,7 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * others that says what is wrong, or is obeyed if there is nothing wrong with it, and the next one
  * is served. {@code -Dfuzz.seed=N -Dfuzz.requests=N} for others and more.
  */
+@Tag("long")
 class FuzzedRequestsTest {
 
   private static final long SEED = Long.getLong("fuzz.seed", 20261121);

@@ -27,6 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.raftactors.PartitionId;
@@ -42,6 +43,7 @@ import org.raftactors.fixtures.Await;
 
 /** The routes over a real socket, with a store of one replica behind them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class KvRoutesTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -22,6 +22,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.RaftApplication;
@@ -31,6 +32,7 @@ import org.raftactors.examples.released.Released;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** Requests and command lines of operators, to a real node of the service. */
+@Tag("long")
 class OperatorRoutesTest {
 
   private static final Duration LONG = Duration.ofSeconds(60);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.balance.BalanceMessage.Verdict;
@@ -32,6 +33,7 @@ class BalancePlannerTest {
   }
 
   @Test
+  @Tag("long")
   void anyCluster_comesToRestWithEvenCounts_whenReportsAreFreshOrStale() {
     for (int seed = 0; seed < SEEDS; seed++) {
       BalanceModel cluster = randomCluster(seed);
@@ -50,6 +52,7 @@ class BalancePlannerTest {
   }
 
   @Test
+  @Tag("long")
   void anyClusterWithRanks_comesToRestWithEachLeaderAtTheBestRankOfItsVoters() {
     for (int seed = 0; seed < SEEDS; seed++) {
       BalanceModel cluster = randomCluster(seed);

@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
@@ -24,6 +25,7 @@ import org.raftactors.core.membership.ReplicaId;
  * Random commands against plain rules, while controllers, some with old maps, change the members of
  * partitions as the maps want it.
  */
+@Tag("long")
 class SystemModelTest {
 
   private static final int RUNS = 40;

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 
 /** The table of a state machine with storage of its own, after a restart. */
+@Tag("long")
 class HostedReplayTest {
   @RegisterExtension static final TestSystem kit = new TestSystem();
 

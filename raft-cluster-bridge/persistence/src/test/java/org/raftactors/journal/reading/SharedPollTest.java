@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,6 +17,7 @@ import org.raftactors.journal.machine.Stored;
 import org.raftactors.journal.reading.SlicesCursor.Extent;
 
 /** What the poll costs and how fast it is, in virtual time, on a network without delays. */
+@Tag("long")
 class SharedPollTest {
 
   private static final int PARTITIONS = 4;

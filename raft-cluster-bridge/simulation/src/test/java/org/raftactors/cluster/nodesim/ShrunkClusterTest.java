@@ -21,6 +21,7 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.system.MappedPartition;
 
 /** Nodes have left the cluster, and a node that has stayed must start without their answers. */
+@Tag("long")
 class ShrunkClusterTest {
 
   private static final String INITIAL_NODES = "raft-actors.node.initial-nodes";
@@ -47,7 +48,6 @@ class ShrunkClusterTest {
   }
 
   @Test
-  @Tag("long")
   void onlyHolder_startsAlone_whenItIsKilledJustAfterTheOtherVoterHasGone() {
     Site site = found(2, "5s");
     Machine first = site.machines().get(0);
@@ -66,7 +66,6 @@ class ShrunkClusterTest {
   }
 
   @Test
-  @Tag("long")
   void voter_startsWithTheYoungestVoter_whileAMoveAddsNoReplica() {
     Site site = found(3, "500ms");
     Machine third = site.machines().get(2);
@@ -90,7 +89,6 @@ class ShrunkClusterTest {
   }
 
   @Test
-  @Tag("long")
   void returningNode_starts_whenOnlyItsSettingsNameThePresentNodes() {
     Site site = found(3, "500ms");
     List<Machine> founders = List.copyOf(site.machines());

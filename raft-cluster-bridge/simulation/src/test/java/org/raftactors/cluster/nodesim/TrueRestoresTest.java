@@ -31,6 +31,7 @@ import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.state.simulation.SimulatedStore;
 
 /** A restore gives what was asked for, or says what it lacks. */
+@Tag("long")
 class TrueRestoresTest {
 
   private static final Defect CHANGE = new Defect(Symptom.DIFFERS, any -> false, false);
@@ -101,7 +102,6 @@ class TrueRestoresTest {
 
   @ParameterizedTest
   @EnumSource(Symptom.class)
-  @Tag("long")
   void everyPoint_isVerified_whenTheArchiversOwnStateMachinesAreBad(Symptom symptom)
       throws IOException {
     try (var archived = start(true)) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
@@ -14,6 +15,7 @@ import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.system.NodeStanding;
 
 /** Writes go on while nodes come and go. Only virtual time can bound their pauses. */
+@Tag("long")
 class WritesDuringMemberChangesTest {
 
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
@@ -32,6 +33,7 @@ import org.raftactors.post.Relay;
  * Runs a real relay over real rows with failures, refusals, slow deliveries, a small budget and
  * takeovers.
  */
+@Tag("long")
 class RelayRandomTest {
 
   private static final class Partition {
