@@ -264,18 +264,15 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     writeWaiting();
     post.rowsReplaced();
     Restore rows = Restore.read(access, keySpace, in.state());
-    stored.dropCheckpoint();
     try {
-      stored.advance(
+      stored.replace(
           new ReplicaRecord(
               keySpace.partitions(),
               in.index(),
               rows.clock(),
               rows.floor(),
               ReplicaRecord.NO_DIGEST,
-              rows.spaces()),
-          null,
-          stored.record().spaces().extents());
+              rows.spaces()));
       // The child of a split does not wait for a flush: after a crash it restores its seed again.
       if (rows.isWorthAFlush() && !stored.isTemporary()) {
         access.catalog().flush(stored.lastWrite());

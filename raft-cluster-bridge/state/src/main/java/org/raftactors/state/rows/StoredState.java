@@ -1,5 +1,6 @@
 package org.raftactors.state.rows;
 
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.step.StepBound;
@@ -56,16 +57,21 @@ final class StoredState {
     this.own = OwnExtents.of(record.spaces());
     this.writtenIndex = found != null ? found.index() : NO_RECORD;
     this.lastWrite = found != null ? catalog.lastWrite() : 0;
-    if (found == null) {
-      dropCheckpoint(); // A spilled batch that never ended has left it without its record.
+    if (found == null && results != null) {
+      results.replaceCheckpoint(null); // A spilled batch that never ended may have left one.
     }
   }
 
-  /** Has the next record written without the checkpoint, which belongs to other rows. */
-  void dropCheckpoint() {
+  /**
+   * Takes over restored rows. The old results and checkpoint are deleted with the old rows, because
+   * a purge may come before the next batch.
+   */
+  void replace(ReplicaRecord restored) {
     if (results != null) {
       results.replaceCheckpoint(null);
+      Arrays.stream(results.indexes()).forEach(results::delete);
     }
+    advance(restored, new Overlay(), record.spaces().extents());
   }
 
   ReplicaRecord record() {
@@ -103,8 +109,8 @@ final class StoredState {
   }
 
   /** Takes over ended batches. Their rows and the record reach the database in one write. */
-  void advance(ReplicaRecord next, @Nullable Overlay rows, List<Extent> dropped) {
-    if ((rows != null && !rows.isEmpty())
+  void advance(ReplicaRecord next, Overlay rows, List<Extent> dropped) {
+    if (!rows.isEmpty()
         || (results != null && results.hasChanges())
         || next.clock() != record.clock()
         || next.floor() != record.floor()
@@ -182,7 +188,7 @@ final class StoredState {
               if (rows != null) {
                 rows.writeTo(write, own);
               }
-              if (rows != null && results != null) { // only at the end of a batch
+              if (rows != null && results != null) { // only at the end of a batch or a restore
                 results.moveChangesTo(write);
               }
               if (results != null) {

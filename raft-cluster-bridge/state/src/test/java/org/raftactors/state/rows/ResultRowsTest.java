@@ -164,8 +164,8 @@ class ResultRowsTest {
   }
 
   @Test
-  void checkpoint_isDeleted_byARestore() throws IOException {
-    TestReplica replica = checkpoint(start(1));
+  void resultsAndCheckpoint_areDeletedByARestore_withoutAnotherBatch() throws IOException {
+    TestReplica replica = checkpoint(answer(start(1)));
 
     replica.restore(9, replica.snapshot());
 
