@@ -5,10 +5,11 @@ import com.typesafe.config.ConfigUtil;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.pekko.Internals;
@@ -24,6 +25,11 @@ import org.slf4j.LoggerFactory;
  * RaftNode.NotStarted} if the next start may succeed. An application that ends the process itself,
  * as soon as its actor system has terminated, keeps its own exit code. With {@code
  * terminate-when-refused = off}, the node only logs the reason.
+ *
+ * <p>Pekko cannot end the process here, because it would not wait for the application to handle the
+ * failure. A JVM whose last thread ends cannot be given an exit code either. So this class waits
+ * for the application's threads, and then calls {@link System#exit}, if {@code exit-jvm} asks for
+ * that.
  */
 final class RefusedStart {
 
@@ -40,22 +46,16 @@ final class RefusedStart {
   /** An actor system that has not terminated by then hangs: the process ends all the same. */
   private static final long TERMINATION_SECONDS = 180;
 
-  /** Between two looks at what the application does, which may end the process by itself. */
-  private static final long LOOK_MILLIS = 500;
+  /** The time in which even a daemon thread of the application can end the process first. */
+  private static final long HEAD_START_MILLIS = 500;
 
   private static final long FIRST_REMINDER_MILLIS = 2_000;
   private static final long REMINDER_MILLIS = 600_000;
 
   private static final String GRACE = NodeSettings.PATH + ".exit-grace";
 
-  private static final AtomicInteger NODES = new AtomicInteger();
-
-  /** Ends the process. Such threads do not wait for each other. */
-  private static final class ExitThread extends Thread {
-    ExitThread(Runnable exit) {
-      super(exit, "raft-node-exit");
-    }
-  }
+  /** The threads that are to end the process. They do not wait for each other. */
+  private static final Queue<Thread> EXITS = new ConcurrentLinkedQueue<>();
 
   private RefusedStart() {}
 
@@ -63,7 +63,9 @@ final class RefusedStart {
    * An application that makes another node goes on: its process is not ended for the one before.
    */
   static void nodeIsMade() {
-    NODES.incrementAndGet();
+    for (Thread exit = EXITS.poll(); exit != null; exit = EXITS.poll()) {
+      exit.interrupt();
+    }
   }
 
   /**
@@ -81,9 +83,10 @@ final class RefusedStart {
     if (how.getBoolean("exit-jvm")) {
       int code =
           passing ? system.settings().config().getInt(PASSING_CODE) : how.getInt("exit-code");
-      int made = NODES.get();
       // Not a daemon: else the process could end before it, with 0.
-      new ExitThread(() -> exit(system, code, made)).start();
+      Thread exit = new Thread(() -> exit(system, code), "raft-node-exit");
+      EXITS.add(exit);
+      exit.start();
     }
     var unused = shutdown.runAll(new RaftNode.NotStarted(reason, passing));
   }
@@ -111,62 +114,72 @@ final class RefusedStart {
     return general.hasPath(path) ? general.getConfig(path).withFallback(general) : general;
   }
 
-  private static void exit(ActorSystem<?> system, int code, int made) {
+  private static void exit(ActorSystem<?> system, int code) {
     try {
       system.getWhenTerminated().toCompletableFuture().get(TERMINATION_SECONDS, TimeUnit.SECONDS);
-      if (!awaitApplication(system, code, made)) {
-        return;
-      }
+      awaitApplication(system, code);
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("the actor system did not terminate in time", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    System.exit(code);
+    if (EXITS.contains(Thread.currentThread())) {
+      System.exit(code);
+    }
   }
 
-  /** Waits for the application's threads. Returns false if the application makes another node. */
-  private static boolean awaitApplication(ActorSystem<?> system, int code, int made)
+  private static void awaitApplication(ActorSystem<?> system, int code)
       throws InterruptedException {
-    Optional<Duration> grace =
-        RefusalSettings.readOrDefaults(system.settings().config()).exitGrace();
+    Config config = system.settings().config();
+    Optional<Duration> grace = RefusalSettings.readOrDefaults(config).exitGrace();
     long limit = grace.map(Duration::toMillis).orElse(Long.MAX_VALUE);
-    for (long waited = LOOK_MILLIS; ; waited += LOOK_MILLIS) {
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
-      if (NODES.get() != made) {
-        return false;
-      }
-      List<String> threads = applicationThreads();
+    long began = System.nanoTime();
+    TimeUnit.MILLISECONDS.sleep(HEAD_START_MILLIS);
+    for (long due = FIRST_REMINDER_MILLIS; ; due += REMINDER_MILLIS) {
+      List<String> threads = joinUntil(began + TimeUnit.MILLISECONDS.toNanos(Math.min(due, limit)));
       if (threads.isEmpty()) {
-        return true;
-      } else if (waited >= limit) {
+        return;
+      } else if (due >= limit) {
         LOG.warn(
             "the process ends with code {}, although the threads {} still run after {} = {} ms",
             code,
             threads,
             GRACE,
             limit);
-        return true;
-      } else if (waited % REMINDER_MILLIS == FIRST_REMINDER_MILLIS) {
-        LOG.warn(
-            "The actor system has terminated, because its node cannot start. The process ends with"
-                + " code {} when the threads {} have ended. {} = {} limits this wait",
-            code,
-            threads,
-            GRACE,
-            system.settings().config().getValue(GRACE).unwrapped());
+        return;
       }
+      LOG.warn(
+          "The actor system has terminated, because its node cannot start. The process ends with"
+              + " code {} when the threads {} have ended. {} = {} limits this wait",
+          code,
+          threads,
+          GRACE,
+          config.getValue(GRACE).unwrapped());
     }
   }
 
-  /** Names the threads that would keep the process alive without this class. */
-  private static List<String> applicationThreads() {
-    return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> !thread.isDaemon() && !(thread instanceof ExitThread))
-        .map(Thread::getName)
-        // The launcher waits in this thread after main has returned. Only its name tells it apart.
-        .filter(name -> !name.equals("DestroyJavaVM"))
-        .sorted()
-        .toList();
+  /** Waits for the application's threads, and names those that still run at the deadline. */
+  private static List<String> joinUntil(long deadline) throws InterruptedException {
+    while (true) {
+      List<Thread> threads =
+          Thread.getAllStackTraces().keySet().stream()
+              .filter(RefusedStart::isOfApplication)
+              .toList();
+      long left = deadline - System.nanoTime();
+      if (threads.isEmpty() || left <= 0) {
+        return threads.stream().map(Thread::getName).sorted().toList();
+      }
+      TimeUnit.NANOSECONDS.timedJoin(threads.get(0), left);
+    }
+  }
+
+  /**
+   * After {@code main} has returned, the JVM's launcher waits in a native thread. That runs no Java
+   * code, and unlike a thread that is just starting, it has inherited no class loader.
+   */
+  private static boolean isOfApplication(Thread thread) {
+    return !thread.isDaemon()
+        && !EXITS.contains(thread)
+        && (thread.getContextClassLoader() != null || thread.getStackTrace().length > 0);
   }
 }

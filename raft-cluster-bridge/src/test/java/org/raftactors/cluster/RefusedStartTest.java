@@ -82,6 +82,12 @@ class RefusedStartTest {
   }
 
   @Test
+  void process_isNotEnded_afterItHasMadeAnotherNode() throws Exception {
+    assertEnds(
+        start("again", INCLUDE + NODE, SmallService.GOES_ON), "again", 0, "must be the same");
+  }
+
+  @Test
   void process_endsWith75_whileItsStoreIsLocked() throws Exception {
     Path store = Files.createDirectory(directory.resolve("store"));
     try (FileChannel file =

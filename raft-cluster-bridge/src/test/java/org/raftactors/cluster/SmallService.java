@@ -12,6 +12,9 @@ final class SmallService {
   /** The argument with which the main thread never ends. */
   static final String KEEPS_A_THREAD = "thread";
 
+  /** The argument with which the program makes another node, and then ends normally. */
+  static final String GOES_ON = "again";
+
   private SmallService() {}
 
   /**
@@ -31,6 +34,11 @@ final class SmallService {
             });
     if (List.of(arguments).contains(KEEPS_A_THREAD)) {
       new CompletableFuture<>().join();
+    } else if (List.of(arguments).contains(GOES_ON)) {
+      system.getWhenTerminated().toCompletableFuture().join();
+      ActorSystem<Void> next = ActorSystem.create(Behaviors.empty(), "small", ConfigFactory.load());
+      RaftNode.get(next);
+      next.terminate();
     } else if (arguments.length > 0) {
       system.getWhenTerminated().toCompletableFuture().join();
       System.exit(Integer.parseInt(arguments[0]));
