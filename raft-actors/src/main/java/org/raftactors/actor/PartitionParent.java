@@ -80,8 +80,6 @@ import org.raftactors.util.BackOff;
  */
 public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartition.Command> {
 
-  private static final String REPLICA = "replica";
-
   /** Id of the partition that knows the others: it is small, and waits for none of them. */
   private static final long SYSTEM = 0;
 
@@ -97,6 +95,9 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
 
   /** The replica that messages are passed on to. */
   private @Nullable ActorRef<RaftPartition.Command> replica;
+
+  /** The same actor, which stays here after it has announced its end. */
+  private @Nullable ActorRef<?> lastSpawned;
 
   private PartitionStatus.State stateWithout = PartitionStatus.State.RESTARTING;
   private StatusDetail detail = StatusDetail.NONE;
@@ -236,10 +237,11 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
                         Collections.unmodifiableMap(new HashMap<>(peers)),
                         gate == null ? OptionalLong.empty() : OptionalLong.of(spawnedAt),
                         machinePause)),
-                REPLICA,
+                "replica",
                 DispatcherSelector.sameAsParent());
     getContext().watch(child);
     replica = child;
+    lastSpawned = child;
     recoveredAt = null;
   }
 
@@ -428,7 +430,7 @@ public final class PartitionParent<C, Q, R> extends AbstractBehavior<RaftPartiti
       }
       return this;
     }
-    return terminated.getRef().path().name().equals(REPLICA) ? onReplicaGone(terminated) : this;
+    return terminated.getRef().equals(lastSpawned) ? onReplicaGone(terminated) : this;
   }
 
   private Behavior<RaftPartition.Command> onReplicaGone(Terminated terminated) {

@@ -42,6 +42,13 @@ public final class VirtualPaths {
     return Adapter.toTyped(new Entrance(names));
   }
 
+  /** Reverses {@link #at} for a path of any process. The path of a real actor gives no names. */
+  public static List<String> namesOf(ActorPath path) {
+    List<String> all = new ArrayList<>();
+    path.getElements().forEach(all::add);
+    return all.size() > 2 && all.get(0).equals("temp") ? all.subList(2, all.size()) : List.of();
+  }
+
   /** One of the paths. Remoting resolves a path by asking the root for its descendant. */
   private final class Entrance extends VirtualPathContainer {
     private static final long serialVersionUID = 1L;

@@ -40,6 +40,9 @@ import org.raftactors.pekko.VirtualPaths;
  *   <li>{@code /temp/NAME/CLIENT} takes the answers for a client, whose address it encodes.
  * </ul>
  *
+ * <p>These paths are a released wire format. A relayed request has no other field that names its
+ * client, so they must not change.
+ *
  * <p>Each message is passed on at most once, and in order. So a relay can only lose or delay
  * messages, as the network can. The replica gets an ordinary request, and may run any release. If
  * too many bytes wait for the replica's node, the relay rejects a request instead of passing it on.
@@ -179,7 +182,7 @@ public final class RequestRelay {
    * Returns the path of the actor that finally gets the answers, also if a relay passes them on.
    */
   static String askerOf(ActorPath replyTo) {
-    return replyTo.parent().parent().name().equals("temp")
+    return VirtualPaths.namesOf(replyTo).size() == 1
         ? decode(replyTo.name(), replyTo)
         : replyTo.toSerializationFormat();
   }

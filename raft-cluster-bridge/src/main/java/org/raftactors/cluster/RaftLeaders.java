@@ -24,7 +24,6 @@ import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.cluster.balance.TransferRequest;
 import org.raftactors.cluster.partitions.PartitionViews;
-import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.MapListeners;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.ReplicaFinder;
@@ -241,6 +240,6 @@ public final class RaftLeaders {
     return PartitionViews.find(state.map(), partition)
             .filter(found -> found.application().equals(application))
             .isPresent()
-        && Addresses.isChildOfNode(replica);
+        && state.hasSpawned(replica);
   }
 }

@@ -91,6 +91,7 @@ public final class NodeActor extends AbstractBehavior<NodeCommand> {
   private NodeActor(
       ActorContext<NodeCommand> context, TimerScheduler<NodeCommand> timers, NodeSetup setup) {
     super(context);
+    setup.state().runsIn(context.getSelf());
     this.process = ProcessEnvironment.of(context.getSystem());
     this.setup = setup;
     this.settings = setup.settings();

@@ -68,11 +68,6 @@ public final class Addresses {
     this.configured = configured;
   }
 
-  /** Tells whether the node's actor has spawned an actor. No actor of the application passes. */
-  public static boolean isChildOfNode(ActorRef<?> actor) {
-    return actor.path().parent().equals(actor.path().root().child("system").child(NODE));
-  }
-
   /** The address of a node's actor system. */
   public Address of(RosterNode node) {
     return new Address(system.address().protocol(), system.name(), node.host(), node.port());

@@ -17,6 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
@@ -108,6 +109,7 @@ public final class NodeState {
   private volatile Optional<Listed> clientWithNodeRole = Optional.empty();
   private final Map<String, String> lost = new ConcurrentHashMap<>();
   private volatile Map<PartitionId, ActorRef<RaftPartition.Command>> partitions = Map.of();
+  private volatile @Nullable ActorPath parentOfReplicas;
 
   /**
    * Of a node that has not started.
@@ -470,6 +472,18 @@ public final class NodeState {
   /** The nodes that are heard. */
   public Presence presence() {
     return presence;
+  }
+
+  /** Learns of the node's actor, before that spawns any replica. */
+  public void runsIn(ActorRef<?> nodeActor) {
+    parentOfReplicas = nodeActor.path();
+  }
+
+  /**
+   * Tells whether the node has spawned a replica, even if {@link #replica} does not show it yet.
+   */
+  public boolean hasSpawned(ActorRef<RaftPartition.Command> replica) {
+    return replica.path().parent().equals(parentOfReplicas);
   }
 
   /** The replica of a partition on this node, also of the system partition; empty if none runs. */

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the fields in which a {@link DiskMachine} can keep state. It also looks into the objects
  * that these fields hold, if their classes come from the same jar or folder as the machine's class.
+ * By marking a final field {@code transient}, its author declares that no command depends on it.
  */
 @InternalApi
 public final class FieldCheck {
@@ -28,9 +29,6 @@ public final class FieldCheck {
 
   /** This module does not depend on the module of that class. */
   private static final String OUTBOX = "org.raftactors.cluster.work.Outbox";
-
-  /** The journal's machine keeps notes that never reach its rows, and a user cannot change it. */
-  private static final String JOURNAL = "org.raftactors.journal.connection.";
 
   private static final String MUTABLE =
       "java\\.util\\.concurrent\\.atomic\\..*|java\\.lang\\.(StringBu.*|ThreadLocal)"
@@ -50,9 +48,6 @@ public final class FieldCheck {
 
   /** Logs each field that can hold state, and returns the names of the fields with an outbox. */
   public static List<String> warnOfState(DiskMachine<?, ?, ?> machine) {
-    if (machine.getClass().getName().startsWith(JOURNAL)) {
-      return List.of();
-    }
     FieldCheck check = new FieldCheck(machine);
     try {
       check.inspect(machine, 0);
@@ -86,6 +81,8 @@ public final class FieldCheck {
   private void inspect(Field field, @Nullable Object value, int depth)
       throws IllegalAccessException {
     String name = field.getDeclaringClass().getName() + "." + field.getName();
+    boolean isFinal = Modifier.isFinal(field.getModifiers());
+    boolean isExempt = isFinal && Modifier.isTransient(field.getModifiers());
     boolean isStatic = Modifier.isStatic(field.getModifiers());
     if ((value == null ? field.getType() : value.getClass()).getName().equals(OUTBOX)) {
       outboxes.add(name);
@@ -94,9 +91,9 @@ public final class FieldCheck {
               + " messages are lost at a restart while the rows stay. Remove the outbox and its"
               + " relay, and send commands with Rows.send",
           name);
-    } else if (value instanceof Codec || value instanceof Logger) {
+    } else if (value instanceof Codec || value instanceof Logger || isExempt) {
       return;
-    } else if (!Modifier.isFinal(field.getModifiers())
+    } else if (!isFinal
         || (value != null && (value.getClass().isArray() ? !isStatic : isMutable(value)))) {
       LOG.warn(
           "the DiskMachine can keep state in the field {}. All partitions of a node share that"

@@ -26,6 +26,7 @@ class FieldCheckTest {
     private static final Codec<Long> AMOUNT = CborCodec.of(Long.class);
     private static final byte[] NAME = {1};
     private final List<String> currencies = List.of("EUR");
+    private final transient AtomicLong calls = new AtomicLong();
     private final BigDecimal fee = BigDecimal.ONE;
     private final Thread.State constant = Thread.State.NEW;
 
@@ -48,7 +49,7 @@ class FieldCheckTest {
     private static final AtomicLong TOTAL = new AtomicLong();
     private final Map<String, Long> balances = new HashMap<>();
     private final Cache cache = new Cache();
-    private long count;
+    private transient long count;
   }
 
   private static List<String> warnings(DiskMachine<?, ?, ?> machine) {
