@@ -44,7 +44,7 @@ public final class Requests {
   private final ActorSystem<?> system;
   private final JournalSetup setup;
   private final Duration deadline;
-  private final Counters counters;
+  final Counters counters;
   private volatile Consumer<Token> afterChanges = token -> {};
 
   Requests(JournalCluster cluster, ActorSystem<?> system, Duration deadline, Counters counters) {

@@ -51,6 +51,7 @@ public final class Deletions {
   /** Deletes the events that exist now, up to a number. A late copy deletes no newer event. */
   public CompletionStage<Done> ofEvents(String id, long to) {
     return connection
+        .order()
         .inTurn(
             id,
             () ->
@@ -84,6 +85,7 @@ public final class Deletions {
             criteria.minTimestamp(),
             criteria.maxTimestamp());
     return connection
+        .order()
         .inTurnOfSnapshots(id, () -> findAndDelete(id, range, true))
         .thenCompose(fate -> finish(id, fate));
   }

@@ -11,6 +11,7 @@ import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.StaleWriterException;
+import org.raftactors.journal.connection.CallOrder;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalSettings;
 import org.raftactors.journal.connection.Texts;
@@ -26,9 +27,11 @@ final class EventCalls {
   record NotAdapted(Throwable cause) {}
 
   private final Connection connection;
+  private final CallOrder order;
 
   EventCalls(Connection connection) {
     this.connection = connection;
+    this.order = connection.order();
   }
 
   /** Serializes all events first, so that nothing is stored if any of them cannot be stored. */
@@ -37,7 +40,7 @@ final class EventCalls {
     String id = first.persistenceId();
     String writer = first.writerUuid();
     var serialized = completedStage(writes).thenApply(this::appends);
-    return connection.inTurn(
+    return order.inTurn(
         id,
         () ->
             serialized
@@ -45,7 +48,7 @@ final class EventCalls {
                 .whenComplete(
                     (done, failure) -> {
                       if (failure != null) {
-                        connection.failedWriters().put(id, writer, 2L * writer.length());
+                        order.failedWriters().put(id, writer, 2L * writer.length());
                       }
                     }));
   }
@@ -53,7 +56,7 @@ final class EventCalls {
   // A restarted classic actor can send a batch before it learns that its last batch has failed. The
   // new batch would pass the fence if another instance had written the numbers of the failed batch.
   private CompletionStage<Done> sendAll(String id, String writer, List<Command.Append> appends) {
-    if (connection.failedWriters().get(id).filter(writer::equals).isPresent()) {
+    if (order.failedWriters().get(id).filter(writer::equals).isPresent()) {
       String text = "nothing was stored for '%s', because the write before this write has failed";
       throw new JournalException(text.formatted(id), null);
     }

@@ -8,6 +8,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.JournalException;
+import org.raftactors.journal.connection.CallOrder;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.Handover;
 import org.raftactors.journal.machine.Answer;
@@ -27,32 +28,34 @@ final class Replays {
   private record FirstPage(long from, Answer.Events page) {}
 
   private final Connection connection;
+  private final CallOrder order;
   private final Handover<FirstPage> firstPages = new Handover<>(32 << 20);
 
   Replays(Connection connection) {
     this.connection = connection;
+    this.order = connection.order();
   }
 
   /** Gives the highest number, and keeps the events for a replay that begins at {@code from}. */
   CompletionStage<Long> highest(String id, long from) {
     // A recovery that has no answer of the replicated snapshot store begins with this read.
-    boolean isFirstRead = from <= 1 && !connection.withoutSnapshot().get(id).orElse(false);
+    boolean isFirstRead = from <= 1 && !order.withoutSnapshot().get(id).orElse(false);
     return isFirstRead
-        ? connection.beginning(id, () -> readFirstPage(id, from))
+        ? order.beginning(id, () -> readFirstPage(id, from))
         : readFirstPage(id, from);
   }
 
   private CompletionStage<Long> readFirstPage(String id, long from) {
-    return connection.replaying(
+    return order.replaying(
         id,
         () ->
             read(id, from, Long.MAX_VALUE, EVENTS_IN_A_PAGE.get())
                 .thenApply(
                     page -> {
-                      connection.failedWriters().drop(id);
+                      order.failedWriters().drop(id);
                       if (page.highest() < from) {
                         firstPages.drop(id);
-                        connection.withoutSnapshot().drop(id);
+                        order.withoutSnapshot().drop(id);
                       } else {
                         long bytes = page.events().stream().mapToLong(Stored::size).sum();
                         firstPages.put(id, new FirstPage(from, page), bytes);
@@ -65,7 +68,7 @@ final class Replays {
       String id, long from, long to, long max, Consumer<PersistentRepr> consumer) {
     long first = Math.max(1, from);
     var fetched = firstPages.take(id).filter(at -> at.from == first && at.page.highest() >= to);
-    boolean trustsSnapshots = connection.withoutSnapshot().take(id).isPresent() || first > 1;
+    boolean trustsSnapshots = order.withoutSnapshot().take(id).isPresent() || first > 1;
     if (max <= 0) {
       return completedStage(Done.done());
     }
@@ -106,7 +109,7 @@ final class Replays {
     }
 
     CompletionStage<Done> goOnInTurn() {
-      return connection.replaying(id, this::goOn);
+      return order.replaying(id, this::goOn);
     }
 
     private CompletionStage<Done> goOn() {

@@ -15,6 +15,7 @@ import org.apache.pekko.util.ByteString;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.connection.Bodies;
+import org.raftactors.journal.connection.CallOrder;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Command;
@@ -35,11 +36,13 @@ public final class SnapshotCalls {
   public record Loaded(Snapshot snapshot, ByteString bytes) {}
 
   private final Connection connection;
+  private final CallOrder order;
   private final WaitingSaves waiting = new WaitingSaves();
 
   /** Takes the connection of the actor system. */
   public SnapshotCalls(Connection connection) {
     this.connection = connection;
+    this.order = connection.order();
   }
 
   /** Saves a snapshot in parts, and publishes it with the last part. */
@@ -66,7 +69,7 @@ public final class SnapshotCalls {
     int parts = (bytes.size() + size - 1) / size;
     Snapshot snapshot = new Snapshot(metadata.sequenceNr(), metadata.timestamp(), writeId, parts);
     Runnable end = waiting.admit(id, bytes.size());
-    return connection
+    return order
         .inTurnOfSnapshots(id, () -> saveFrom(0, id, snapshot, bytes, size))
         .whenComplete((done, failure) -> end.run());
   }
@@ -114,7 +117,7 @@ public final class SnapshotCalls {
   /** Loads the newest snapshot that matches, for a recovering entity. */
   public CompletionStage<Optional<SelectedSnapshot>> load(
       String id, SnapshotSelectionCriteria criteria) {
-    return connection
+    return order
         .beginning(id, () -> findInTurn(id, criteria))
         .thenCompose(found -> finishInTurn(id, criteria, found))
         .whenComplete(
@@ -122,7 +125,7 @@ public final class SnapshotCalls {
               // With snapshot-is-optional, Pekko goes on after a failure as if there were none.
               boolean hasNone = failure != null || found.isEmpty();
               if (hasNone && criteria.equals(SnapshotSelectionCriteria.latest())) {
-                connection.withoutSnapshot().put(id, failure == null, 0);
+                order.withoutSnapshot().put(id, failure == null, 0);
               }
             });
   }
@@ -142,8 +145,7 @@ public final class SnapshotCalls {
 
   private CompletionStage<Answer.Snapshots> findInTurn(
       String id, SnapshotSelectionCriteria criteria) {
-    return connection.inTurnOfSnapshots(
-        id, () -> connection.recovering(id, () -> findNewest(id, criteria)));
+    return order.inTurnOfSnapshots(id, () -> order.recovering(id, () -> findNewest(id, criteria)));
   }
 
   private CompletionStage<Optional<SelectedSnapshot>> finishInTurn(
@@ -152,7 +154,7 @@ public final class SnapshotCalls {
         () -> finish(id, criteria, found, LOAD_ATTEMPTS, (at, bytes) -> selected(id, at, bytes));
     return found.snapshots().stream().allMatch(snapshot -> snapshot.parts() == 1)
         ? rest.get()
-        : connection.inTurnOfSnapshots(id, () -> connection.replaying(id, rest));
+        : order.inTurnOfSnapshots(id, () -> order.replaying(id, rest));
   }
 
   private <T> CompletionStage<Optional<T>> finish(

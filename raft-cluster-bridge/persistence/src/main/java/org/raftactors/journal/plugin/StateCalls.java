@@ -14,6 +14,7 @@ import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
 import org.apache.pekko.util.ByteString;
 import org.raftactors.journal.JournalException;
 import org.raftactors.journal.StaleWriterException;
+import org.raftactors.journal.connection.CallOrder;
 import org.raftactors.journal.connection.Connection;
 import org.raftactors.journal.connection.JournalSettings;
 import org.raftactors.journal.connection.Texts;
@@ -39,20 +40,22 @@ final class StateCalls {
       new Change(Change.LOG_TIME, List.of(), ByteString.emptyByteString());
 
   private final Connection connection;
+  private final CallOrder order;
   private final Set<String> failedDeletions = ConcurrentHashMap.newKeySet();
   private volatile boolean hasForgottenADeletion;
 
   StateCalls(Connection connection) {
     this.connection = connection;
+    this.order = connection.order();
   }
 
   CompletionStage<GetObjectResult<Object>> get(String id) {
-    return connection.beginning(id, () -> getWithoutPermit(id));
+    return order.beginning(id, () -> getWithoutPermit(id));
   }
 
   /** Reads for a caller that is no recovering entity, and so has no permit to lend. */
   CompletionStage<GetObjectResult<Object>> getWithoutPermit(String id) {
-    return connection.recovering(
+    return order.recovering(
         id,
         () ->
             read(id)
@@ -82,7 +85,7 @@ final class StateCalls {
                   .formatted(id, state.size(), room, JournalSettings.MAX_ENTRY_BYTES),
               null);
     }
-    return connection.inTurn(id, () -> put(id, revision, false, state));
+    return order.inTurn(id, () -> put(id, revision, false, state));
   }
 
   CompletionStage<Done> delete(String id, long revision) {
@@ -104,7 +107,7 @@ final class StateCalls {
 
   // The failure is noted within the turn, because the entity's next write may be waiting already.
   private CompletionStage<Done> deleting(String id, Supplier<CompletionStage<Done>> deletion) {
-    return connection.inTurn(
+    return order.inTurn(
         id,
         () ->
             completedStage(id)
