@@ -142,7 +142,7 @@ public final class HostedState {
 
   private void skipRefused(LogEntry entry) {
     table.noteRefusal();
-    table.skip(entry.index());
+    table.skip(entry);
   }
 
   /** Notes that the state machine has taken over the state of a merge's source. */
@@ -369,6 +369,11 @@ public final class HostedState {
   public HostedState with(HostedCheckpoint later) {
     return new HostedState(partition, later.table(), later.knownAfter(), later.lastIndex())
         .shaped(fence, range);
+  }
+
+  /** Keeps the table small from now on, as {@link HostedTable#relyOnRecords} describes. */
+  public void relyOnRecords() {
+    table.relyOnRecords();
   }
 
   /** Estimates the memory of the table, with its results. */

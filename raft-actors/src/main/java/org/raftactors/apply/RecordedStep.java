@@ -89,7 +89,7 @@ public final class RecordedStep {
               : Outcome.of(Outcome.Kind.EARLY);
     }
     if (!(admitted && verdict instanceof Verdict.Done) && !request.entry().body().isEmpty()) {
-      table.skip(entry.index());
+      table.skip(entry);
     }
     return answer;
   }

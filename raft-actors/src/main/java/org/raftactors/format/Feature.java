@@ -95,6 +95,9 @@ public enum Feature {
 
   /** Recording leaders delete the marks of pairs in which a key has no rows. */
   FORGOTTEN_PAIRS(7, 6),
+
+  /** Snapshots do not list the entries whose own records show that they had no effect. */
+  UNLISTED_FAILURES(7, 6),
   ;
 
   /** The highest format level that this release reads. */

@@ -23,6 +23,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.apply.HostedProgress;
 import org.raftactors.apply.HostedState;
 import org.raftactors.apply.HostedView;
+import org.raftactors.apply.RecordedStep;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -38,7 +39,9 @@ import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.LaneId;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.Outcome.Kind;
+import org.raftactors.core.hosted.Recorded;
 import org.raftactors.core.hosted.ResultMemory;
+import org.raftactors.core.hosted.Verdict;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
@@ -195,6 +198,48 @@ class HostedSnapshotsTest {
       assertThat(copy.complete(new Decide(5, ID, true, Body.NONE)).body()).isEqualTo(BODY);
       assertThat(copy.progress().nextDueMillis()).isEqualTo(HOUR);
     }
+  }
+
+  @Test
+  void recordsWithoutEffect_areLeftOutByReaders_whenNoSnapshotListsThem() throws IOException {
+    state.relyOnRecords();
+    long before = state.estimatedBytes();
+    Verdict done = new Verdict.Done(List.of(new Verdict.Run(STATE, new byte[0])));
+
+    for (Verdict verdict :
+        List.of(
+            Verdict.Empty.NOT_RUN,
+            new Verdict.Failed(0, 5, ""),
+            new Verdict.Answered(Outcome.of(Kind.ABSENT)))) {
+      LogEntry applied = applyRecorded(done);
+      LogEntry skipped = applyRecorded(verdict);
+
+      HostedProgress restored = snapshots.hostedState(write(state)).progress();
+      assertThat(restored.appliedBy(applied)).isEqualTo(BODY);
+      assertThat(restored.appliedBy(skipped)).isEqualTo(Body.NONE);
+    }
+    assertThat(state.estimatedBytes()).isEqualTo(before);
+  }
+
+  @Test
+  void voidRecord_isStillListed_whenItsVerdictSaysDone() {
+    state.relyOnRecords();
+    state.declined(entry(++index, ONCE));
+
+    LogEntry entry = applyRecorded(new Verdict.Done(List.of(new Verdict.Run(STATE, new byte[0]))));
+
+    assertThat(state.progress().appliedBy(entry)).isEqualTo(Body.NONE);
+  }
+
+  /** Applies an entry that belongs to the same round as the entry before it. */
+  private LogEntry applyRecorded(Verdict verdict) {
+    LogEntry bare = entry(++index, new Plain(5, BODY));
+    Recorded record = new Recorded(verdict, 1, 0, 0, Recorded.NO_ID);
+    LogEntry entry =
+        new LogEntry(
+            index, bare.term(), bare.timestampMillis(), bare.kind(), record.around(bare.payload()));
+    state.applyRecorded(entry, record, new RecordedStep.Rows() {});
+    return entry;
   }
 
   /** A replica may start from a snapshot that it received, while its own log reaches further. */

@@ -73,6 +73,7 @@ public final class HostedTable {
   private Skipped skipped;
   private boolean sawVersion2;
   private boolean sawRefusal;
+  private boolean reliesOnRecords;
 
   /** Null while there is no lane, id, ticket or timer. */
   private @Nullable TableState state;
@@ -141,7 +142,7 @@ public final class HostedTable {
               : new Step<>(entry, 0, read, idSlot, machine).apply();
       if (outcome.isRefusal()) {
         noteRefusal();
-        skip(entry.index());
+        skip(entry);
       }
       return outcome;
     }
@@ -153,18 +154,25 @@ public final class HostedTable {
     state = used.isEmpty() ? null : used;
     sawRefusal |= outcome.isRefusal();
     if (step.wasSkipped()) {
-      skip(entry.index());
+      skip(entry);
     }
     return outcome;
   }
 
   /**
-   * Notes that the commands of the present entry had no effect, so that readers leave them out.
-   *
-   * @param index of that entry
+   * Stops listing the skipped entries whose records show that they had no effect, so that the table
+   * does not grow with failed and repeated requests. Release 0.5.0 goes by the list alone, so it
+   * must never read a later image. No decision depends on the list, and replicas may differ in it.
    */
-  public void skip(long index) {
-    if (skipped.indexes().highest() != index) {
+  public void relyOnRecords() {
+    reliesOnRecords = true;
+  }
+
+  /** Notes that the commands of the present entry had no effect, so that readers leave them out. */
+  public void skip(LogEntry entry) {
+    long index = entry.index();
+    if (skipped.indexes().highest() != index
+        && !(reliesOnRecords && Recorded.showsNoEffect(entry))) {
       skipped = new Skipped(skipped.indexes().plus(index, index));
     }
   }

@@ -48,6 +48,15 @@ public record Recorded(
     return hosted.length() > 0 && hosted.bytes()[hosted.offset()] == VERSION;
   }
 
+  /** Tells whether an entry of any kind has a record by which none of its commands is applied. */
+  static boolean showsNoEffect(LogEntry entry) {
+    Payload payload = entry.payload();
+    return entry.kind() == EntryKind.HOSTED
+        && isIn(payload)
+        && payload.length() > HEADER_BYTES
+        && Verdict.appliesNothing(payload.bytes()[payload.offset() + HEADER_BYTES]);
+  }
+
   /** Returns the size of the payload that {@link #around} would make. */
   public static long size(Verdict verdict, Payload request) {
     return (long) HEADER_BYTES + verdict.size() + request.length();

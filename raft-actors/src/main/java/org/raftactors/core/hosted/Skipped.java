@@ -9,7 +9,8 @@ import org.raftactors.core.log.Payload;
 
 /**
  * Indexes of the entries whose commands were not applied, such as second copies and refused
- * commands. Readers of the log leave them out. Immutable, and safe for any thread.
+ * commands. Readers of the log leave them out, and also the entries whose records show that they
+ * had no effect. Immutable, and safe for any thread.
  */
 @InternalApi
 public final class Skipped {
@@ -30,7 +31,7 @@ public final class Skipped {
    */
   public Body appliedBy(LogEntry entry) {
     Payload payload = entry.payload();
-    if (indexes.contains(entry.index())) {
+    if (indexes.contains(entry.index()) || Recorded.showsNoEffect(entry)) {
       return Body.NONE;
     }
     if (entry.kind() == EntryKind.COMMAND) {

@@ -43,6 +43,11 @@ public sealed interface Verdict {
     };
   }
 
+  /** Tells by its first byte whether a verdict is "not run", "failed" or "answered". */
+  static boolean appliesNothing(byte code) {
+    return code == 1 || code == 3 || code == 4;
+  }
+
   /** The verdicts without content. */
   enum Empty implements Verdict {
     /** The request needs no application. Its record only lets ids expire. */

@@ -143,6 +143,9 @@ public final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
       changed = present.usage().bytes() > 0 || present.idRowsMillis() >= 0;
       rows.hold(present.usage());
       progress.hosted(present);
+      if (state.isUsed() && lookup.allows(Feature.UNLISTED_FAILURES)) {
+        state.relyOnRecords();
+      }
       if (!lookupTold && state.isUsed()) {
         lookupTold = true;
         lookup.holdsHostedState();

@@ -14,11 +14,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
+import org.raftactors.Rejection;
 import org.raftactors.StartProgress;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Ticket;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.store.LastBatch;
+import org.raftactors.format.Feature;
 import org.raftactors.state.storage.Database;
 
 /** Counts what the start of a recording node reads, with the default intervals. */
@@ -67,6 +69,38 @@ class BoundedStartTest {
       write(25);
       assertThat(restart(Machine::stop).readBytes()).isLessThan(BOUND);
     }
+  }
+
+  @Test
+  void checkpoint_stopsGrowingWithFailuresAndRetries_afterTheLevelIsRaised() {
+    node.code =
+        (context, key, verb, state) -> {
+          if (verb.equals("fail")) {
+            throw new IllegalStateException();
+          }
+        };
+    node.propose("a", "add").resultOrThrow();
+    int listed = checkpointBytesAfterFailuresAndRetries();
+    assertThat(listed).isGreaterThan(2 * 20 * 16);
+
+    cluster.ask(node.machine, at -> at.cluster().raiseLevel(Feature.UNLISTED_FAILURES.level()));
+
+    assertThat(checkpointBytesAfterFailuresAndRetries()).isEqualTo(listed);
+    assertThat(restart(Machine::stop).readBytes()).isLessThan(BOUND);
+    assertThat(node.countOf("a")).isEqualTo(1);
+  }
+
+  /** Other writes come between them, because neighbouring entries are listed as one range. */
+  private int checkpointBytesAfterFailuresAndRetries() {
+    for (int i = 0; i < 20; i++) {
+      write(1);
+      assertThat(node.propose("a", "fail")).isInstanceOf(Rejection.class);
+      write(1);
+      node.propose("a", "add").resultOrThrow();
+    }
+    write(40);
+    cluster.pass(2);
+    return node.machine.state().disk().entries().firstEntry().getValue().length;
   }
 
   @Test
