@@ -61,7 +61,7 @@ class BackupOfMovedReplicasTest {
         () -> {
           while (!end.get()) {
             int next = acknowledged.get() + 1;
-            cluster.put("n2", "key" + next, "text" + next);
+            cluster.putWithoutId("n2", "key" + next, "text" + next);
             acknowledged.set(next);
           }
         });
@@ -131,7 +131,7 @@ class BackupOfMovedReplicasTest {
       cluster.join("n4", "", "n1", "n2", "n3");
       awaitMoves(cluster);
       for (int i = 0; i < 100; i++) {
-        cluster.put("n1", "key" + i, text);
+        cluster.putWithoutId("n1", "key" + i, text);
       }
       MappedPartition moved =
           partitions(cluster).stream().filter(each -> holds(each, "n4")).findFirst().orElseThrow();
@@ -149,7 +149,10 @@ class BackupOfMovedReplicasTest {
                   throw new UncheckedIOException(e);
                 }
               });
-      await().atMost(LONG).until(() -> !earlier.containsAll(snapshots(lender, moved)));
+      await()
+          .atMost(LONG)
+          .ignoreException(UncheckedIOException.class) // Files come and go while they are listed.
+          .until(() -> !earlier.containsAll(snapshots(lender, moved)));
       cluster.down(lender);
       Await.done(backup);
     }

@@ -3,6 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.accepted;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
@@ -73,14 +74,14 @@ class ClusterRequestsTest {
         .hasSizeGreaterThan(1);
     assertThat(done(cluster.get("n4").node().partitions())).isNotEmpty();
 
-    assertThat(done(at("n1").drain(N2))).isEqualTo(ACCEPTED);
+    accepted(() -> at("n1").drain(N2));
     done(at("n1").whenDrained(N2, stage -> {}));
     assertThat(done(at("n1").readiness(Set.of())).leaders()).doesNotContainValue(N2);
 
     assertThatThrownBy(() -> done(at("n1").whenLeft(N2, stage -> {})))
         .hasRootCauseMessage("node n2 is not leaving");
     seen.clear();
-    assertThat(done(at("n1").leave(N2))).isEqualTo(ACCEPTED);
+    accepted(() -> at("n1").leave(N2));
     done(at("n1").whenLeft(N2, seen::add));
     assertThat(seen).extracting(NodeProgress::stage).startsWith(Stage.LEAVING).endsWith(Stage.DONE);
 
@@ -108,10 +109,10 @@ class ClusterRequestsTest {
 
   @Test
   void nodeWithAnOldMap_answersByTheNewOne() {
-    assertThat(done(at("n3").data().put("mode", "old"))).isEqualTo(ACCEPTED);
+    accepted(() -> at("n3").data().put("mode", "old"));
     Cut cut = Cut.off(cluster.get("n3").system(), cluster.roster);
-    assertThat(done(at("n1").drain(N2))).isEqualTo(ACCEPTED);
-    assertThat(done(at("n1").data().put("mode", "new"))).isEqualTo(ACCEPTED);
+    accepted(() -> at("n1").drain(N2));
+    accepted(() -> at("n1").data().put("mode", "new"));
     CompletionStage<ClusterChange> undrained = at("n3").undrain(N2);
     CompletionStage<Optional<String>> mode = at("n3").data().get("mode");
     cut.heal();
@@ -125,7 +126,7 @@ class ClusterRequestsTest {
               ClusterChange.Refused.class,
               refused -> assertThat(refused.reason()).isEqualTo(ClusterChange.Reason.INVALID));
     }
-    assertThat(done(at("n1").data().put("mode", ""))).isEqualTo(ACCEPTED);
+    accepted(() -> at("n1").data().put("mode", ""));
     assertThat(done(at("n2").data().get("mode"))).isEmpty();
   }
 }

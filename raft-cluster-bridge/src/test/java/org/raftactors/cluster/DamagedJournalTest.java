@@ -75,7 +75,7 @@ class DamagedJournalTest {
     List.of("n1", "n2", "n3").forEach(cluster::up);
     cluster.awaitReady();
     for (int i = 0; i < 20; i++) {
-      cluster.put("n1", "key" + i, "text" + i);
+      cluster.putWithoutId("n1", "key" + i, "text" + i);
     }
     PartitionId partition = cluster.get("n1").node().partitionFor("key0");
     awaitApplied("n3", partition);
@@ -88,9 +88,9 @@ class DamagedJournalTest {
     cluster.awaitReady("n1", "n2");
     for (int i = 0; i < 20; i++) {
       assertThat(cluster.read("n2", "key" + i, ReadLevel.LINEARIZABLE)).isEqualTo("text" + i);
-      cluster.put("n1", "key" + i, "new" + i);
+      cluster.putWithoutId("n1", "key" + i, "new" + i);
     }
-    cluster.put("n3", "key0", "by the others");
+    cluster.putWithoutId("n3", "key0", "by the others");
     assertThat(cluster.read("n3", "key0", ReadLevel.LINEARIZABLE)).isEqualTo("by the others");
     PartitionId other = new PartitionId(3 - partition.value());
     await().atMost(LONG).until(() -> cluster.status("n3", other).state() == State.RUNNING);
@@ -108,10 +108,10 @@ class DamagedJournalTest {
     cluster.up("n2", SMALL);
     cluster.up("n3", SMALL);
     cluster.awaitReady();
-    cluster.put("n1", "before", "text");
+    cluster.putWithoutId("n1", "before", "text");
     cluster.down("n3");
     for (int i = 0; i < 40; i++) {
-      cluster.put("n2", "key" + i, "text" + i + " ".repeat(800));
+      cluster.putWithoutId("n2", "key" + i, "text" + i + " ".repeat(800));
     }
     awaitApplied("n1", FIRST);
     cluster.down("n1");
@@ -131,7 +131,7 @@ class DamagedJournalTest {
     for (int i = 0; i < 40; i++) {
       assertThat(cluster.read("n3", "key" + i, ReadLevel.LINEARIZABLE)).startsWith("text" + i);
     }
-    cluster.put("n1", "after", "text");
+    cluster.putWithoutId("n1", "after", "text");
     assertCountsInNoMajority("n1", "n3");
   }
 

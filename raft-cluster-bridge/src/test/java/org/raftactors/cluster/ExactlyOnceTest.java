@@ -32,7 +32,7 @@ import org.raftactors.format.Feature;
 @Tag("long")
 class ExactlyOnceTest {
   private static final List<String> FIRST = List.of("n1", "n2", "n3");
-  private static final String PATIENT = "raft-actors.node.client.exactly-once.deadline = 80s";
+
   private static final Duration HOUR = Duration.ofHours(1);
   private static final int KEYS = 4;
 
@@ -77,7 +77,6 @@ class ExactlyOnceTest {
     cluster.up(
         "n4",
         Tally.APPLICATION,
-        PATIENT,
         "raft-actors.node { join = on, replaces = n3 }",
         cluster.nodes(List.of("n1", "n2")));
     CompletionStage<ProposalResult<String>> again = at("n4").proposeOnce("id", "id", id);
@@ -164,7 +163,7 @@ class ExactlyOnceTest {
   }
 
   private void start(String id) {
-    cluster.up(id, Tally.APPLICATION, PATIENT, RealCluster.ABRUPT, cluster.nodes(FIRST));
+    cluster.up(id, Tally.APPLICATION, RealCluster.ABRUPT, cluster.nodes(FIRST));
   }
 
   private RaftClient<String, String, String> at(String id) {

@@ -3,6 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.accepted;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
@@ -260,11 +261,11 @@ class ExplainedFaultsTest {
     Semaphore steps = new Semaphore(0);
     var unused = repaired.thenRun(() -> steps.release(1_000));
     beforeApply.put("n3", steps::acquireUninterruptibly);
-    cluster.put("n1", "a", "1");
+    cluster.putWithoutId("n1", "a", "1");
 
     findsAfter(
         () -> {
-          cluster.put("n1", "a", "2");
+          cluster.putWithoutId("n1", "a", "2");
           steps.release();
         },
         "n1",
@@ -284,11 +285,11 @@ class ExplainedFaultsTest {
   @Test
   void drainedNode_isNamed() {
     cluster.awaitIntroduced();
-    done(at("n1").drain(new NodeId("n2")));
+    accepted(() -> at("n1").drain(new NodeId("n2")));
 
     finds("n3", "node-drained: n2 is drained");
 
-    done(at("n1").undrain(new NodeId("n2")));
+    accepted(() -> at("n1").undrain(new NodeId("n2")));
   }
 
   @Test
@@ -324,7 +325,7 @@ class ExplainedFaultsTest {
   @Order(Integer.MAX_VALUE)
   void fullDiskOlderReleaseAndLostDisk_areNamed() throws IOException {
     cluster.awaitIntroduced();
-    done(at("n1").replicate(4));
+    accepted(() -> at("n1").replicate(4));
     finds("n1", "too-few-nodes: p1 is to have 4 voters");
 
     String full =

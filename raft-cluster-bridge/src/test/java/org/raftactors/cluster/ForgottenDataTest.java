@@ -44,7 +44,7 @@ class ForgottenDataTest {
     IDS.forEach(id -> cluster.up(id, ONE));
     cluster.awaitReady();
     clusterId = done(cluster.get("n1").started()).clusterId();
-    cluster.put("n1", "account", "100");
+    cluster.putWithoutId("n1", "account", "100");
   }
 
   @AfterEach
@@ -60,7 +60,7 @@ class ForgottenDataTest {
   private void acknowledge250_then(Act operator) throws Exception {
     cluster.down("n3");
     cluster.awaitReady("n1", "n2");
-    cluster.put("n1", "account", "250");
+    cluster.putWithoutId("n1", "account", "250");
     cluster.down("n2");
     cluster.down("n1");
     operator.run();
@@ -139,22 +139,26 @@ class ForgottenDataTest {
       cluster.up("n1", ONE);
       await().atMost(LONG).until(() -> !done(cluster.get("n1").node().live()));
       cluster.down("n3");
-      int acknowledged = 100;
+      // The last acknowledged value, and the later ones whose outcomes are unknown.
+      List<String> possible = new ArrayList<>(List.of("100"));
       for (int i = 1; i <= 5; i++) {
-        if (done(
+        ProposalResult<String> outcome =
+            done(
                 cluster
                     .get("n2")
                     .client()
-                    .propose("account", "account=" + i, Duration.ofSeconds(5)))
-            instanceof ProposalResult.Committed) {
-          acknowledged = i;
+                    .propose("account", "account=" + i, Duration.ofSeconds(5)));
+        if (outcome instanceof ProposalResult.Committed) {
+          possible.clear();
+        }
+        if (!(outcome instanceof ProposalResult.Rejected)) {
+          possible.add(String.valueOf(i));
         }
       }
       cluster.down("n2");
       after.up("n3", ONE);
       after.awaitReady("n3");
-      assertThat(after.read("n3", "account", ReadLevel.LINEARIZABLE))
-          .isEqualTo(String.valueOf(acknowledged));
+      assertThat(after.read("n3", "account", ReadLevel.LINEARIZABLE)).isIn(possible);
     }
   }
 }

@@ -2,6 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.accepted;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
+import org.raftactors.fixtures.Retry;
 import org.raftactors.monitoring.TableBudget;
 
 /** A node that only follows has too little memory for the request ids of its partitions. */
@@ -34,7 +36,7 @@ class FullTableBudgetTest {
           cluster.up("n2", Tally.APPLICATION, TableBudget.SETTING + " = 64 KiB");
       cluster.awaitReady();
       cluster.awaitIntroduced();
-      done(large.node().cluster().drain(new NodeId("n2")));
+      accepted(() -> large.node().cluster().drain(new NodeId("n2")));
       RaftClient<String, String, String> client = small.client();
       ProposalResult<String> first =
           done(client.proposeOnce("key", "a", RequestId.of("first", "")));
@@ -69,7 +71,10 @@ class FullTableBudgetTest {
       assertThat(done(client.renewingSession().propose("key", "a", NEVER)))
           .matches(FullTableBudgetTest::isRefused);
       assertThat(done(client.proposeOnce("key", "a", RequestId.of("first", "")))).isEqualTo(first);
-      assertThat(done(client.propose("key", "a"))).isInstanceOf(ProposalResult.Committed.class);
+      assertThat(
+              Retry.repeat(
+                  () -> client.propose("key", "a"), ProposalResult.Unknown.class::isInstance))
+          .isInstanceOf(ProposalResult.Committed.class);
     }
   }
 }

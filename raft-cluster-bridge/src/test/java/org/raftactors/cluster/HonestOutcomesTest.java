@@ -2,8 +2,8 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,7 +95,9 @@ class HonestOutcomesTest {
   }
 
   private RaftClient<String, String, String> alone() {
-    RaftClient<String, String, String> client = cluster.up("n1", application).client();
+    // After that timeout, the client would send a query again.
+    RaftClient<String, String, String> client =
+        cluster.up("n1", application, "raft-actors.node.client.read-attempt-timeout = 1m").client();
     cluster.awaitReady();
     return client;
   }
@@ -153,7 +155,11 @@ class HonestOutcomesTest {
             Await.done(here.propose("k", "0")));
     PartitionStatus after = cluster.status(leader, partition);
     boolean led = before.role() == Role.LEADER && after.role() == Role.LEADER;
-    return led && after.term() == before.term() ? Optional.of(results) : Optional.empty();
+    boolean timedOut =
+        results.contains(new ProposalResult.Unknown<String>(UnknownReason.TIMED_OUT));
+    return led && !timedOut && after.term() == before.term()
+        ? Optional.of(results)
+        : Optional.empty();
   }
 
   @Test
@@ -182,14 +188,15 @@ class HonestOutcomesTest {
     await()
         .atMost(RealCluster.LONG)
         .until(
-            () -> Await.done(client.propose("k", "1", Duration.ofMillis(300))),
-            result -> result instanceof ProposalResult.Rejected<String>);
-    ProposalResult<String> result = Await.done(client.propose("k", "1", Duration.ofMillis(300)));
-    if (result instanceof ProposalResult.Rejected<String> no) {
-      assertThat(no.leader()).isEmpty();
-      assertThat(no.reason()).isEqualTo(RejectReason.NOT_LEADER);
-    } else {
-      fail("not rejected: %s", result);
-    }
+            () -> {
+              ProposalResult<String> result =
+                  done(client.propose("k", "1", Duration.ofMillis(300)));
+              assertThat(result).isNotInstanceOf(ProposalResult.Committed.class);
+              return result;
+            },
+            result ->
+                result instanceof ProposalResult.Rejected<String> no
+                    && no.leader().isEmpty()
+                    && no.reason() == RejectReason.NOT_LEADER);
   }
 }

@@ -3,6 +3,8 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.answered;
+import static org.raftactors.cluster.ManualControl.granted;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.cluster.Tally.committed;
 import static org.raftactors.fixtures.Await.done;
@@ -50,7 +52,7 @@ class HostedReshapingTest {
   void start(@TempDir Path directory) {
     cluster = new RealCluster(directory, "n1", "n2", "n3");
     for (String id : List.of("n1", "n2", "n3")) {
-      cluster.up(id, Tally.APPLICATION, "raft-actors.node.client.exactly-once.deadline = 60s");
+      cluster.up(id, Tally.APPLICATION);
     }
     cluster.awaitReady();
     node = cluster.get("n1").node();
@@ -98,14 +100,15 @@ class HostedReshapingTest {
   @Test
   void partitionByName_getsAllRequestsOfItsView_untilItIsRemoved() {
     RaftClient<String, String, String> jobs =
-        client.forPartition(changed(partitions.create("jobs").thenCompose(partitions::whenDone)));
+        client.forPartition(
+            changed(partitions.whenDone(answered(() -> partitions.create("jobs")))));
     RaftSession<String, String> session = jobs.renewingSession();
     assertThat(committed(session.propose("job", "job"))).isEqualTo("1");
     committed(jobs.commit(committed(jobs.prepare("job", "job", HOUR))));
     assertThat(done(jobs.read("job", "job", ReadLevel.LINEARIZABLE, LONG)))
         .hasFieldOrPropertyWithValue("result", "2");
 
-    changed(partitions.remove("jobs").thenCompose(partitions::whenDone));
+    changed(partitions.whenDone(answered(() -> partitions.remove("jobs"))));
 
     assertThat(List.of(done(session.propose("job", "job")), done(jobs.propose("job", "job"))))
         .containsOnly(
@@ -149,9 +152,8 @@ class HostedReshapingTest {
       Supplier<CompletionStage<PartitionChange>> change) {
     List<Runnable> earlier = round(sessions);
     var end =
-        change
-            .get()
-            .thenCompose(partitions::whenDone)
+        partitions
+            .whenDone(granted(change))
             .toCompletableFuture()
             .orTimeout(2 * LONG.toSeconds(), TimeUnit.SECONDS);
     while (!end.isDone()) {

@@ -89,7 +89,7 @@ class HungMachinesTest {
       try {
         Await.done(one.client().propose(keyOf(one.node(), 1), "b", Duration.ofSeconds(2)));
         ProposalResult<String> third =
-            Await.done(one.client().propose(keyOf(one.node(), 3), "c", Duration.ofSeconds(10)));
+            Await.done(one.client().propose(keyOf(one.node(), 3), "c", RealCluster.LONG));
         assertThat(third).isInstanceOf(ProposalResult.Committed.class);
       } finally {
         gate.countDown();

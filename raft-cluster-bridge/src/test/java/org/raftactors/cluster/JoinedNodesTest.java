@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.accepted;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
@@ -59,13 +60,16 @@ class JoinedNodesTest {
       cluster.awaitReady();
       assertThat(cluster.read("n4", "a", ReadLevel.LINEARIZABLE)).isEqualTo("1");
       cluster.put("n4", "a", "3");
+      await()
+          .atMost(LONG)
+          .until(
+              () -> requireNonNull(map(cluster, "n3").node(new NodeId("n2"))).standing(),
+              NodeStanding.GONE::equals);
 
       // The next one goes: the new node counts.
       cluster.down("n1");
       cluster.put("n4", "b", "4");
       assertThat(cluster.read("n3", "a", ReadLevel.LINEARIZABLE)).isEqualTo("3");
-      assertThat(map(cluster, "n3").node(new NodeId("n2")))
-          .satisfies(node -> assertThat(node.standing()).isEqualTo(NodeStanding.GONE));
     }
   }
 
@@ -194,7 +198,7 @@ class JoinedNodesTest {
       cluster.put("n1", key, "1");
 
       RaftCluster asked = cluster.get("n1").node().cluster();
-      assertThat(done(asked.addLearner(partition, node))).isEqualTo(new ClusterChange.Accepted());
+      accepted(() -> asked.addLearner(partition, node));
       await()
           .atMost(LONG)
           .ignoreException(NoSuchElementException.class) // while none runs there
@@ -210,8 +214,7 @@ class JoinedNodesTest {
       await()
           .atMost(LONG)
           .until(() -> requireNonNull(map(cluster, "n1").partition(partition)).move().isEmpty());
-      assertThat(done(asked.removeLearner(partition, node)))
-          .isEqualTo(new ClusterChange.Accepted());
+      accepted(() -> asked.removeLearner(partition, node));
     }
   }
 }

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
@@ -160,17 +159,19 @@ class KilledAtNamedPointsTest {
     for (int i = 0; i < BATCH; i++) {
       batch.put("key" + written % KEYS, written++ + " " + "x".repeat(300));
     }
-    awaiting("a batch is committed")
-        .until(
-            () -> {
-              List<CompletionStage<ProposalResult<String>>> results = new ArrayList<>();
-              RaftClient<String, String, String> client = cluster.get("n1").client();
-              batch.forEach(
-                  (key, text) ->
-                      results.add(client.propose(key, key + "=" + text, Duration.ofSeconds(10))));
-              return results.stream()
-                  .allMatch(each -> done(each) instanceof ProposalResult.Committed);
-            });
+    RaftClient<String, String, String> client = cluster.get("n1").client();
+    List<Runnable> completions = new ArrayList<>();
+    batch.forEach(
+        (key, text) -> {
+          var first = client.propose(key, key + "=" + text, Duration.ofSeconds(10));
+          completions.add(
+              () -> {
+                if (!(done(first) instanceof ProposalResult.Committed)) {
+                  cluster.putWithoutId("n1", key, text);
+                }
+              });
+        });
+    completions.forEach(Runnable::run);
     acknowledged.putAll(batch);
   }
 

@@ -35,7 +35,7 @@ class LaggingMapTest {
       cluster.awaitIntroduced();
       ClusterPartitions atA = cluster.get("a").node().cluster().partitions();
       ClusterPartitions atC = cluster.get("c").node().cluster().partitions();
-      cluster.put("c", "key", "before");
+      cluster.putWithoutId("c", "key", "before");
       // The first plan raises the level, from which on requests name a generation.
       done(atC.whenDone(granted(() -> atC.splitAt("other"))));
       PartitionId parent = atC.ownerOf("key").id();
@@ -47,7 +47,7 @@ class LaggingMapTest {
       assertThat(done(cluster.get("c").client().read("key", "key", ReadLevel.LINEARIZABLE, LONG)))
           .isInstanceOfSatisfying(
               ReadResult.Answered.class, read -> assertThat(read.result()).isEqualTo("before"));
-      cluster.put("c", "key", "meanwhile");
+      cluster.putWithoutId("c", "key", "meanwhile");
       try (RaftSession<String, String> session = cluster.get("c").client().renewingSession()) {
         assertThat(done(session.propose("key", "key=after", LONG)))
             .isInstanceOf(ProposalResult.Committed.class);

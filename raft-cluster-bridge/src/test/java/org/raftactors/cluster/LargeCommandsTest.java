@@ -1,10 +1,8 @@
 package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
@@ -39,9 +37,7 @@ class LargeCommandsTest {
       for (String id : List.of("n1", "n2")) {
         RaftClient<String, String, String> client = cluster.get(id).client();
         String value = id.repeat(MAX / 2 - 1);
-        await()
-            .atMost(RealCluster.LONG)
-            .until(() -> echoes(client.propose("k", "k=" + value, Duration.ofSeconds(20)), value));
+        assertThat(cluster.putWithoutId(id, "k", value).result().endsWith(" " + value)).isTrue();
         assertThat(cluster.read(id, "k", ReadLevel.LINEARIZABLE).equals(value)).isTrue();
         assertThat(cluster.read(id, "q".repeat(1 << 20), ReadLevel.LINEARIZABLE))
             .isEqualTo("(none)");
@@ -59,7 +55,7 @@ class LargeCommandsTest {
       cluster.up("n3", CONFIG[0], CONFIG[1], "raft-actors.replication-link.enabled = off");
       cluster.awaitReady();
       cluster.down("n1");
-      cluster.put("n3", "k", "needs the whole log on n3");
+      cluster.putWithoutId("n3", "k", "needs the whole log on n3");
     }
   }
 

@@ -3,6 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.accepted;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
@@ -40,8 +41,7 @@ class LeavingNodesTest {
       cluster.join("n4", "", "n2", "n3");
       cluster.awaitReady();
 
-      assertThat(done(operator(cluster, "n4").leave(first)))
-          .isEqualTo(new ClusterChange.Accepted());
+      accepted(() -> operator(cluster, "n4").leave(first));
       done(cluster.get("n1").system().getWhenTerminated());
 
       cluster.awaitMoved("n4", "n1", "n4");
@@ -60,17 +60,15 @@ class LeavingNodesTest {
       cluster.awaitReady();
       for (String node : FIRST) {
         NodeId drained = new NodeId(node);
-        assertThat(done(operator(cluster, "n2").drain(drained)))
-            .isEqualTo(new ClusterChange.Accepted());
+        accepted(() -> operator(cluster, "n2").drain(drained));
         await().atMost(LONG).until(() -> leaders(cluster, node) == 0);
         cluster.put(node, "a", node);
-        assertThat(done(operator(cluster, "n2").undrain(drained)))
-            .isEqualTo(new ClusterChange.Accepted());
+        accepted(() -> operator(cluster, "n2").undrain(drained));
       }
 
       // The last one that may lead takes all.
-      done(operator(cluster, "n1").drain(new NodeId("n1")));
-      done(operator(cluster, "n1").drain(new NodeId("n2")));
+      accepted(() -> operator(cluster, "n1").drain(new NodeId("n1")));
+      accepted(() -> operator(cluster, "n1").drain(new NodeId("n2")));
       assertThat(done(operator(cluster, "n1").drain(new NodeId("n3"))))
           .isInstanceOf(ClusterChange.Refused.class);
       await().atMost(LONG).until(() -> leaders(cluster, "n3") == 2);

@@ -2,6 +2,7 @@ package org.raftactors.cluster;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.cluster.ManualControl.accepted;
 import static org.raftactors.cluster.ManualControl.granted;
 import static org.raftactors.cluster.ManualControl.soon;
 import static org.raftactors.cluster.RealCluster.LONG;
@@ -63,15 +64,14 @@ class LoneReplicasTest {
   @Test
   @DisplayName("L-4, L-7, L-19, S-4: a node joins, changes partitions without leading, and leaves")
   void node_changesPartitions_withoutLeadingTheMap() {
-    cluster.put("n1", "k", "1");
+    cluster.putWithoutId("n1", "k", "1");
     joinBySnapshot();
     PartitionId owner = cluster.get("n2").node().partitionFor("k");
     moveIn(owner);
     askForEachChange(owner);
     assertThat(system("n2").voters()).as("only n1 can lead").containsExactly(new ReplicaId(1));
 
-    assertThat(done(cluster.get("n2").node().cluster().leave(N2)))
-        .isEqualTo(new ClusterChange.Accepted());
+    accepted(() -> cluster.get("n2").node().cluster().leave(N2));
     done(cluster.get("n2").system().getWhenTerminated());
     assertThat(cluster.read("n1", "k", ReadLevel.LINEARIZABLE)).isEqualTo("1");
   }
@@ -98,9 +98,7 @@ class LoneReplicasTest {
 
   /** The entries that have created a partition are gone when n2 comes. */
   private void joinBySnapshot() {
-    soon("balancing is off")
-        .until(
-            () -> done(partitions("n1").balance(false)), ClusterChange.Accepted.class::isInstance);
+    accepted(() -> partitions("n1").balance(false));
     complete("n1", all -> all.create("early"));
     soon("the log forgets")
         .until(
@@ -147,7 +145,7 @@ class LoneReplicasTest {
     granted(() -> partitions("n2").cancel(split.plan().id()));
     control.resumeControllers();
     assertThat(done(partitions("n2").whenDone(split))).isInstanceOf(PartitionChange.GivenUp.class);
-    assertThat(done(partitions("n2").balance(false))).isEqualTo(new ClusterChange.Accepted());
+    accepted(() -> partitions("n2").balance(false));
   }
 
   /** Asks again while a partition is busy. */

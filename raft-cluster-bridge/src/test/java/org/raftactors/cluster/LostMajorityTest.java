@@ -3,6 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.accepted;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
@@ -80,7 +81,7 @@ class LostMajorityTest {
   /** Writes to both partitions, and waits until a node has it. */
   private static void put(RealCluster cluster, String node, String name) {
     for (PartitionId partition : List.of(P1, P2)) {
-      cluster.put(node, key(name, partition), name);
+      cluster.putWithoutId(node, key(name, partition), name);
     }
     assertHas(cluster, node, name);
   }
@@ -267,7 +268,7 @@ class LostMajorityTest {
       List.of("n1", "n2", "n3", "n4", "n5").forEach(cluster::up);
       cluster.awaitReady();
       put(cluster, "n2", "early");
-      cluster.put("n2", key("rotten", P1), "to-be-damaged");
+      cluster.putWithoutId("n2", key("rotten", P1), "to-be-damaged");
       put(cluster, "n2", "both");
       cluster.down("n2");
       put(cluster, "n4", "late");
@@ -333,9 +334,7 @@ class LostMajorityTest {
       cluster.awaitReady();
       cluster.awaitIntroduced();
       RaftCluster operator = cluster.get("n1").node().cluster();
-      await()
-          .atMost(LONG)
-          .until(() -> done(operator.replicate(1)) instanceof ClusterChange.Accepted);
+      accepted(() -> operator.replicate(1));
       awaitReplicas(cluster, "n1", 1);
       put(cluster, "n1", "early");
       PartitionId gone = cluster.get("n1").node().partition(P1).isPresent() ? P2 : P1;

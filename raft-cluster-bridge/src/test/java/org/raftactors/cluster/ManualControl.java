@@ -1,5 +1,6 @@
 package org.raftactors.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
@@ -42,6 +43,7 @@ import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.core.Role;
+import org.raftactors.fixtures.Retry;
 
 /** Takes the place of a cluster's controllers, so that a test can stop a plan before any step. */
 final class ManualControl {
@@ -55,6 +57,22 @@ final class ManualControl {
 
   static ConditionFactory soon(String what) {
     return await(what).atMost(LONG).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20));
+  }
+
+  /** Asks until the cluster accepts a change: an answer may be late, or a node seem silent. */
+  static void accepted(Supplier<CompletionStage<ClusterChange>> request) {
+    assertThat(Retry.repeat(request, change -> !(change instanceof ClusterChange.Accepted)))
+        .isInstanceOf(ClusterChange.Accepted.class);
+  }
+
+  /** Returns the first answer other than the refusals that a pause of a node can cause. */
+  static PartitionChange answered(Supplier<CompletionStage<PartitionChange>> request) {
+    return Retry.repeat(
+        request,
+        change ->
+            change instanceof PartitionChange.Refused refused
+                && (refused.reason() == PartitionChange.Reason.UNREACHABLE
+                    || refused.reason() == PartitionChange.Reason.UNAVAILABLE));
   }
 
   /** Asks until a plan begins: a partition may be busy, or a node seem silent. */

@@ -2,6 +2,7 @@ package org.raftactors.cluster;
 
 import static java.time.Duration.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.cluster.ManualControl.answered;
 import static org.raftactors.cluster.ManualControl.granted;
 import static org.raftactors.cluster.ManualControl.soon;
 import static org.raftactors.fixtures.Await.done;
@@ -59,7 +60,8 @@ class MistakesAfterALossTest {
   }
 
   private static PartitionId createOnN2(ClusterPartitions partitions, String name) {
-    PartitionId id = ((PartitionChange.Done) done(partitions.create(name, 1))).partition();
+    PartitionId id =
+        ((PartitionChange.Done) answered(() -> partitions.create(name, 1))).partition();
     NodeId first = partitions.get(id).orElseThrow().replicas().get(0).node();
     if (!first.equals(N2)) {
       done(partitions.whenDone(granted(() -> partitions.move(id, first, N2))));

@@ -1,7 +1,9 @@
 package org.raftactors.cluster;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.accepted;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
@@ -41,8 +43,7 @@ class MovedReplicaTest {
       cluster.put("n1", "a", "1");
       PartitionId partition = cluster.get("n1").node().partitionFor("a");
 
-      assertThat(done(cluster.get("n1").node().cluster().replicate(2)))
-          .isEqualTo(new ClusterChange.Accepted());
+      accepted(() -> cluster.get("n1").node().cluster().replicate(2));
 
       String left =
           await()
@@ -96,6 +97,9 @@ class MovedReplicaTest {
 
   /** Asks a node to decide on it. Only one can: that which leads the system partition. */
   private static boolean replaces(RealCluster.Running on, PartitionId partition) {
+    if (requireNonNull(on.node().map().partition(partition)).replica(new ReplicaId(4)) != null) {
+      return true; // An attempt with an unknown outcome has taken effect.
+    }
     SystemCommand command =
         new SystemCommand.Assign(
             on.node().map().version(),

@@ -2,6 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.accepted;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ class NearlyFullDiskTest {
     try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       IDS.forEach(id -> cluster.up(id, ONE));
       cluster.awaitReady();
-      cluster.put("n1", "account", "100");
+      cluster.putWithoutId("n1", "account", "100");
       IDS.forEach(cluster::down);
       String floor = onlyTheReserve();
       IDS.forEach(id -> cluster.up(id, ONE, floor));
@@ -45,7 +46,7 @@ class NearlyFullDiskTest {
       cluster.up("n2", ONE);
       cluster.up("n3", ONE, onlyTheReserve());
       for (int i = 0; i < 20; i++) {
-        cluster.put("n1", "account", "" + i);
+        cluster.putWithoutId("n1", "account", "" + i);
       }
       await()
           .atMost(RealCluster.LONG)
@@ -80,8 +81,7 @@ class NearlyFullDiskTest {
       restartAlone(cluster, belowTheFloor());
       cluster.join("n2", "", "n1");
       cluster.awaitReady("n2");
-      assertThat(done(cluster.get("n2").node().cluster().leave(N1)))
-          .isEqualTo(new ClusterChange.Accepted());
+      accepted(() -> cluster.get("n2").node().cluster().leave(N1));
       cluster.awaitMoved("n2", "n1", "n2");
       assertThat(cluster.read("n2", "account", ReadLevel.LINEARIZABLE)).isEqualTo("100");
     }
@@ -125,7 +125,7 @@ class NearlyFullDiskTest {
     cluster.founder("n1", List.of("n1"), ONE);
     cluster.awaitReady();
     cluster.awaitIntroduced();
-    cluster.put("n1", "account", "100");
+    cluster.putWithoutId("n1", "account", "100");
     ClusterPartitions partitions = cluster.get("n1").node().cluster().partitions();
     done(partitions.create("orders").thenCompose(partitions::whenDone));
     cluster.down("n1");

@@ -26,7 +26,7 @@ public final class NodeConfigs {
               reason-overrides."org.raftactors.cluster.RaftRemote$OtherCluster".exit-jvm = off
             }
             raft-actors.remote { nodes = ["%s"], probe-interval = 200ms }
-            raft-actors.node.client.deadline = 60s
+            raft-actors.node.client { deadline = 60s, exactly-once.deadline = 80s }
             """
                 .formatted(provider, String.join("\",\"", roster)))
         .withFallback(RaftRemote.defaults())
@@ -65,7 +65,7 @@ public final class NodeConfigs {
                 raft-actors.node.founding-delay = 0s
                 raft-actors.node.begin-at-newest-level = off # The tests cover the rises of the level.
                 raft-actors.leader-balancing.enabled = off
-                raft-actors.node.client.deadline = 60s
+                raft-actors.node.client { deadline = 60s, exactly-once.deadline = 80s }
                 raft-actors.partition.max-queue-time = 1m
                 raft-actors.persistence.rocksdb.store.directory = "%s"
                 """

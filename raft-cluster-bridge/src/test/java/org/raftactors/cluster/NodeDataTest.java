@@ -75,7 +75,7 @@ class NodeDataTest {
       cluster.awaitReady();
       clusterId = done(node.started()).clusterId();
       for (int i = 10; i < 50; i++) {
-        cluster.put("n1", "key", "text" + i);
+        cluster.putWithoutId("n1", "key", "text" + i);
         if (i % 10 == 0) {
           assertThat(done(node.node().takeSnapshot(FIRST, LONG)))
               .isInstanceOf(SnapshotResult.Taken.class);

@@ -52,7 +52,7 @@ class NodeDirectoryTest {
         .atMost(LONG)
         .until(
             () -> {
-              cluster.put("n1", "key", "text");
+              cluster.putWithoutId("n1", "key", "text");
               SnapshotResult taken = done(cluster.get("n1").node().takeSnapshot(FIRST, LONG));
               assertThat(taken).isInstanceOf(SnapshotResult.Taken.class);
               return cluster.status("n1", FIRST).snapshots().baseIndex() > 0;

@@ -73,7 +73,7 @@ class NodeOnASmallVolumeTest {
     String value = value(written++);
     if (!(done(cluster.get("n1").client().propose(key, key + "=" + value, RealCluster.LONG))
         instanceof ProposalResult.Committed)) {
-      cluster.put("n1", key, value);
+      cluster.putWithoutId("n1", key, value);
     }
   }
 

@@ -1,6 +1,7 @@
 package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.cluster.ManualControl.answered;
 import static org.raftactors.cluster.ManualControl.granted;
 import static org.raftactors.cluster.ManualControl.soon;
 import static org.raftactors.fixtures.Await.done;
@@ -161,7 +162,7 @@ class PlansWithoutRoomTest {
   }
 
   private ClusterPartition createOnOneNode(String name) {
-    assertThat(done(partitions.create(name, 1))).isInstanceOf(PartitionChange.Done.class);
+    assertThat(answered(() -> partitions.create(name, 1))).isInstanceOf(PartitionChange.Done.class);
     return partitions.named(name).orElseThrow();
   }
 }

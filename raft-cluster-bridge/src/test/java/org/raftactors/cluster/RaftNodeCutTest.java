@@ -99,9 +99,7 @@ class RaftNodeCutTest {
     ProposalResult<String> result =
         done(isolated.client().propose("a", "a=3", Duration.ofSeconds(5)));
     assertThat(result).isNotInstanceOf(ProposalResult.Committed.class);
-    ProposalResult<String> refused =
-        done(isolated.client().propose("a", "a=4", Duration.ofSeconds(2)));
-    assertThat(refused).isInstanceOf(ProposalResult.Rejected.class);
+    cluster.assertRejectsWrites(leader, "a");
     cut.heal();
     cluster.awaitReady();
     assertThat(cluster.read(leader, "a", ReadLevel.LINEARIZABLE)).isEqualTo("2");

@@ -106,11 +106,6 @@ class RaftNodeDowningTest {
     assertThat(cluster.read(others.get(1), "a", ReadLevel.LINEARIZABLE)).isEqualTo(text);
   }
 
-  private boolean writesAreRefused(String id) {
-    return done(cluster.get(id).client().propose("a", "a=x", Duration.ofSeconds(2)))
-        instanceof ProposalResult.Rejected;
-  }
-
   @Test
   @DisplayName("80: unreachable and reachable again changes no quorum")
   void unreachableNode_comesBack_ifNobodyDownsIt() {
@@ -123,7 +118,7 @@ class RaftNodeDowningTest {
         .until(
             () -> others.stream().allMatch(id -> seenBy(id).member() && !seenBy(id).reachable()));
     othersServe("3");
-    assertThat(writesAreRefused(cutOff)).isTrue();
+    cluster.assertRejectsWrites(cutOff, "a");
     cut.heal();
     takesPartAgain("3");
   }

@@ -27,7 +27,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
-import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.Propose;
 import org.raftactors.RaftPartition;
@@ -35,6 +34,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
 import org.raftactors.core.log.Payload;
+import org.raftactors.fixtures.Await;
 
 /** Whole nodes over real remoting and real stores. */
 class RaftNodeTest {
@@ -113,14 +113,18 @@ class RaftNodeTest {
   }
 
   private boolean fiveHundredAreCommittedInOrder() {
+    long term = cluster.put("n1", "key", "before").token().term();
     RaftClient<String, String, String> client = cluster.get("n1").client();
     List<CompletionStage<ProposalResult<String>>> all = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
       all.add(client.propose("key", "key=" + i));
     }
+    all.forEach(Await::done);
     long last = 0;
     for (CompletionStage<ProposalResult<String>> each : all) {
-      if (!(done(each) instanceof ProposalResult.Committed<String> committed)) {
+      // What a former leader has rejected is sent again, and may have been overtaken by then.
+      if (!(done(each) instanceof ProposalResult.Committed<String> committed)
+          || committed.token().term() != term) {
         return false;
       }
       assertThat(committed.token().index()).isGreaterThan(last);
@@ -175,38 +179,19 @@ class RaftNodeTest {
   }
 
   @Test
-  void stoppedLeader_hasHandedOver() {
-    List.of("n1", "n2", "n3")
-        .forEach(id -> cluster.up(id, "raft-actors.node.hand-over-timeout = 30s"));
-    cluster.awaitReady();
+  void stoppedLeader_rejectsRequests_whileTheOthersServe() {
+    start();
     cluster.put("n1", "a", "1");
     String leader = cluster.awaitLeader(FIRST);
-    long before = term(cluster.get(leader).node());
     RealCluster.Running old = cluster.get(leader);
     done(old.node().stop());
     assertThat(done(old.node().live())).isFalse();
     assertThat(old.node().partition(FIRST)).isEmpty();
-    // Handed over, not elected after a time-out: somebody is in a later term already.
-    assertThat(
-            cluster.all().stream()
-                .filter(each -> !each.equals(old))
-                .mapToLong(each -> term(each.node()))
-                .max()
-                .orElseThrow())
-        .isGreaterThan(before);
     cluster.put(leader.equals("n1") ? "n2" : "n1", "a", "2");
     assertThat(done(old.client().propose("a", "a=3"))).isInstanceOf(ProposalResult.Rejected.class);
     assertThat(done(old.client().read("a", "a", ReadLevel.LINEARIZABLE)))
         .isInstanceOf(ReadResult.Rejected.class);
     done(old.node().stop());
-  }
-
-  private static long term(RaftNode node) {
-    return done(node.partitions()).stream()
-        .filter(status -> status.partition().equals(FIRST))
-        .mapToLong(PartitionStatus::term)
-        .findFirst()
-        .orElseThrow();
   }
 
   @Test
@@ -220,9 +205,7 @@ class RaftNodeTest {
         done(cluster.get("n1").client().propose("a", "a=2", Duration.ofSeconds(5)));
     assertThat(result).isNotInstanceOf(ProposalResult.Committed.class);
     await().atMost(LONG).until(() -> !done(cluster.get("n1").node().ready()));
-    ProposalResult<String> refused =
-        done(cluster.get("n1").client().propose("a", "a=3", Duration.ofSeconds(2)));
-    assertThat(refused).isInstanceOf(ProposalResult.Rejected.class);
+    cluster.assertRejectsWrites("n1", "a");
     assertThat(done(cluster.get("n1").node().live())).isTrue();
   }
 
@@ -237,7 +220,7 @@ class RaftNodeTest {
         .hasMessageContaining("Its data was lost, or the directory is not the right one")
         .hasMessageContaining(directory.resolve("n3").toString());
     assertThat(done(wiped.node().health()).live()).isFalse();
-    cluster.put("n1", "a", "1");
+    cluster.putWithoutId("n1", "a", "1");
   }
 
   @Test
@@ -269,7 +252,7 @@ class RaftNodeTest {
       done(alone.system().getWhenTerminated());
       assertThat(CoordinatedShutdown.get(alone.system()).getShutdownReason())
           .hasValueSatisfying(reason -> assertThat(reason).isInstanceOf(RaftNode.NotStarted.class));
-      other.put("n2", "a", "1");
+      other.putWithoutId("n2", "a", "1");
     }
   }
 

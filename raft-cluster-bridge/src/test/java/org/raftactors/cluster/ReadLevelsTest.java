@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
-import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
@@ -32,7 +31,7 @@ class ReadLevelsTest {
     try (RealCluster cluster = new RealCluster(directory, NODES.toArray(String[]::new))) {
       NODES.forEach(id -> cluster.up(id, Cut.ENABLED, "raft-actors.partition.lease-reads = on"));
       cluster.awaitReady();
-      Token first = write(cluster, "n1", "1");
+      Token first = cluster.put("n1", KEY, "1").token();
       for (String node : NODES) {
         assertTokensAreHonoured(cluster, node, first);
         awaitLeaseRead(cluster, node, "1");
@@ -41,7 +40,7 @@ class ReadLevelsTest {
       String former = cluster.awaitLeader(first.partition());
       List<String> others = NODES.stream().filter(id -> !id.equals(former)).toList();
       Cut cut = Cut.off(cluster.get(former).system(), cluster.roster);
-      Token second = write(cluster, others.get(0), "2");
+      Token second = cluster.put(others.get(0), KEY, "2").token();
       Token foreign = new Token(new PartitionId(99), 1, first.term(), first.index());
       for (ReadLevel level :
           List.of(ReadLevel.LEASE, ReadLevel.atLeast(second), ReadLevel.atLeast(foreign))) {
@@ -54,21 +53,6 @@ class ReadLevelsTest {
       others.forEach(node -> awaitLeaseRead(cluster, node, "2"));
       cut.heal();
     }
-  }
-
-  private static Token write(RealCluster cluster, String node, String value) {
-    ProposalResult<String> result =
-        await()
-            .atMost(LONG)
-            .until(
-                () ->
-                    done(
-                        cluster
-                            .get(node)
-                            .client()
-                            .propose(KEY, KEY + "=" + value, Duration.ofSeconds(10))),
-                outcome -> outcome instanceof ProposalResult.Committed);
-    return ((ProposalResult.Committed<String>) result).token();
   }
 
   private static void assertTokensAreHonoured(RealCluster cluster, String node, Token token) {

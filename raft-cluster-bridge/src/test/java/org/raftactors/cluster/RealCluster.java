@@ -24,9 +24,9 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
-import org.raftactors.ReadResult;
 import org.raftactors.core.Role;
 import org.raftactors.fixtures.FileTrees;
+import org.raftactors.fixtures.Retry;
 import org.raftactors.format.Feature;
 
 /** Nodes in one JVM, each with an actor system, remoting and a store of its own. */
@@ -289,22 +289,38 @@ public final class RealCluster implements AutoCloseable {
     return leaders;
   }
 
-  /** Sets a key by a node, trying again if the outcome is unknown: setting twice does no harm. */
-  void put(String node, String key, String text) {
-    await()
-        .atMost(LONG)
-        .until(
-            () ->
-                done(get(node).client().propose(key, key + "=" + text, Duration.ofSeconds(10)))
-                    instanceof ProposalResult.Committed);
+  /** Sets a key through a node, exactly once. The first request id raises the format level. */
+  ProposalResult.Committed<String> put(String node, String key, String text) {
+    RaftClient<String, String, String> client = get(node).client();
+    return Retry.commit(id -> client.proposeOnce(key, key + "=" + text, RequestId.forCommand(id)));
+  }
+
+  /**
+   * Sets a key with plain entries, which leave the format level as it is. A retry may apply the
+   * command again, and then sets the same text. Each attempt begins after 100 ms, so a loop of
+   * these writes is a light load, and snapshots keep up with it.
+   */
+  ProposalResult.Committed<String> putWithoutId(String node, String key, String text) {
+    return (ProposalResult.Committed<String>)
+        await()
+            .atMost(LONG)
+            .until(
+                () ->
+                    done(get(node).client().propose(key, key + "=" + text, Duration.ofSeconds(20))),
+                ProposalResult.Committed.class::isInstance);
+  }
+
+  /** Fails if a write commits. Outcomes may be unknown until the node misses its majority. */
+  void assertRejectsWrites(String node, String key) {
+    assertThat(
+            Retry.repeat(
+                () -> get(node).client().propose(key, key + "=rejected", Duration.ofSeconds(2)),
+                ProposalResult.Unknown.class::isInstance))
+        .isInstanceOf(ProposalResult.Rejected.class);
   }
 
   String read(String node, String key, ReadLevel level) {
-    ReadResult<String> result = done(get(node).client().read(key, key, level));
-    if (result instanceof ReadResult.Answered<String> answered) {
-      return answered.result();
-    }
-    throw new AssertionError(node + " did not answer: " + result);
+    return Retry.read(() -> get(node).client().read(key, key, level)).result();
   }
 
   /** Status of a node's replica of a partition. */

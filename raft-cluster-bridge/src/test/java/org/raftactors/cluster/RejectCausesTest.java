@@ -92,14 +92,18 @@ class RejectCausesTest {
     try {
       RaftClient<String, String, String> client = RaftNode.get(system).client(Register.APPLICATION);
 
-      assertThat(
-              List.<CompletionStage<?>>of(
-                  client.propose("a", "a=1", SHORT),
-                  client.propose("a", "a=2", SHORT),
-                  client.proposeOnce("a", "a=3", RequestId.of("id", ""), SHORT),
-                  client.read("a", "a", ReadLevel.LINEARIZABLE, SHORT)))
-          .map(RejectCausesTest::cause)
-          .containsOnly(RejectCause.NODE_NOT_STARTED);
+      await("requests whose first attempts come before their deadlines")
+          .atMost(LONG)
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          List.<CompletionStage<?>>of(
+                              client.propose("a", "a=1", SHORT),
+                              client.propose("a", "a=2", SHORT),
+                              client.proposeOnce("a", "a=3", RequestId.of("id", ""), SHORT),
+                              client.read("a", "a", ReadLevel.LINEARIZABLE, SHORT)))
+                      .map(RejectCausesTest::cause)
+                      .containsOnly(RejectCause.NODE_NOT_STARTED));
       assertThat(warnings()).singleElement().asString().contains("RaftNode.start");
     } finally {
       ActorTestKit.shutdown(system, LONG);

@@ -2,6 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.accepted;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
@@ -33,16 +34,14 @@ class RepairedReplicaTest {
     try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       List.of("n1", "n2", "n3").forEach(id -> cluster.up(id, SOON));
       cluster.awaitReady();
-      cluster.put("n1", "key0", "text0");
+      long index = cluster.putWithoutId("n1", "key0", "text0").token().index();
       PartitionId partition = cluster.get("n1").node().partitionFor("key0");
       await()
           .atMost(LONG)
           .until(
-              () ->
-                  cluster.status("n3", partition).appliedIndex()
-                      == cluster.status("n1", partition).commitIndex());
-      assertThat(done(cluster.get("n3").node().cluster().data().put("a", "in p0")))
-          .isEqualTo(new ClusterChange.Accepted());
+              () -> cluster.status("n3", partition),
+              status -> status.appliedIndex() >= index && status.durableIndex() >= index);
+      accepted(() -> cluster.get("n3").node().cluster().data().put("a", "in p0"));
       cluster.awaitIntroduced();
       cluster.down("n3");
       try (StoppedStore store = new StoppedStore(directory.resolve("n3"))) {
@@ -75,7 +74,7 @@ class RepairedReplicaTest {
               });
       cluster.awaitReady();
       cluster.down("n1"); // now the successor is needed
-      cluster.put("n2", "key1", "text1");
+      cluster.putWithoutId("n2", "key1", "text1");
       assertThat(cluster.read("n3", "key0", ReadLevel.LINEARIZABLE)).isEqualTo("text0");
       assertThat(done(cluster.get("n3").node().cluster().data().get("a"))).contains("in p0");
     }

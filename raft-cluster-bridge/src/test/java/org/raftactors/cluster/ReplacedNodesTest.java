@@ -1,8 +1,7 @@
 package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import static org.raftactors.cluster.RealCluster.LONG;
+import static org.raftactors.cluster.ManualControl.accepted;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
@@ -78,9 +77,7 @@ class ReplacedNodesTest {
       }
       for (String old : List.of("n1", "n2")) {
         RaftCluster operator = cluster.get("n4").node().cluster();
-        await()
-            .atMost(LONG)
-            .until(() -> done(operator.leave(new NodeId(old))) instanceof ClusterChange.Accepted);
+        accepted(() -> operator.leave(new NodeId(old)));
         done(cluster.get(old).system().getWhenTerminated());
         cluster.down(old);
       }

@@ -2,6 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.answered;
 import static org.raftactors.cluster.ManualControl.soon;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
@@ -110,27 +111,17 @@ final class ReshapedCluster implements AutoCloseable {
 
   /** Returns the plan that a request has begun. */
   PartitionPlan begin(Function<ClusterPartitions, CompletionStage<PartitionChange>> request) {
-    PartitionChange change = ask(request);
+    PartitionChange change = answered(() -> request.apply(partitions()));
     assertThat(change).isInstanceOf(PartitionChange.Begun.class);
     return ((PartitionChange.Begun) change).plan();
   }
 
   /** Waits for the end of a change, and returns the partition that comes of it. */
   PartitionId complete(Function<ClusterPartitions, CompletionStage<PartitionChange>> request) {
-    PartitionChange change = done(partitions().whenDone(ask(request)));
+    PartitionChange change =
+        done(partitions().whenDone(answered(() -> request.apply(partitions()))));
     assertThat(change).isInstanceOf(PartitionChange.Done.class);
     return ((PartitionChange.Done) change).partition();
-  }
-
-  /** Asks again while a node seems silent, as it may on a busy machine. */
-  private PartitionChange ask(
-      Function<ClusterPartitions, CompletionStage<PartitionChange>> request) {
-    return soon("all nodes are heard")
-        .until(
-            () -> done(request.apply(partitions())),
-            change ->
-                !(change instanceof PartitionChange.Refused refused
-                    && refused.reason() == PartitionChange.Reason.UNREACHABLE));
   }
 
   private MappedPartition owner(String key) {

@@ -89,7 +89,7 @@ class ReshapedDataTest {
     try (RealCluster old = new RealCluster(directory, "n1", "n2")) {
       old.founder("n1", List.of("n1"), "raft-actors.node.partitions = " + INITIAL);
       old.awaitReady();
-      KEYS.forEach(key -> old.put("n1", key, key));
+      KEYS.forEach(key -> old.putWithoutId("n1", key, key));
       ClusterPartitions partitions = partitions(old, "n1");
       done(partitions.balance(false));
       old.join("n2", "", "n1");
@@ -144,7 +144,7 @@ class ReshapedDataTest {
             reports, Set.copyOf(ClusterRecovery.plan(reports, Set.of()).unaccepted())));
     cluster.founder("n1", List.of("n1"));
     cluster.awaitReady();
-    KEYS.stream().filter(lost::contains).forEach(key -> cluster.put("n1", key, key));
+    KEYS.stream().filter(lost::contains).forEach(key -> cluster.putWithoutId("n1", key, key));
     change(partitions(cluster, "n1"), all -> all.merge(p(3), all.list().get(2).id()));
     cluster.down("n1");
     assertStoresAll(directory.resolve("n1"));

@@ -3,6 +3,7 @@ package org.raftactors.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.granted;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
@@ -62,7 +63,7 @@ class ReshapedStreamsTest {
     try (RealCluster cluster = new RealCluster(directory, "a")) {
       ClusterPartitions partitions = cluster.up("a").node().cluster().partitions();
       cluster.awaitReady();
-      done(partitions.whenDone(done(partitions.splitAt("k"))));
+      done(partitions.whenDone(granted(() -> partitions.splitAt("k"))));
       Token start = new Token(partitions.ownerOf("k").id(), 2, 1, 1);
       cluster.put("a", "k", "1");
       cluster.down("a");
@@ -104,7 +105,7 @@ class ReshapedStreamsTest {
       var parent = streams.eventsFromStart(first).runWith(oneByOne, at.system());
       cluster.put("a", "k", "0");
 
-      PartitionChange splitting = done(partitions.splitAt("k"));
+      PartitionChange splitting = granted(() -> partitions.splitAt("k"));
       RangeChange split = untilChange(parent);
       assertThat(split.keys().orElseThrow().contains("k")).isTrue();
       Token start = split.childStart().orElseThrow();
@@ -115,7 +116,7 @@ class ReshapedStreamsTest {
       }
       assertThat(take(child)).isNull(); // so it holds the log
 
-      PartitionChange merging = done(partitions.merge(first, start.partition()));
+      PartitionChange merging = granted(() -> partitions.merge(first, start.partition()));
       RangeChange absorbed = untilChange(parent);
       cluster.put("a", "k", "7");
       assertThat(absorbed.follows(start)).isFalse();

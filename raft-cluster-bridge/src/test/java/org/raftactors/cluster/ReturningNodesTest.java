@@ -2,11 +2,11 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.raftactors.cluster.ManualControl.accepted;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,11 +41,7 @@ class ReturningNodesTest {
 
   /** As soon as the node that joined before is up. */
   private static void leave(RealCluster cluster, String asked, String leaving) {
-    await()
-        .atMost(LONG)
-        .until(
-            () -> done(cluster.get(asked).node().cluster().leave(new NodeId(leaving))),
-            new ClusterChange.Accepted()::equals);
+    accepted(() -> cluster.get(asked).node().cluster().leave(new NodeId(leaving)));
   }
 
   @Test
@@ -71,7 +67,7 @@ class ReturningNodesTest {
 
       cluster.founder("n1", FIRST);
       await()
-          .atMost(Duration.ofSeconds(30))
+          .atMost(LONG)
           .untilAsserted(
               () ->
                   assertThat(cluster.get("n1").started().toCompletableFuture())
@@ -112,9 +108,13 @@ class ReturningNodesTest {
       cluster.awaitReady();
       cluster.awaitIntroduced();
       RaftCluster asked = cluster.get("n1").node().cluster();
-      assertThat(done(asked.leaveAnyway(new NodeId("n3")))).isEqualTo(new ClusterChange.Accepted());
-      assertThat(done(asked.leaveAnyway(new NodeId("n2"))))
-          .isInstanceOf(ClusterChange.Refused.class);
+      ManualControl control = new ManualControl(cluster);
+      control.suspendControllers(); // Once n3 has left, n2 may leave too.
+      accepted(() -> asked.leaveAnyway(new NodeId("n3")));
+      ClusterChange second = done(asked.leaveAnyway(new NodeId("n2")));
+      control.resumeControllers();
+
+      assertThat(second).isInstanceOf(ClusterChange.Refused.class);
       assertThat(map(cluster, "n1").replicationFactor()).isEqualTo(2);
     }
   }

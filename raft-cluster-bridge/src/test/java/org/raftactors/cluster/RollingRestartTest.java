@@ -50,9 +50,7 @@ class RollingRestartTest {
 
       cluster.down("n3");
       await().atMost(LONG).until(() -> done(operator.readiness(Set.of(THIRD))).ready());
-      assertThat(done(operator.readiness(Set.of(SECOND))).problems())
-          .hasSize(3)
-          .allMatch(problem -> problem.contains("n3"));
+      assertSecondMustWaitForThird(operator);
 
       await()
           .atMost(LONG)
@@ -122,5 +120,16 @@ class RollingRestartTest {
                 greeting,
                 new PekkoCluster(Membership.of(to.system())).view(0),
                 Optional.empty()));
+  }
+
+  private static void assertSecondMustWaitForThird(RaftCluster operator) {
+    assertThat(done(operator.readiness(Set.of(SECOND))).ready()).isFalse();
+    await()
+        .atMost(LONG)
+        .untilAsserted(
+            () ->
+                assertThat(done(operator.readiness(Set.of(SECOND))).problems())
+                    .hasSize(3)
+                    .allMatch(problem -> problem.contains("n3")));
   }
 }

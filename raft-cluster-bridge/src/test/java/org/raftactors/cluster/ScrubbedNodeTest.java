@@ -62,7 +62,7 @@ class ScrubbedNodeTest {
     partition = cluster.get("n1").node().partitionFor("key");
     // A start reads the log at each kept snapshot, so all of them must lie far after the damage.
     for (int i = 0; i < 100; i++) {
-      cluster.put("n1", "key", "text" + i + " ".repeat(800));
+      cluster.putWithoutId("n1", "key", "text" + i + " ".repeat(800));
     }
     await()
         .atMost(LONG)
@@ -126,7 +126,7 @@ class ScrubbedNodeTest {
 
     awaitFailed();
     cluster.awaitReady("n1", "n2");
-    cluster.put("n1", "key", "by the others");
+    cluster.putWithoutId("n1", "key", "by the others");
     assertThat(cluster.read("n3", "key", ReadLevel.LINEARIZABLE)).isEqualTo("by the others");
     assertCountsInNoMajority();
   }

@@ -52,7 +52,7 @@ class SelfPlacingClusterTest {
       readUntil(cluster, i -> "k0", () -> codes(node).contains("hot-key"));
       assertThat(node.map().lastPartition()).isEqualTo(2);
 
-      IntStream.range(0, KEYS).forEach(i -> cluster.put("n1", "k" + i, "v" + i));
+      IntStream.range(0, KEYS).forEach(i -> cluster.putWithoutId("n1", "k" + i, "v" + i));
       readUntil(cluster, i -> "k" + i, () -> !reasons(node, Plan.Kind.SPLIT).isEmpty());
       await().atMost(LONG).until(() -> !reasons(node, Plan.Kind.MERGE).isEmpty());
 

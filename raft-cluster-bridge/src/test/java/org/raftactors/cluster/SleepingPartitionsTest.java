@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
-import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.core.Role;
+import org.raftactors.fixtures.Retry;
 
 /** Nothing here sends a request while it waits: a look at the status wakes nobody. */
 @Tag("long")
@@ -52,13 +52,10 @@ class SleepingPartitionsTest {
 
   private static void timerFires(RealCluster cluster) {
     RaftClient<String, String, String> client = cluster.get(awaitAsleep(cluster, ALL)).client();
-    var set =
-        await()
-            .atMost(LONG)
-            .until(
-                () -> done(client.setTimer("k", "t", Instant.now().plusSeconds(2), "k=fired")),
-                result -> result instanceof ProposalResult.Committed);
-    long index = ((ProposalResult.Committed<?>) set).token().index();
+    long index =
+        Retry.commit(name -> client.setTimer("k", name, Instant.now().plusSeconds(2), "k=fired"))
+            .token()
+            .index();
     await().atMost(LONG).until(() -> cluster.status("n1", ONLY).appliedIndex() > index);
     await()
         .atMost(LONG)

@@ -140,9 +140,13 @@ class ThrowingApplicationTest {
       PLANTED.put(call, thrown);
       committed(client.propose("a", "a", LONG));
       assertThat(done(node.takeSnapshot(FIRST, LONG))).isInstanceOf(SnapshotResult.NotTaken.class);
-      assertThat(done(node.cluster().explain()).findings())
-          .map(Finding::code)
-          .contains("snapshots-fail");
+      await()
+          .atMost(LONG)
+          .untilAsserted(
+              () ->
+                  assertThat(done(node.cluster().explain()).findings())
+                      .map(Finding::code)
+                      .contains("snapshots-fail"));
       PLANTED.clear();
     }
     PLANTED.put("close view", thrown);

@@ -72,7 +72,7 @@ class TornEndsTest {
       cluster.awaitReady();
       cluster.awaitIntroduced();
       awaitNotesWritten(cluster.get("n3"));
-      cluster.put("n1", "account", "100");
+      cluster.putWithoutId("n1", "account", "100");
       await()
           .atMost(LONG)
           .until(

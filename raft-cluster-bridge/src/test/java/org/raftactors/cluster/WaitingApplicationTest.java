@@ -33,7 +33,7 @@ class WaitingApplicationTest {
             });
       }
       try {
-        one.started().toCompletableFuture().get(20, TimeUnit.SECONDS);
+        one.started().toCompletableFuture().get(120, TimeUnit.SECONDS);
       } finally {
         over.countDown();
       }

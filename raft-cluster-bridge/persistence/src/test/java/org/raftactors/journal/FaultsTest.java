@@ -35,14 +35,13 @@ import org.raftactors.monitoring.Monitor;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FaultsTest {
 
-  private static final String PATIENT = "raft-actors.persistence.replicated.deadline = 80s\n";
   private static final String IMPATIENT = "raft-actors.persistence.replicated.deadline = 2s\n";
 
   private JournalNodes three;
 
   @BeforeAll
   void startNodes() {
-    three = JournalNodes.alone(3, PATIENT);
+    three = JournalNodes.alone(3, JournalNodes.LONG_DEADLINE);
   }
 
   @AfterAll
@@ -113,7 +112,7 @@ class FaultsTest {
 
   @Test
   void write_failsClearly_onAFullDisk() {
-    try (JournalNodes one = JournalNodes.alone(1, PATIENT)) {
+    try (JournalNodes one = JournalNodes.alone(1, JournalNodes.LONG_DEADLINE)) {
       await(new Entity(one.system(1), "a").persist("kept"));
       long floor = Math.min(1L << 40, one.directory(1).toFile().getUsableSpace() / 2 * 3);
       one.start(1, IMPATIENT + "raft-actors.persistence.rocksdb.store.min-free-disk = " + floor);
@@ -133,7 +132,7 @@ class FaultsTest {
 
   @Test
   void node_refusesAnEmptyDisk_untilABackupIsRestored(@TempDir Path folder) throws IOException {
-    try (JournalNodes one = JournalNodes.alone(1, PATIENT)) {
+    try (JournalNodes one = JournalNodes.alone(1, JournalNodes.LONG_DEADLINE)) {
       await(new Entity(one.system(1), "a").persist("kept"));
       Path backup = folder.resolve("journal.backup");
       try (InputStream bytes = one.node(1).backup(PATIENCE)) {

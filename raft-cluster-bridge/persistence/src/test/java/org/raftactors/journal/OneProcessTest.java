@@ -42,7 +42,6 @@ class OneProcessTest {
   private static final String OF_THE_TEST =
       """
       pekko.cluster.seed-nodes = []
-      pekko.actor.testkit.typed.filter-leeway = 90s
       """;
 
   @TempDir Path directory;

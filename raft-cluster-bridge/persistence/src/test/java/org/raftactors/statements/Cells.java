@@ -1,7 +1,6 @@
 package org.raftactors.statements;
 
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.ApplyContext;
@@ -9,6 +8,7 @@ import org.raftactors.Codecs;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.fixtures.Retry;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
@@ -38,9 +38,10 @@ final class Cells implements DiskMachine<Cells.Edit, String, String> {
   }
 
   static void send(RaftClient<Edit, String, String> client, Edit edit) {
-    RequestId id = RequestId.forCommand(UUID.randomUUID().toString());
-    JournalNodes.await(client.proposeAll(edit.key(), List.of(edit), id, JournalNodes.PATIENCE))
-        .resultOrThrow();
+    Retry.commit(
+        id ->
+            client.proposeAll(
+                edit.key(), List.of(edit), RequestId.forCommand(id), JournalNodes.PATIENCE));
   }
 
   @Override

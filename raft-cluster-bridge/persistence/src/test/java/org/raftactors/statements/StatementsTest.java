@@ -45,6 +45,7 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RaftProjection;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.Restore;
+import org.raftactors.fixtures.Retry;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.journal.testing.Postgres;
 import org.raftactors.state.StateStore;
@@ -82,7 +83,6 @@ class StatementsTest {
   private Postgres postgres;
   private JournalNodes nodes;
   private long limit = 500;
-  private int requests;
 
   @AfterEach
   void stop() {
@@ -201,10 +201,15 @@ class StatementsTest {
   }
 
   private void assertStreamHasOutcomes() {
-    Token before = book(2, List.of(deposit("a", 1, ""))).token();
-    requests--; // Neither this retry nor the overflow may appear.
-    await(propose(2, List.of(deposit("a", 1, ""))));
-    assertThat(await(propose(2, List.of(deposit("a", Long.MAX_VALUE, "")))))
+    List<Book> cent = List.of(deposit("a", 1, ""));
+    Token before = Retry.commit(unusedId -> propose(2, cent, "sent twice")).token();
+    note("a", 1);
+    // Neither this retry nor the overflow may appear.
+    Retry.commit(unusedId -> propose(2, cent, "sent twice"));
+    List<Book> overflow = List.of(deposit("a", Long.MAX_VALUE, ""));
+    assertThat(
+            Retry.repeat(
+                () -> propose(2, overflow, "overflow"), ProposalResult.Unknown.class::isInstance))
         .isInstanceOf(ProposalResult.Rejected.class);
     List<Book> batch = List.of(payment("a", 501, "b"), payment("a", 7, "b"));
     var answer = book(2, batch);
@@ -318,9 +323,7 @@ class StatementsTest {
   }
 
   private ProposalResult.Committed<List<Lines>> book(int node, List<Book> batch) {
-    var outcome = await(propose(node, batch));
-    assertThat(outcome).isInstanceOf(ProposalResult.Committed.class);
-    var done = (ProposalResult.Committed<List<Lines>>) outcome;
+    var done = Retry.commit(id -> propose(node, batch, id));
     for (int i = 0; i < batch.size(); i++) {
       Book each = batch.get(i);
       if (!done.result().get(i).all().isEmpty()) {
@@ -331,9 +334,10 @@ class StatementsTest {
     return done;
   }
 
-  private CompletionStage<ProposalResult<List<Lines>>> propose(int node, List<Book> batch) {
-    RequestId id = RequestId.forCommand("request " + ++requests);
-    return client(node).proposeAll(batch.get(0).account(), batch, id, JournalNodes.PATIENCE);
+  private CompletionStage<ProposalResult<List<Lines>>> propose(
+      int node, List<Book> batch, String id) {
+    return client(node)
+        .proposeAll(batch.get(0).account(), batch, RequestId.forCommand(id), JournalNodes.PATIENCE);
   }
 
   private void note(String account, long cents) {

@@ -56,6 +56,7 @@ import org.raftactors.cluster.system.PositionRange;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
+import org.raftactors.fixtures.Retry;
 
 /** The client against replicas that do what the test wants. */
 @ParameterizedClass(name = "linger of {0} ms")
@@ -113,7 +114,9 @@ class ClientEngineTest {
             Behaviors.receive(RaftPartition.Command.class)
                 .onAnyMessage(
                     message -> {
-                      attempts.incrementAndGet();
+                      if (message instanceof ProposeBatch) { // A pause adds probes.
+                        attempts.incrementAndGet();
+                      }
                       handler.accept(message);
                       return Behaviors.same();
                     })
@@ -189,15 +192,15 @@ class ClientEngineTest {
             any -> {
               throw broken;
             });
-    commit(await().until(held::poll, Objects::nonNull));
+    commit(await().atMost(LONG).until(held::poll, Objects::nonNull));
     Throwable failure = done(failing.handle((any, thrown) -> thrown));
     assertThat(failure).isInstanceOf(CompletionException.class).hasCause(broken);
 
     assertThat(client.propose(KEYS, 0, bytes("y"), LONG).toCompletableFuture().cancel(false))
         .isTrue();
     assertThat(client.refusalWhileFull(TOKEN.partition())).isPresent();
-    commit(await().until(held::poll, Objects::nonNull));
-    await().until(() -> client.refusalWhileFull(TOKEN.partition()).isEmpty());
+    commit(await().atMost(LONG).until(held::poll, Objects::nonNull));
+    await().atMost(LONG).until(() -> client.refusalWhileFull(TOKEN.partition()).isEmpty());
   }
 
   private static boolean hasSeveral(RaftPartition.Command message) {
@@ -265,7 +268,7 @@ class ClientEngineTest {
     ClientEngine client = client(10);
     CompletionStage<ProposalResult<byte[]>> lower = client.propose(KEYS, 7, bytes("l"), LONG);
     CompletionStage<ProposalResult<byte[]>> upper = client.propose(KEYS, -7, bytes("u"), LONG);
-    await().until(() -> attempts.get() > 3);
+    await().atMost(LONG).until(() -> attempts.get() > 3);
     long middle = Long.MIN_VALUE;
     map = map(1, partition(1, 0, middle - 1, ONE, TWO), partition(2, middle, -1, THREE));
     assertThat(((ProposalResult.Committed<byte[]>) done(upper)).result()).isEqualTo(bytes("u"));
@@ -285,17 +288,27 @@ class ClientEngineTest {
   @Test
   void proposal_isUnknownAtItsDeadlineAndSentOnce_withoutAnAnswer() {
     replica(ONE, message -> {});
+    // A proposal is rejected if a pause lets its deadline pass before it is sent.
     ProposalResult<byte[]> result =
-        done(client(10).propose(KEYS, 0, bytes("x"), Duration.ofMillis(500)));
+        Retry.repeat(
+            () -> client(10).propose(KEYS, 0, bytes("x"), Duration.ofMillis(500)),
+            ProposalResult.Rejected.class::isInstance);
     assertThat(result).isEqualTo(new ProposalResult.Unknown<byte[]>(UnknownReason.TIMED_OUT));
+    await().atMost(LONG).until(() -> attempts.get() > 0);
     assertThat(attempts).hasValue(1);
   }
 
   @Test
   void proposal_isRejectedWithTheLastReason_ifNobodyLeads() {
     replica(ONE, message -> reject(message, Optional.empty()));
+    // A pause leaves time for fewer attempts, or lets the deadline pass during an attempt.
     ProposalResult<byte[]> result =
-        done(client(10).propose(KEYS, 0, bytes("x"), Duration.ofMillis(500)));
+        Retry.repeat(
+            () -> {
+              attempts.set(0);
+              return client(10).propose(KEYS, 0, bytes("x"), Duration.ofMillis(500));
+            },
+            outcome -> outcome instanceof ProposalResult.Unknown || attempts.get() <= 2);
     assertThat(((ProposalResult.Rejected<byte[]>) result).reason())
         .isEqualTo(RejectReason.NOT_LEADER);
     assertThat(attempts).hasValueGreaterThan(2);

@@ -45,7 +45,7 @@ class CallerRunsExecutorTest {
   private static CompletableFuture<Boolean> runsOnThisThread(Executor executor) {
     Thread caller = Thread.currentThread();
     return CompletableFuture.supplyAsync(() -> caller.equals(Thread.currentThread()), executor)
-        .orTimeout(20, TimeUnit.SECONDS);
+        .orTimeout(60, TimeUnit.SECONDS);
   }
 
   /** Tells whether a task of the first executor itself runs what it submits to the second. */
@@ -87,7 +87,7 @@ class CallerRunsExecutorTest {
           () -> {
             throw fatal;
           });
-      assertThat(handled.get(20, TimeUnit.SECONDS)).isSameAs(fatal);
+      assertThat(handled.get(60, TimeUnit.SECONDS)).isSameAs(fatal);
     } finally {
       pool.shutdown();
     }

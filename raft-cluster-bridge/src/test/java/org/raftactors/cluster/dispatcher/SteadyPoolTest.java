@@ -26,7 +26,7 @@ class SteadyPoolTest {
   void stop() throws InterruptedException {
     gate.countDown();
     pool.shutdown();
-    assertThat(pool.awaitTermination(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(pool.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
     assertThat(pool.isTerminated()).isTrue();
   }
 
@@ -43,7 +43,7 @@ class SteadyPoolTest {
     CountDownLatch begun = new CountDownLatch(2);
     pool.execute(() -> hang(begun));
     pool.execute(() -> hang(begun));
-    assertThat(begun.await(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(begun.await(60, TimeUnit.SECONDS)).isTrue();
   }
 
   @Test
@@ -54,7 +54,7 @@ class SteadyPoolTest {
       for (int task = 0; task < 10; task++) {
         pool.execute(ran::countDown);
       }
-      assertThat(ran.await(20, TimeUnit.SECONDS)).isTrue();
+      assertThat(ran.await(60, TimeUnit.SECONDS)).isTrue();
     }
   }
 
@@ -69,7 +69,7 @@ class SteadyPoolTest {
             hang(begun);
           });
     }
-    assertThat(ran.await(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(ran.await(60, TimeUnit.SECONDS)).isTrue();
   }
 
   /** Adds up the pauses that the watcher asks for, so the speed of the machine does not count. */

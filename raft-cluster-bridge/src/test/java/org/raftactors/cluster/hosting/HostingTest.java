@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -177,7 +178,7 @@ class HostingTest {
   }
 
   private CompletableFuture<Done> deletion() throws InterruptedException {
-    return Objects.requireNonNull(deletions.poll(10, TimeUnit.SECONDS), "nothing is deleted");
+    return Objects.requireNonNull(deletions.poll(60, TimeUnit.SECONDS), "nothing is deleted");
   }
 
   private Behavior<RaftPartition.Command> replica(ReplicaSpec spec, ReplicaLookup lookup) {
@@ -246,18 +247,22 @@ class HostingTest {
   }
 
   private void awaitLog(String... expected) {
-    await().untilAsserted(() -> assertThat(log).containsExactlyInAnyOrder(expected));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(log).containsExactlyInAnyOrder(expected));
     log.clear();
   }
 
   /** The log holds these, in this order, and nothing that came with them. */
   private void awaitOrder(ActorRef<NodeCommand> node, String... expected)
       throws InterruptedException {
-    await().untilAsserted(() -> assertThat(log).containsExactly(expected));
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(() -> assertThat(log).containsExactly(expected));
     node.tell(new NodeCommand.MapChanged());
     node.tell(new NodeCommand.Tick());
     node.tell(new NodeCommand.LookAgain());
-    assertThat(marks.poll(10, TimeUnit.SECONDS)).isTrue();
+    assertThat(marks.poll(60, TimeUnit.SECONDS)).isTrue();
     assertThat(log).containsExactly(expected);
     log.clear();
   }

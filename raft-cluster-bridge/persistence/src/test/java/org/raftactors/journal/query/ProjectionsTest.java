@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.Address;
@@ -33,6 +34,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.ClusterPartition;
 import org.raftactors.cluster.ClusterPartitions;
 import org.raftactors.cluster.PartitionChange;
+import org.raftactors.fixtures.Retry;
 import org.raftactors.journal.StaleWriterException;
 import org.raftactors.journal.query.javadsl.RaftReadJournal;
 import org.raftactors.journal.testing.Entity;
@@ -98,12 +100,12 @@ class ProjectionsTest {
     ClusterPartitions partitions = nodes.node(cut % 3 + 1).cluster().partitions();
     List<PartitionId> first = ranges(partitions);
     assertThat(Carts.IDS.stream().map(nodes::partitionOf)).hasSameElementsAs(first);
-    reshape(partitions, partitions.split(first.get(0)));
+    reshape(partitions, () -> partitions.split(first.get(0)));
     awaitProgress("a split");
 
     // The merge joins partitions whose clocks have never been the same.
     assertThat(ranges(partitions)).hasSize(3);
-    reshape(partitions, partitions.merge(ranges(partitions).get(1), first.get(1)));
+    reshape(partitions, () -> partitions.merge(ranges(partitions).get(1), first.get(1)));
     awaitProgress("a merge");
 
     carts.stopWriting();
@@ -150,8 +152,11 @@ class ProjectionsTest {
         .toList();
   }
 
-  private static void reshape(ClusterPartitions partitions, CompletionStage<PartitionChange> plan) {
-    PartitionChange outcome = await(partitions.whenDone(await(plan)));
+  private static void reshape(
+      ClusterPartitions partitions, Supplier<CompletionStage<PartitionChange>> request) {
+    // A node may still seem silent after a cut or a pause.
+    PartitionChange begun = Retry.repeat(request, PartitionChange.Refused.class::isInstance);
+    PartitionChange outcome = await(partitions.whenDone(begun));
     assertThat(outcome).isInstanceOf(PartitionChange.Done.class);
   }
 

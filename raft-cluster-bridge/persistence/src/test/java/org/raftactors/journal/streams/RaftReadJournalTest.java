@@ -7,6 +7,7 @@ import static org.raftactors.fixtures.Await.get;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -131,7 +132,7 @@ class RaftReadJournalTest {
     assertThat(List.of(next(byTag), next(bySlices), next(byId))).containsOnly("a1");
 
     cluster.rejectWith(RejectCause.NO_ANSWER);
-    await().until(() -> cluster.rejected() > 8);
+    await().atMost(Duration.ofMinutes(1)).until(() -> cluster.rejected() > 8);
     cluster.change(partitions -> partitions.split(850));
     cluster.rejectWith(null);
     append(A, 2, "a2", "red");

@@ -121,6 +121,52 @@ class FailoverTest {
   }
 
   @Test
+  void stopOfOnlyTheNode_endsAfterItsHandOver() {
+    start(Map.of());
+    NodeProcess at = victim.process();
+
+    cluster.await(CountingCluster.in(at, () -> at.node().stop()), 10);
+
+    assertThat(replaced()).isEqualTo(led.size());
+  }
+
+  @Test
+  void leaders_returnToAnUndrainedNode_withoutAFailedRequest() {
+    start(
+        Map.of(
+            "raft-actors.leader-balancing.stability",
+            "200ms",
+            "raft-actors.leader-balancing.cool-down",
+            "1s"));
+    NodeProcess at = victim.process();
+    cluster.await(CountingCluster.in(at, () -> at.node().cluster().drain(at.node().id())), 10);
+    cluster.pass(10);
+    assertThat(ledBy(victim)).isEmpty();
+    led = List.copyOf(keys.keySet()); // Any partition may move, so all of them get requests.
+
+    cluster.await(CountingCluster.in(at, () -> at.node().cluster().undrain(at.node().id())), 10);
+    for (int round = 0; round < 1_000 && ledBy(victim).size() < PARTITIONS / 3; round++) {
+      load(1);
+    }
+    cluster.pass(3);
+
+    assertThat(cluster.site.machines()).allMatch(each -> ledBy(each).size() == PARTITIONS / 3);
+    assertThat(outcomes)
+        .isNotEmpty()
+        .hasSize(requests)
+        .noneMatch(each -> each instanceof Rejection || each instanceof ProposalResult.Unknown);
+    assertThat(cluster.site.machines())
+        .flatMap(each -> Monitor.get(each.process().system()).events())
+        .anyMatch(
+            event ->
+                event
+                    .text()
+                    .matches(
+                        "leader balancing: moved p.+ to n3, since n. led . partitions and n3 led"
+                            + " ."));
+  }
+
+  @Test
   void orderlyStop_passesOverASuccessorThatLags() {
     start(Map.of());
     load(5);

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.UUID;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
 import org.raftactors.PlainCodecs;
@@ -15,6 +17,7 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftApplication;
+import org.raftactors.cluster.RequestId;
 
 /** A text to which each command appends. */
 final class Journal implements StateMachine<String, String, String> {
@@ -32,7 +35,10 @@ final class Journal implements StateMachine<String, String, String> {
   }
 
   static void append(TestCluster cluster, NodeId node, String text) {
-    assertThat(cluster.await(cluster.client(node, APPLICATION).propose("key", text)))
+    // With an id, the client itself retries across elections.
+    RequestId id = RequestId.forCommand(UUID.randomUUID().toString());
+    var client = cluster.client(node, APPLICATION);
+    assertThat(cluster.await(client.proposeOnce("key", text, id, Duration.ofSeconds(90))))
         .isInstanceOf(ProposalResult.Committed.class);
   }
 

@@ -65,14 +65,19 @@ class MessagesTest {
         }
       };
 
-  private final TestCluster cluster =
-      TestCluster.builder(Notes.APPLICATION)
-          .settings("raft-actors.node.partitions = 2")
-          .settings("raft-actors.node.client.max-in-flight = " + CLIENT_BOUND)
-          .settings("raft-actors.node.client.deadline = 60s")
-          .settings("raft-actors.node.client.exactly-once.deadline = 60s")
-          .timeout(Duration.ofMinutes(2))
-          .start();
+  /** A sole voter stays the leader, so plain writes have definite outcomes. */
+  private final TestCluster cluster = start(1);
+
+  private static TestCluster start(int nodes) {
+    return TestCluster.builder(Notes.APPLICATION)
+        .settings("raft-actors.node.partitions = 2")
+        .settings("raft-actors.node.client.max-in-flight = " + CLIENT_BOUND)
+        .settings("raft-actors.node.client.deadline = 60s")
+        .settings("raft-actors.node.client.exactly-once.deadline = 60s")
+        .timeout(Duration.ofMinutes(2))
+        .nodes(nodes)
+        .start();
+  }
 
   @AfterAll
   void stop() {
@@ -88,8 +93,12 @@ class MessagesTest {
   }
 
   private String read(String key) {
+    return read(cluster, key);
+  }
+
+  private static String read(TestCluster cluster, String key) {
     ReadResult<String> answer =
-        cluster.await(client(Notes.CODECS).read(key, ReadLevel.LINEARIZABLE));
+        cluster.await(cluster.client(N1, Notes.APPLICATION).read(key, ReadLevel.LINEARIZABLE));
     return ((ReadResult.Answered<String>) answer).result();
   }
 
@@ -235,6 +244,12 @@ class MessagesTest {
 
   @Test
   void flow_keepsTheOrderOfEachKeyUnderOverloadASplitAndAKill() throws InterruptedException {
+    try (TestCluster three = start(3)) {
+      assertFlowKeepsItsOrder(three);
+    }
+  }
+
+  private static void assertFlowKeepsItsOrder(TestCluster cluster) throws InterruptedException {
     int keys = 4 * CLIENT_BOUND;
     int rounds = 20;
     NodeId victim = cluster.leaderOf("flow0");
@@ -258,16 +273,14 @@ class MessagesTest {
     assertThat(begun.await(1, TimeUnit.MINUTES)).isTrue();
     var unused = cluster.node(caller).cluster().partitions().splitAt("flow1");
     cluster.kill(victim);
-    try {
-      cluster.await(run);
-    } finally {
-      cluster.start(victim);
-      cluster.awaitReady();
-    }
+    cluster.await(run);
+    cluster.start(victim);
+    cluster.awaitReady();
 
     assertThat(contexts).isEqualTo(IntStream.range(0, keys * rounds).boxed().toList());
     String all = IntStream.range(0, rounds).mapToObj(n -> "" + n).collect(Collectors.joining(" "));
-    assertThat(IntStream.range(0, keys).mapToObj(key -> read("flow" + key))).containsOnly(all);
+    assertThat(IntStream.range(0, keys).mapToObj(key -> read(cluster, "flow" + key)))
+        .containsOnly(all);
   }
 
   @Test

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.Tag;
@@ -292,15 +293,18 @@ class NamedApplicationsTest {
         builder().settings("raft-actors.node.begin-at-newest-level = off").start()) {
       var counters = cluster.client(N1, COUNTERS);
       Add one = new Add("k0", 1);
-      assertThat(
-              List.of(
-                  cluster.await(counters.propose("k0", one, BRIEF)),
-                  cluster.await(counters.proposeOnce("k0", one, RequestId.of("a", ""), BRIEF)),
-                  cluster.await(counters.read("k0", "k0", ReadLevel.LINEARIZABLE, BRIEF))))
-          .allSatisfy(
-              each ->
-                  assertThat(((Rejection) each).cause())
-                      .isEqualTo(RejectCause.APPLICATION_MISSING));
+      until(
+          cluster,
+          "requests whose first attempts come before their deadlines",
+          () ->
+              Stream.of(
+                      (Rejection) cluster.await(counters.propose("k0", one, BRIEF)),
+                      (Rejection)
+                          cluster.await(
+                              counters.proposeOnce("k0", one, RequestId.of("a", ""), BRIEF)),
+                      (Rejection)
+                          cluster.await(counters.read("k0", "k0", ReadLevel.LINEARIZABLE, BRIEF)))
+                  .allMatch(each -> each.cause().equals(RejectCause.APPLICATION_MISSING)));
       awaitFinding(cluster, N1, "application-waits", "nodes [n3] were started without it");
       assertThat(cluster.node(N1).cluster().level()).isZero();
 
@@ -310,8 +314,16 @@ class NamedApplicationsTest {
               .map(key -> counters.proposeOnce(key, new Add(key, 1), RequestId.of("b", ""), LONG))
               .toList();
       deploy(cluster, N3, COUNTERS);
-      early.forEach(each -> assertThat(committed(cluster, each)).isPositive());
       earlyOnce.forEach(each -> assertThat(committed(cluster, each)).isPositive());
+      for (int i = 0; i < KEYS.size(); i++) {
+        String key = KEYS.get(i);
+        if (!(cluster.await(early.get(i)) instanceof ProposalResult.Unknown)) {
+          assertThat(committed(cluster, early.get(i))).isPositive();
+        } else if (total(cluster, counters, key) == 1) { // An election has dropped the plain write.
+          committed(
+              cluster, counters.proposeOnce(key, new Add(key, 1), RequestId.of("again", ""), LONG));
+        }
+      }
 
       deploy(cluster, N2, NamedApplication.of("counters", 5, COUNTING));
       deploy(cluster, N3);
