@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.raftactors.fixtures.files.SimulatedDisk;
+import org.raftactors.fixtures.files.Volume;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -17,16 +21,29 @@ import org.raftactors.process.ProcessEnvironment;
  */
 class CrashedSnapshotsTest {
 
-  private static final Path ROOT = Path.of("/snapshots");
+  private static final String ROOT = "/snapshots";
   private static final int ENDINGS = 12;
   private static final long RESERVE = 500_000;
   private static final byte[] OLD = Fixtures.state(1, 1_000);
   private static final byte[] NEW = Fixtures.state(2, 200_000);
 
-  private static Snapshots open(ModelFiles files) throws IOException {
+  /** Every access fails from the crash on. */
+  private static final class Crashed extends IOException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private static SimulatedDisk newDisk() {
+    return new SimulatedDisk("n1", () -> 0);
+  }
+
+  private static Snapshots open(SimulatedDisk disk) throws IOException {
+    return open(disk, 0);
+  }
+
+  private static Snapshots open(SimulatedDisk disk, long reserve) throws IOException {
     return Fixtures.open(
         LocalSnapshotStore.open(
-            ProcessEnvironment.real(), ROOT, Fixtures.spec(Fixtures.ONE), files, 0));
+            ProcessEnvironment.real(), disk.newProcess().getPath(ROOT), Fixtures.spec(Fixtures.ONE), new RealFiles(), reserve));
   }
 
   /** An operation that a crash interrupts. */
@@ -40,22 +57,46 @@ class CrashedSnapshotsTest {
     void run(Snapshots after, boolean returned) throws IOException;
   }
 
+  /** Ends the process after a number of accesses, and tells whether the action had returned. */
+  private static boolean crashAfter(int accesses, SimulatedDisk disk, Action action) throws IOException {
+    Snapshots snapshots = open(disk);
+    AtomicInteger left = new AtomicInteger(accesses);
+    disk.intercept(
+        (operation, path) -> {
+          if (left.decrementAndGet() < 0) {
+            throw new Crashed();
+          }
+        });
+    try {
+      action.run(snapshots);
+      return true;
+    } catch (Crashed e) {
+      assertThat(left).hasNegativeValue();
+      return false;
+    } finally {
+      disk.intercept((operation, path) -> {});
+      disk.endProcesses();
+    }
+  }
+
+  private static Snapshots afterPowerCut(SimulatedDisk disk, long seed) throws IOException {
+    if (seed % 4 == 0) {
+      disk.powerCutKeepingSizes(new SplittableRandom(seed));
+    } else {
+      disk.powerCut(new SplittableRandom(seed));
+    }
+    return open(disk);
+  }
+
   /** Crashes later and later, until the action gets through. */
   private static int crashEverywhere(Action action, Check check) throws IOException {
     for (int after = 0; ; after++) {
-      ModelFiles files = new ModelFiles();
-      Snapshots before = open(files);
-      Fixtures.write(before, 10, OLD);
-      files.crashAfter(after);
       boolean returned = false;
-      try {
-        action.run(before);
-        returned = true;
-      } catch (ModelFiles.Crashed e) {
-        assertThat(files.crashed()).isTrue();
-      }
       for (long seed = 0; seed < ENDINGS; seed++) {
-        Snapshots found = open(files.afterCrash(seed));
+        SimulatedDisk disk = newDisk();
+        Fixtures.write(open(disk), 10, OLD);
+        returned = crashAfter(after, disk, action);
+        Snapshots found = afterPowerCut(disk, seed);
         try {
           check.run(found, returned);
         } catch (AssertionError | IOException e) {
@@ -91,7 +132,7 @@ class CrashedSnapshotsTest {
   @Test
   @Tag("long")
   void newSnapshot_isWholeOrAbsent_afterACrashWhileReceiving() throws IOException {
-    Snapshots sender = open(new ModelFiles());
+    Snapshots sender = open(newDisk());
     SnapshotInfo info = Fixtures.write(sender, 20, NEW);
     byte[] raw = Fixtures.raw(sender, info);
     int operations =
@@ -116,18 +157,13 @@ class CrashedSnapshotsTest {
   @Test
   void snapshotThatARestartHasFound_survivesAPowerCut() throws IOException {
     for (int after = 0; ; after++) {
-      ModelFiles files = new ModelFiles();
-      Snapshots killed = open(files);
-      files.crashAfter(after);
-      try {
-        Fixtures.write(killed, 10, OLD);
-        return;
-      } catch (ModelFiles.Crashed e) {
-        files.restartProcess();
-      }
-      List<SnapshotInfo> found = open(files).list().usable();
       for (long seed = 0; seed < ENDINGS; seed++) {
-        assertThat(open(files.afterCrash(seed)).list().usable())
+        SimulatedDisk disk = newDisk();
+        if (crashAfter(after, disk, killed -> Fixtures.write(killed, 10, OLD))) {
+          return;
+        }
+        List<SnapshotInfo> found = open(disk).list().usable();
+        assertThat(afterPowerCut(disk, seed).list().usable())
             .as("killed after %d operations, ending %d", after, seed)
             .isEqualTo(found);
       }
@@ -154,23 +190,24 @@ class CrashedSnapshotsTest {
 
   @Test
   void fullDisk_leavesNoPartOfASnapshotBehind() throws IOException {
-    Snapshots sender = open(new ModelFiles());
+    Snapshots sender = open(newDisk());
     SnapshotInfo info = Fixtures.write(sender, 20, NEW);
     byte[] raw = Fixtures.raw(sender, info);
-    ModelFiles files = new ModelFiles();
-    Snapshots snapshots = open(files);
+    SimulatedDisk disk = newDisk();
+    Volume volume = disk.volume(ROOT);
+    Snapshots snapshots = open(disk);
     Fixtures.write(snapshots, 10, OLD);
     for (long room : new long[] {0, 10, 70_000, raw.length - 1}) {
-      files.fullAfter(room);
+      volume.setFreeSpace(room);
       assertThat(catchThrowable(() -> Fixtures.write(snapshots, 20, NEW)))
           .hasMessageContaining("No space left");
-      assertThat(files.list(directory())).hasSize(1);
+      assertThat(disk.files(ROOT)).hasSize(1);
     }
-    files.fullAfter(70_000);
+    volume.setFreeSpace(70_000);
     Staging staging = Fixtures.stage(snapshots, info);
     assertThat(catchThrowable(() -> Fixtures.fill(staging, raw, 30_000)))
         .hasMessageContaining("No space left");
-    files.fullAfter(Long.MAX_VALUE);
+    volume.setFreeSpace(Volume.DEFAULT_CAPACITY);
     Fixtures.fill(staging, raw, 30_000);
     staging.complete();
     assertWhole(snapshots, 2, 2);
@@ -178,44 +215,41 @@ class CrashedSnapshotsTest {
 
   @Test
   void snapshots_leaveTheReserveToTheLog_onANearlyFullDisk() throws IOException {
-    Snapshots sender = open(new ModelFiles());
+    Snapshots sender = open(newDisk());
     SnapshotInfo info = Fixtures.write(sender, 20, NEW);
     byte[] raw = Fixtures.raw(sender, info);
-    ModelFiles files = new ModelFiles();
-    Snapshots snapshots =
-        Fixtures.open(
-            LocalSnapshotStore.open(
-                ProcessEnvironment.real(), ROOT, Fixtures.spec(Fixtures.ONE), files, RESERVE));
+    SimulatedDisk disk = newDisk();
+    Volume volume = disk.volume(ROOT);
+    Snapshots snapshots = open(disk, RESERVE);
     Fixtures.write(snapshots, 10, OLD);
     for (long room : new long[] {0, RESERVE, RESERVE + 70_000, RESERVE + raw.length - 1}) {
-      files.fullAfter(room);
+      volume.setFreeSpace(room);
+      // A failed draft is deleted, which would hide the space that it has taken.
+      AtomicLong least = new AtomicLong(room);
+      disk.intercept((operation, path) -> least.accumulateAndGet(volume.getUsableSpace(), Math::min));
       assertThat(catchThrowable(() -> Fixtures.write(snapshots, 20, NEW)))
           .hasMessageContaining("snapshot-min-free-disk = " + RESERVE);
-      assertThat(files.usableBytes(directory())).isGreaterThanOrEqualTo(Math.min(room, RESERVE));
-      assertThat(files.list(directory())).noneMatch(file -> file.contains("writing"));
-      files.fullAfter(room);
+      assertThat(least.get()).isGreaterThanOrEqualTo(Math.min(room, RESERVE));
+      assertThat(disk.files(ROOT)).noneMatch(file -> file.contains("writing"));
+      volume.setFreeSpace(room);
       assertThat(catchThrowable(() -> Fixtures.stage(snapshots, info)))
           .as("what cannot be received whole is not begun")
           .hasMessageContaining("no room for " + raw.length);
-      assertThat(files.usableBytes(directory())).isEqualTo(room);
+      assertThat(volume.getUsableSpace()).isEqualTo(room);
     }
-    files.fullAfter(RESERVE + raw.length);
+    volume.setFreeSpace(RESERVE + raw.length);
     Staging staging = Fixtures.stage(snapshots, info);
     Fixtures.fill(staging, Arrays.copyOf(raw, 50_000), 30_000);
-    files.fullAfter(RESERVE); // somebody else's need
+    volume.setFreeSpace(RESERVE); // somebody else's need
     assertThat(catchThrowable(() -> Fixtures.fill(staging, raw, 30_000)))
         .hasMessageContaining("snapshot-min-free-disk");
     staging.close();
-    files.fullAfter(RESERVE + raw.length);
+    volume.setFreeSpace(RESERVE + raw.length);
     try (Staging again = Fixtures.stage(snapshots, info)) {
       Fixtures.fill(again, raw, 30_000);
       again.complete();
     }
     assertWhole(snapshots, 2, 2);
-    assertThat(files.usableBytes(directory())).isGreaterThanOrEqualTo(RESERVE);
-  }
-
-  private static Path directory() {
-    return ROOT.resolve(LocalSnapshotStore.directoryName("a/cluster")).resolve("7").resolve("1");
+    assertThat(volume.getUsableSpace()).isGreaterThanOrEqualTo(RESERVE);
   }
 }

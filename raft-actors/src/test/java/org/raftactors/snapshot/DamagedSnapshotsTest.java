@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.SnapshotView;
 import org.raftactors.apply.WriteDigest;
+import org.raftactors.fixtures.files.SimulatedDisk;
 import org.raftactors.process.ProcessEnvironment;
 
 /** Really damaged files: found, reported by name, never handed out. */
@@ -151,13 +152,12 @@ class DamagedSnapshotsTest {
     SnapshotInfo info = Fixtures.write(snapshots, 10, state);
     for (SnapshotHeader header :
         List.of(Fixtures.header("a/cluster", 8, 10), Fixtures.header("b", 7, 10))) {
-      ModelFiles elsewhere = new ModelFiles();
       SnapshotStore store =
           LocalSnapshotStore.open(
               ProcessEnvironment.real(),
-              Path.of("/other"),
+              new SimulatedDisk("elsewhere", () -> 0).path("/other"),
               Fixtures.spec(Fixtures.ONE),
-              elsewhere,
+              new RealFiles(),
               0);
       SnapshotOutput out =
           new SnapshotOutput(store.draft("0"), header, WriteDigest.NONE, null, () -> false);

@@ -12,10 +12,10 @@ import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.cluster.nodesim.process.MachineClock;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.fixtures.files.SimulatedDisk;
 import org.raftactors.process.ProcessEnvironment;
 
 class SnapshotSearchTest {

@@ -10,8 +10,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.fixtures.files.SimulatedDisk;
 
 /** Nodes that start from copies of all disks keep their cluster's id, and its archive's place. */
 @Tag("long")

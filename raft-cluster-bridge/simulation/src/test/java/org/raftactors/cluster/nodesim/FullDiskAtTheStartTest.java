@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk.Operation;
-import org.raftactors.cluster.nodesim.files.Volume;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.operator.Restoring;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.fixtures.files.SimulatedDisk.Operation;
+import org.raftactors.fixtures.files.Volume;
 
 /** A disk fills up during the first start of a node, which serves when there is room again. */
 @Tag("long")

@@ -19,16 +19,16 @@ import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.Standby;
 import org.raftactors.cluster.backup.StandbyDirectory;
-import org.raftactors.cluster.nodesim.files.KillThenPowerCut;
-import org.raftactors.cluster.nodesim.files.KillThenPowerCut.Step;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk.Operation;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.storage.RestoreArea;
+import org.raftactors.fixtures.files.KillThenPowerCut;
+import org.raftactors.fixtures.files.KillThenPowerCut.Step;
+import org.raftactors.fixtures.files.SimulatedDisk;
+import org.raftactors.fixtures.files.SimulatedDisk.Operation;
 
 /** A command that is retried after a kill leaves a result that a power cut cannot undo. */
 @Tag("long")

@@ -24,5 +24,6 @@ class OperatorRulesTest {
               "org.raftactors.cluster",
               "org.raftactors.cluster.recovery",
               "org.raftactors.cluster.nodesim..",
+              "org.raftactors.fixtures.files",
               "org.raftactors.testkit.actors");
 }

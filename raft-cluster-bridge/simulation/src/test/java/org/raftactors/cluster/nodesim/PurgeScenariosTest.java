@@ -24,7 +24,6 @@ import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadLog;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk.Operation;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
@@ -33,6 +32,7 @@ import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.cluster.nodesim.store.LastBatch;
 import org.raftactors.cluster.nodesim.store.StoreContents;
 import org.raftactors.cluster.purge.NodePurge;
+import org.raftactors.fixtures.files.SimulatedDisk.Operation;
 
 /**
  * Purges simulated nodes. Their ledger deletes nothing, so the judge demands more than a purge

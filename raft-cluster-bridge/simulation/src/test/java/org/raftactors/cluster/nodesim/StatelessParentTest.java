@@ -16,10 +16,10 @@ import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.TakeSnapshot;
 import org.raftactors.cluster.PartitionPlan;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk.Operation;
 import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
+import org.raftactors.fixtures.files.SimulatedDisk.Operation;
 
 /**
  * A split is committed. Before any follower has written its seed, one of them dies and the other

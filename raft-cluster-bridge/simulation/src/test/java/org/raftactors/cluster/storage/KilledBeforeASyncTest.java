@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.nodesim.files.KillThenPowerCut;
+import org.raftactors.fixtures.files.KillThenPowerCut;
 import org.raftactors.snapshot.LocalSnapshotStore;
 
 /** Directories that a killed process has created become durable when the next process uses them. */

@@ -2,11 +2,11 @@ package org.raftactors.cluster.nodesim.faults;
 
 import java.io.IOException;
 import java.util.Set;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk.Operation;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.fixtures.files.SimulatedDisk;
+import org.raftactors.fixtures.files.SimulatedDisk.Operation;
 
 /** The faults of a disk that hit only the snapshots, so that the logs on it go on. */
 public enum SnapshotFault implements Action {

@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.raftactors.cluster.PartitionPlan;
-import org.raftactors.cluster.nodesim.files.Volume;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.Room;
 import org.raftactors.cluster.nodesim.schedule.Action;
 import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
+import org.raftactors.fixtures.files.Volume;
 
 /**
  * Other programs take the space on a disk, down to one of the stages in the comment of {@code

@@ -17,7 +17,6 @@ import org.apache.pekko.actor.Address;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.backup.BackupStore;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.process.MachineClock;
 import org.raftactors.cluster.nodesim.process.World;
@@ -26,6 +25,7 @@ import org.raftactors.cluster.nodesim.store.Batch;
 import org.raftactors.cluster.nodesim.store.LastBatch;
 import org.raftactors.cluster.nodesim.store.SimulatedStores;
 import org.raftactors.cluster.nodesim.store.StoreDevice;
+import org.raftactors.fixtures.files.SimulatedDisk;
 
 /**
  * A simulated machine with its clocks, its disk and the settings of its node. Like a supervisor in

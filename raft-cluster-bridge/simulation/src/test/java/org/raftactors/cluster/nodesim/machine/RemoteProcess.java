@@ -16,13 +16,13 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftRemote;
 import org.raftactors.cluster.environment.NodeEnvironment;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.cluster.nodesim.network.Endpoint;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.process.MachineClock;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.SimulatedSystems;
+import org.raftactors.fixtures.files.SimulatedDisk;
 
 /**
  * A process without replicas: an actor system with a real client. It is a member of a Pekko cluster

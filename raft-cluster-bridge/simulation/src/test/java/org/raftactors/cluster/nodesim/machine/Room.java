@@ -1,7 +1,7 @@
 package org.raftactors.cluster.nodesim.machine;
 
 import java.time.Duration;
-import org.raftactors.cluster.nodesim.files.Volume;
+import org.raftactors.fixtures.files.Volume;
 
 /** The free space on the disks of a machine, compared with the default reserves of a node. */
 public final class Room {

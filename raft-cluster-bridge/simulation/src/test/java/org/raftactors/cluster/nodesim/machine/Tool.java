@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 import org.raftactors.cluster.environment.NodeEnvironment;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk.Operation;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.store.LastBatch;
 import org.raftactors.cluster.nodesim.store.ProcessStores;
+import org.raftactors.fixtures.files.SimulatedDisk.Operation;
 
 /**
  * A command that runs in its own process on a machine whose node is stopped, as {@code kv-admin

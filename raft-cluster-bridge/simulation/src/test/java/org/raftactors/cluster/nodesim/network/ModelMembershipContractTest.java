@@ -8,12 +8,12 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.process.MachineClock;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.SimulatedSystems;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.fixtures.files.SimulatedDisk;
 
 /** Holds the model of Pekko Cluster to the contract. */
 class ModelMembershipContractTest extends MembershipContract {

@@ -11,10 +11,10 @@ import org.raftactors.backup.BackupArchive;
 import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.Standby;
-import org.raftactors.cluster.nodesim.files.SimulatedDisk;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.machine.Tool;
+import org.raftactors.fixtures.files.SimulatedDisk;
 
 /** The operator's steps of restore.md, on new machines whose nodes have never been started. */
 public final class Restoring {

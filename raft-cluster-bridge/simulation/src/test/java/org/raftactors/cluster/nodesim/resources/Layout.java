@@ -33,6 +33,7 @@ final class Layout {
   private static final List<String> OUTSIDE =
       List.of(
           "org.raftactors.cluster.nodesim.",
+          "org.raftactors.fixtures.files.",
           "org.raftactors.journal.nodesim.",
           "org.raftactors.journal.testing.",
           "org.raftactors.testkit.",

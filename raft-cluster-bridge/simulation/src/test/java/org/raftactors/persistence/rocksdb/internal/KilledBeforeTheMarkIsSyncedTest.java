@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import org.raftactors.cluster.nodesim.files.KillThenPowerCut;
+import org.raftactors.fixtures.files.KillThenPowerCut;
 import org.raftactors.persistence.rocksdb.internal.database.HighWaterMark;
 import org.raftactors.persistence.rocksdb.internal.format.HistoryEntry;
 import org.raftactors.persistence.rocksdb.internal.format.Mark;
