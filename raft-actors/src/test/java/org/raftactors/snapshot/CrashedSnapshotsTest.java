@@ -43,7 +43,11 @@ class CrashedSnapshotsTest {
   private static Snapshots open(SimulatedDisk disk, long reserve) throws IOException {
     return Fixtures.open(
         LocalSnapshotStore.open(
-            ProcessEnvironment.real(), disk.newProcess().getPath(ROOT), Fixtures.spec(Fixtures.ONE), new RealFiles(), reserve));
+            ProcessEnvironment.real(),
+            disk.newProcess().getPath(ROOT),
+            Fixtures.spec(Fixtures.ONE),
+            new RealFiles(),
+            reserve));
   }
 
   /** An operation that a crash interrupts. */
@@ -58,7 +62,8 @@ class CrashedSnapshotsTest {
   }
 
   /** Ends the process after a number of accesses, and tells whether the action had returned. */
-  private static boolean crashAfter(int accesses, SimulatedDisk disk, Action action) throws IOException {
+  private static boolean crashAfter(int accesses, SimulatedDisk disk, Action action)
+      throws IOException {
     Snapshots snapshots = open(disk);
     AtomicInteger left = new AtomicInteger(accesses);
     disk.intercept(
@@ -226,7 +231,8 @@ class CrashedSnapshotsTest {
       volume.setFreeSpace(room);
       // A failed draft is deleted, which would hide the space that it has taken.
       AtomicLong least = new AtomicLong(room);
-      disk.intercept((operation, path) -> least.accumulateAndGet(volume.getUsableSpace(), Math::min));
+      disk.intercept(
+          (operation, path) -> least.accumulateAndGet(volume.getUsableSpace(), Math::min));
       assertThat(catchThrowable(() -> Fixtures.write(snapshots, 20, NEW)))
           .hasMessageContaining("snapshot-min-free-disk = " + RESERVE);
       assertThat(least.get()).isGreaterThanOrEqualTo(Math.min(room, RESERVE));

@@ -29,6 +29,7 @@ import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.examples.sharding.Orders.Order;
 import org.raftactors.fixtures.Await;
+import org.raftactors.fixtures.CutDetector;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** Three guests and five members without a node, with the settings that the manual shows. */

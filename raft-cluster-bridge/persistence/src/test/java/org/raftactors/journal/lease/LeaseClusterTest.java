@@ -25,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.raftactors.fixtures.CutDetector;
 import org.raftactors.journal.RaftLease;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.testkit.ports.FreePorts;
