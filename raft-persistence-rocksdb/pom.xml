@@ -98,4 +98,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Pekko's suites belong to the quick tier, and their engine fails if a tag filters its tests out. -->
+      <id>without-quick</id>
+      <properties>
+        <surefire.excludeJUnit5Engines>scalatest</surefire.excludeJUnit5Engines>
+      </properties>
+    </profile>
+  </profiles>
 </project>
