@@ -17,9 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -94,16 +96,16 @@ class RejectCausesTest {
 
       await("requests whose first attempts come before their deadlines")
           .atMost(LONG)
-          .untilAsserted(
+          .until(
               () ->
-                  assertThat(
-                          List.<CompletionStage<?>>of(
-                              client.propose("a", "a=1", SHORT),
-                              client.propose("a", "a=2", SHORT),
-                              client.proposeOnce("a", "a=3", RequestId.of("id", ""), SHORT),
-                              client.read("a", "a", ReadLevel.LINEARIZABLE, SHORT)))
+                  Stream.<CompletionStage<?>>of(
+                          client.propose("a", "a=1", SHORT),
+                          client.propose("a", "a=2", SHORT),
+                          client.proposeOnce("a", "a=3", RequestId.of("id", ""), SHORT),
+                          client.read("a", "a", ReadLevel.LINEARIZABLE, SHORT))
                       .map(RejectCausesTest::cause)
-                      .containsOnly(RejectCause.NODE_NOT_STARTED));
+                      .collect(Collectors.toSet()),
+              Set.of(RejectCause.NODE_NOT_STARTED)::equals);
       assertThat(warnings()).singleElement().asString().contains("RaftNode.start");
     } finally {
       ActorTestKit.shutdown(system, LONG);

@@ -186,6 +186,9 @@ class DiskMachineMistakesTest {
     start(3);
     String key = HERE.get(2);
     NodeId odd = cluster.nodes().get(2);
+    String foreign = ELSEWHERE.get(0);
+    var wrong = RequestId.of("wrong", "");
+    assertRefused(client.proposeOnce(key, key + " " + foreign, wrong, PATIENCE), foreign);
     cluster.restart(odd);
     cluster.awaitReady();
     mark(key);

@@ -39,6 +39,7 @@ final class Sweepers implements Extension {
   }
 
   private final ActorSystem<?> system;
+  private final JournalMachine machine = new JournalMachine();
   private final RetentionWarning retentionWarning;
   private final Set<Integer> touchedSlices = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean isStarted = new AtomicBoolean();
@@ -54,33 +55,23 @@ final class Sweepers implements Extension {
 
   /** Gives the journal's state machine for this node. The notes never influence its rows. */
   DiskMachine<Command, Query, Answer> machine() {
-    return new NotingMachine(this);
-  }
-
-  /** The fields are transient, so that the store does not warn of state outside the rows. */
-  private static final class NotingMachine implements DiskMachine<Command, Query, Answer> {
-    private final transient JournalMachine machine = new JournalMachine();
-    private final transient Sweepers notes;
-
-    NotingMachine(Sweepers notes) {
-      this.notes = notes;
-    }
-
-    @Override
-    public Answer apply(ApplyContext context, Command command, DiskState state) {
-      if (command instanceof Command.HideEvents
-          || command instanceof Command.HideSnapshots
-          || command instanceof Command.SavePart
-          || command instanceof Command.Erase) {
-        notes.touchedSlices.add(command.slice());
+    return new DiskMachine<>() {
+      @Override
+      public Answer apply(ApplyContext context, Command command, DiskState state) {
+        if (command instanceof Command.HideEvents
+            || command instanceof Command.HideSnapshots
+            || command instanceof Command.SavePart
+            || command instanceof Command.Erase) {
+          touchedSlices.add(command.slice());
+        }
+        return machine.apply(context, command, state);
       }
-      return machine.apply(context, command, state);
-    }
 
-    @Override
-    public Answer query(Query query, DiskState state) {
-      return machine.query(query, state, notes.retentionWarning);
-    }
+      @Override
+      public Answer query(Query query, DiskState state) {
+        return machine.query(query, state, retentionWarning);
+      }
+    };
   }
 
   /**

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the fields in which a {@link DiskMachine} can keep state. It also looks into the objects
  * that these fields hold, if their classes come from the same jar or folder as the machine's class.
- * By marking a final field {@code transient}, its author declares that no command depends on it.
+ * It leaves out codecs, loggers and Pekko's extensions, which are services of the whole node.
  */
 @InternalApi
 public final class FieldCheck {
@@ -81,8 +82,6 @@ public final class FieldCheck {
   private void inspect(Field field, @Nullable Object value, int depth)
       throws IllegalAccessException {
     String name = field.getDeclaringClass().getName() + "." + field.getName();
-    boolean isFinal = Modifier.isFinal(field.getModifiers());
-    boolean isExempt = isFinal && Modifier.isTransient(field.getModifiers());
     boolean isStatic = Modifier.isStatic(field.getModifiers());
     if ((value == null ? field.getType() : value.getClass()).getName().equals(OUTBOX)) {
       outboxes.add(name);
@@ -91,9 +90,9 @@ public final class FieldCheck {
               + " messages are lost at a restart while the rows stay. Remove the outbox and its"
               + " relay, and send commands with Rows.send",
           name);
-    } else if (value instanceof Codec || value instanceof Logger || isExempt) {
+    } else if (value instanceof Codec || value instanceof Logger || value instanceof Extension) {
       return;
-    } else if (!isFinal
+    } else if (!Modifier.isFinal(field.getModifiers())
         || (value != null && (value.getClass().isArray() ? !isStatic : isMutable(value)))) {
       LOG.warn(
           "the DiskMachine can keep state in the field {}. All partitions of a node share that"

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.typed.Extension;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.CborCodec;
@@ -26,7 +27,10 @@ class FieldCheckTest {
     private static final Codec<Long> AMOUNT = CborCodec.of(Long.class);
     private static final byte[] NAME = {1};
     private final List<String> currencies = List.of("EUR");
-    private final transient AtomicLong calls = new AtomicLong();
+    private final Extension service =
+        new Extension() {
+          private final AtomicLong calls = new AtomicLong();
+        };
     private final BigDecimal fee = BigDecimal.ONE;
     private final Thread.State constant = Thread.State.NEW;
 
@@ -47,9 +51,9 @@ class FieldCheckTest {
 
   private static final class Stateful extends Clean {
     private static final AtomicLong TOTAL = new AtomicLong();
-    private final Map<String, Long> balances = new HashMap<>();
+    private final transient Map<String, Long> balances = new HashMap<>();
     private final Cache cache = new Cache();
-    private transient long count;
+    private long count;
   }
 
   private static List<String> warnings(DiskMachine<?, ?, ?> machine) {
