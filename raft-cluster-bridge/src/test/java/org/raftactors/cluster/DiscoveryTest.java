@@ -43,7 +43,7 @@ class DiscoveryTest {
       String discovery = object.substring(1, object.length() - 1);
       cluster.remote(NO_NODES, discovery);
       cluster.founder("n1", List.of("n1"), discovery);
-      cluster.putWithoutId("n1", "a", "1");
+      cluster.put("n1", "a", "1");
 
       cluster.up("n2", JOINS, discovery);
 
@@ -61,7 +61,7 @@ class DiscoveryTest {
       String[] settings = {
         JOINS, ScriptedDiscovery.SETTINGS, "raft-actors.node.cluster-id = \"" + id + "\""
       };
-      cluster.putWithoutId("n1", "a", "1");
+      cluster.put("n1", "a", "1");
       var joiner = cluster.up("n2", settings);
       var early = joiner.client().read("a", "a", ReadLevel.LINEARIZABLE);
       var provider = ScriptedDiscovery.of(joiner.system());
@@ -90,8 +90,8 @@ class DiscoveryTest {
     try (RealCluster cluster = new RealCluster(directory, "a", "b", "joiner")) {
       var founders =
           List.of(cluster.founder("a", List.of("a")), cluster.founder("b", List.of("b")));
-      cluster.putWithoutId("a", "k", "1");
-      cluster.putWithoutId("b", "k", "1");
+      cluster.put("a", "k", "1");
+      cluster.put("b", "k", "1");
       var joiner = cluster.up("joiner", JOINS, ScriptedDiscovery.SETTINGS);
 
       ScriptedDiscovery.of(joiner.system()).answer(cluster.roster);

@@ -55,7 +55,7 @@ class LargeCommandsTest {
       cluster.up("n3", CONFIG[0], CONFIG[1], "raft-actors.replication-link.enabled = off");
       cluster.awaitReady();
       cluster.down("n1");
-      cluster.putWithoutId("n3", "k", "needs the whole log on n3");
+      cluster.put("n3", "k", "needs the whole log on n3");
     }
   }
 

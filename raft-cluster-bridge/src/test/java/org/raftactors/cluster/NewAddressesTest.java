@@ -45,7 +45,7 @@ class NewAddressesTest {
       RaftCluster cluster = before.get("n1").node().cluster();
       done(cluster.replicate(3));
       await().atMost(LONG).until(() -> done(cluster.readiness(Set.of(new NodeId("n1")))).ready());
-      before.putWithoutId("n1", "key", "moved");
+      before.put("n1", "key", "moved");
     }
     try (RealCluster after = new RealCluster(directory, "n1", "n2", "n3")) {
       startAroundTheFirst(after);
@@ -54,7 +54,7 @@ class NewAddressesTest {
       await().atMost(LONG).until(() -> n2.nodes().stream().allMatch(NodeStatus::reachable));
       after.down("n1");
 
-      after.putWithoutId("n2", "other", "written");
+      after.put("n2", "other", "written");
       assertThat(after.read("n3", "key", ReadLevel.LINEARIZABLE)).isEqualTo("moved");
       try (InputStream backup = n2.backup(LONG)) {
         assertThat(backup.readAllBytes()).isNotEmpty();
@@ -93,7 +93,7 @@ class NewAddressesTest {
       original.up("n1", ONE_PARTITION);
       copy.awaitReady();
       original.awaitReady();
-      copy.putWithoutId("n1", "key", "copy");
+      copy.put("n1", "key", "copy");
       assertThat(original.read("n2", "key", ReadLevel.LINEARIZABLE)).isEqualTo("(none)");
     }
   }
@@ -109,7 +109,7 @@ class NewAddressesTest {
       cluster.down("n2");
       moved.up("n2", ONE_PARTITION);
 
-      cluster.putWithoutId("n1", "key", "followed");
+      cluster.put("n1", "key", "followed");
       awaitAllRunning(cluster.get("n1").node());
       assertThat(moved.read("n2", "key", ReadLevel.LINEARIZABLE)).isEqualTo("followed");
     }

@@ -54,7 +54,7 @@ class NodeLoopsTest {
               .toList();
       assertThat(onLoop).map(Await::done).containsOnly(false);
     }
-    cluster.putWithoutId("n1", "k1", "last");
+    cluster.put("n1", "k1", "last");
     assertThat(cluster.read("n3", "k1", ReadLevel.LINEARIZABLE)).isEqualTo("last");
   }
 

@@ -212,6 +212,7 @@ class RaftNodeTest {
   @Test
   void start_failsWithTheReason_whenTheDiskWasWiped() throws IOException {
     start();
+    cluster.awaitIntroduced(); // Only then can a request id raise the level without n3.
     cluster.down("n3");
     cluster.wipe("n3");
     RealCluster.Running wiped = cluster.up("n3");
@@ -220,7 +221,7 @@ class RaftNodeTest {
         .hasMessageContaining("Its data was lost, or the directory is not the right one")
         .hasMessageContaining(directory.resolve("n3").toString());
     assertThat(done(wiped.node().health()).live()).isFalse();
-    cluster.putWithoutId("n1", "a", "1");
+    cluster.put("n1", "a", "1");
   }
 
   @Test
@@ -242,6 +243,7 @@ class RaftNodeTest {
     RealCluster other = new RealCluster(directory.resolve("other"), cluster.roster);
     List.of("n1", "n2", "n3").forEach(other::up);
     other.awaitReady();
+    other.awaitIntroduced();
     List.of("n1", "n2", "n3").forEach(other::down);
     RealCluster.Running alone = cluster.up("n1");
     try (other) {
@@ -252,7 +254,7 @@ class RaftNodeTest {
       done(alone.system().getWhenTerminated());
       assertThat(CoordinatedShutdown.get(alone.system()).getShutdownReason())
           .hasValueSatisfying(reason -> assertThat(reason).isInstanceOf(RaftNode.NotStarted.class));
-      other.putWithoutId("n2", "a", "1");
+      other.put("n2", "a", "1");
     }
   }
 
