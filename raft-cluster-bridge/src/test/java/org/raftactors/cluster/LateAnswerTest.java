@@ -35,8 +35,11 @@ class LateAnswerTest {
       copy(directory.resolve("n2"), directory.resolve("night"));
       cluster.up("n2", CONFIG);
       cluster.awaitReady();
-      TimeUnit.SECONDS.sleep(2); // n3 hears of that start
       cluster.down("n1");
+      // Without n1, n3 can start only after it has heard and stored the latest start of n2.
+      cluster.down("n3");
+      cluster.up("n3", CONFIG);
+      cluster.awaitReady();
       cluster.down("n2");
       cluster.down("n3");
       cluster.up("n3", CONFIG);
