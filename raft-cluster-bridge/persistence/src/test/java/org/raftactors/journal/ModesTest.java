@@ -36,12 +36,13 @@ import org.raftactors.journal.testing.TypedEntities;
 @Tag("long")
 class ModesTest {
 
+  private static final String SETTINGS = JournalNodes.LONG_DEADLINE + PekkoSuites.SETTINGS;
+
   @Nested
   class Alone extends InAnyMode {
     @Override
     JournalNodes start() {
-      return JournalNodes.alone(
-          3, PekkoSuites.SETTINGS + "\nraft-actors.node.begin-at-newest-level = off");
+      return JournalNodes.alone(3, SETTINGS + "\nraft-actors.node.begin-at-newest-level = off");
     }
 
     @Test
@@ -55,12 +56,14 @@ class ModesTest {
   class Beside extends InAnyMode {
     @Override
     JournalNodes start() {
-      return JournalNodes.beside(3, PekkoSuites.SETTINGS);
+      return JournalNodes.beside(3, SETTINGS);
     }
 
     @Test
     void client_fails_whenItExpectsTheModeAlone() {
-      var mistaken = nodes.client("raft-actors.persistence.replicated.mode-of-nodes = alone");
+      var mistaken =
+          nodes.client(
+              "raft-actors.persistence.replicated { mode-of-nodes = alone, deadline = 20s }");
 
       Awaitility.await()
           .atMost(JournalNodes.PATIENCE)

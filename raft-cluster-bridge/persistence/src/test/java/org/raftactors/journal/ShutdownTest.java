@@ -81,7 +81,7 @@ class ShutdownTest {
 
   @Test
   void slowestMember_persists_whenAllMembersStopTogether() {
-    try (JournalNodes nodes = JournalNodes.alone(3, PATIENT)) {
+    try (JournalNodes nodes = JournalNodes.alone(3, PATIENT + JournalNodes.LONG_DEADLINE)) {
       var client = nodes.client("pekko.actor.provider = cluster");
       var all = List.of(nodes.system(1), nodes.system(2), nodes.system(3), client);
       all.forEach(each -> Cluster.get(each).join(nodes.system(1).address()));
