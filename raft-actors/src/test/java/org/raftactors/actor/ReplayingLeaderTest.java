@@ -60,8 +60,13 @@ class ReplayingLeaderTest {
                     == partition.describe(leader).commitIndex());
 
     var ended = kit.<TransferOutcome>createTestProbe();
-    partition.ref(leader).tell(new TransferLeadership(Optional.empty(), ended.getRef()));
-    TestPartition.await(() -> !partition.awaitLeader().equals(leader));
+    // On a busy machine, a transfer can time out, or the same replica can be elected again.
+    TestPartition.await(
+        () -> {
+          partition.ref(leader).tell(new TransferLeadership(Optional.empty(), ended.getRef()));
+          ended.receiveMessage(TestPartition.CEILING);
+          return !partition.awaitLeader().equals(leader);
+        });
     assertThat(partition.awaitLeader()).isNotEqualTo(restarted);
     partition.commit("after");
     checked = true;
