@@ -11,6 +11,8 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Await;
+import org.raftactors.fixtures.Retry;
 
 /** A replica whose journal another process may have gone on with, until that is ruled out. */
 class DoubtfulJournalTest {
@@ -52,6 +54,15 @@ class DoubtfulJournalTest {
 
   @Test
   void writeInFlight_isAcknowledged_onceTheDoubtIsRuledOut() {
+    // A write that an election has rejected was never in flight.
+    ProposalResult<String> outcome =
+        Retry.repeat(
+            DoubtfulJournalTest::doubtDuringAWrite, ProposalResult.Rejected.class::isInstance);
+
+    assertThat(outcome).isInstanceOf(ProposalResult.Unknown.class);
+  }
+
+  private static CompletableFuture<ProposalResult<String>> doubtDuringAWrite() {
     TestPartition partition = TestPartition.started(kit, 3);
     partition.commit("a");
     partition.awaitConverged();
@@ -63,14 +74,18 @@ class DoubtfulJournalTest {
     partition.store(doubtful).hold();
     CompletableFuture<ProposalResult<String>> result =
         partition.propose(leader, "b").toCompletableFuture();
-    TestPartition.await(() -> partition.store(doubtful).heldOperations() > 0);
+    TestPartition.await(
+        () ->
+            partition.store(doubtful).heldOperations() > 0
+                || (result.isDone() && result.join() instanceof ProposalResult.Rejected));
     partition.doubtful.add(doubtful);
     partition.store(doubtful).release();
-    assertThat(result.join()).isInstanceOf(ProposalResult.Unknown.class);
+    assertThat(Await.done(result)).isNotInstanceOf(ProposalResult.Committed.class);
 
     partition.doubtful.clear();
     partition.commit("c");
     assertThat(partition.crashes()).isEmpty();
     partition.stopAll();
+    return result;
   }
 }

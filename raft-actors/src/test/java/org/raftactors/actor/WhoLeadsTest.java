@@ -24,6 +24,7 @@ import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.fixtures.Await;
+import org.raftactors.fixtures.Retry;
 
 /**
  * A replica whose state machine does not serve leaves leadership to one whose does, and says so.
@@ -58,6 +59,11 @@ class WhoLeadsTest {
 
   @Test
   void leader_handsOver_whileItsStateMachineHangs() {
+    Retry.commit(unusedId -> hangTheLeaderInAWrite());
+  }
+
+  /** Uses a new partition. Ends early if an election fails the write before the leader hangs. */
+  private static CompletableFuture<ProposalResult<String>> hangTheLeaderInAWrite() {
     TestPartition partition = new TestPartition(kit, 3, IMPATIENT, GatedLedger::new);
     partition.ids().forEach(partition::start);
     partition.commitOnce("a");
@@ -66,6 +72,13 @@ class WhoLeadsTest {
     Gate gate = GatedLedger.of(partition, former).holdApplies();
     CompletableFuture<ProposalResult<String>> waiting =
         partition.propose(former, "b").toCompletableFuture();
+    TestPartition.await(() -> waiting.isDone() || !partition.describe(former).detail().isEmpty());
+    if (waiting.isDone()) {
+      gate.open();
+      partition.stopAll();
+      assertThat(Await.done(waiting)).isNotInstanceOf(ProposalResult.Committed.class);
+      return waiting;
+    }
 
     awaitAnotherThan(partition, former);
 
@@ -79,6 +92,7 @@ class WhoLeadsTest {
     TestPartition.await(() -> partition.describe(former).detail().isEmpty());
     assertThat(partition.crashes()).isEmpty();
     partition.stopAll();
+    return waiting;
   }
 
   @Test
