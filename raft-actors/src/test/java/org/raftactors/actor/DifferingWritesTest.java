@@ -71,13 +71,14 @@ class DifferingWritesTest {
 
   private void assertStopsAtOddCommand(ReplicaId odd) {
     storage(odd).quirk = "!";
-    long index = partition.commit("odd").token().index();
+    partition.commit("odd");
     TestPartition.await(
         () -> {
           partition.proposed(partition.awaitLeader(), "b");
           return partition.describe(odd).state() == PartitionStatus.State.FAILED;
         });
 
+    long index = storage(odd).firstOddIndex; // After an election, the command may be there twice.
     assertThat(partition.describe(odd).detail())
         .contains("other writes than most replicas", "first entry that differs is " + index + ".");
     commitUntilCompared();

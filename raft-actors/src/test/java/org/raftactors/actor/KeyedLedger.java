@@ -22,6 +22,7 @@ final class KeyedLedger implements StateMachine<String, String, String> {
     volatile String quirk = "";
     volatile List<String> rows = List.of();
     volatile long index;
+    volatile long firstOddIndex;
     volatile byte[] digest = new byte[0];
     volatile boolean restored;
   }
@@ -39,6 +40,9 @@ final class KeyedLedger implements StateMachine<String, String, String> {
   public String apply(ApplyContext context, String command) {
     if (context.placeInEntry() == 0) {
       beforeEntry = rows.size();
+    }
+    if (command.equals("odd") && storage.firstOddIndex == 0) {
+      storage.firstOddIndex = context.index();
     }
     String row = command.equals("odd") ? command + storage.quirk : command;
     context.wrote(row.hashCode());
