@@ -156,7 +156,8 @@ final class WalletCluster implements Bank {
   private List<JsonNode> visit(String word, int from, int to) throws Exception {
     long size = (long) to - from;
     return nodes.askEach(
-        i -> List.of(word, BUSY, 0, from + size * i / NODES, from + size * (i + 1) / NODES));
+        i ->
+            List.of(word, BUSY / NODES, 0, from + size * i / NODES, from + size * (i + 1) / NODES));
   }
 
   private static long highest(List<JsonNode> parts, String figure) {
