@@ -43,7 +43,7 @@ class OwnExtentsTest {
     List<Extent> tooLong = List.of(new Extent(7, 0, 100));
     ReplicaRecord next = new ReplicaRecord(1, 2, 0, ReplicaRecord.NO_DIGEST, Spaces.of(10));
 
-    assertThatThrownBy(() -> stored.advance(next, null, tooLong))
+    assertThatThrownBy(() -> stored.advance(next, new Overlay(), tooLong))
         .isInstanceOf(InvariantViolation.class);
     assertThatThrownBy(() -> stored.end(tooLong)).isInstanceOf(InvariantViolation.class);
     assertThat(node.rows()).isOne();
