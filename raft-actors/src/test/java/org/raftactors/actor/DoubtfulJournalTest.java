@@ -21,21 +21,25 @@ class DoubtfulJournalTest {
 
   @Test
   void doubtfulReplica_neitherAcknowledgesNorVotes_untilTheDoubtIsRuledOut() {
-    TestPartition partition = TestPartition.started(kit, 3);
-    partition.commit("a");
+    TestPartition partition = new TestPartition(kit, 3, TestPartition.FIXED_LEADER, Ledger::new);
+    ReplicaId third = partition.ids().get(0);
+    ReplicaId leader = partition.ids().get(1);
+    ReplicaId doubtful = partition.ids().get(2);
+    partition.start(third);
+    partition.start(leader);
+    long index = partition.commit("a").token().index();
+    // With the usual timeouts it would vote soon, but it cannot depose the leader of the other two.
+    partition.reconfigure("");
+    partition.start(doubtful);
     partition.awaitConverged();
-    ReplicaId leader = partition.awaitLeader();
-    ReplicaId doubtful = partition.other(leader);
-    ReplicaId third =
-        partition.ids().stream()
-            .filter(id -> !id.equals(leader) && !id.equals(doubtful))
-            .findFirst()
-            .orElseThrow();
+    TestPartition.await(() -> partition.describe(doubtful).durableIndex() >= index);
     partition.doubtful.add(doubtful);
     int events = partition.events(doubtful).size();
 
     partition.commit("b"); // by the other two
     partition.stop(leader);
+    partition.stop(third);
+    partition.start(third); // It now has the usual timeouts, and campaigns.
     TestPartition.await(() -> partition.describe(third).role() == Role.PRE_CANDIDATE);
     assertThat(partition.events(doubtful)).hasSize(events);
 

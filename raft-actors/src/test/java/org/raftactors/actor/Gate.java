@@ -28,6 +28,10 @@ public final class Gate {
     }
   }
 
+  boolean isEntered() {
+    return entered.getCount() == 0;
+  }
+
   /** Waits until somebody is held up. */
   public void awaitEntered() {
     assertThat(await(entered, TestPartition.CEILING.toSeconds())).isTrue();

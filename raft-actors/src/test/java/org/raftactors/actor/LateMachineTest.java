@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.StartProgress;
 import org.raftactors.UnknownReason;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Retry;
 
 /** A replica takes part in its partition while its state machine is not there yet. */
 @Tag("long")
@@ -159,8 +161,11 @@ class LateMachineTest {
     partition.stop(slow);
     ReplicaId leader = partition.awaitLeader();
     long behind = partition.describe(leader).lastIndex();
-    for (int i = 0; partition.describe(leader).snapshots().baseIndex() <= behind; i++) {
-      partition.commit("b" + i);
+    // Either of the two may lead later, so neither may keep the entries that the third lacks.
+    for (ReplicaId id : List.of(leader, partition.other(leader))) {
+      for (int i = 0; partition.describe(id).snapshots().baseIndex() <= behind; i++) {
+        partition.commit("b" + i);
+      }
     }
     Gate gate = new Gate();
     restores.put(slow, gate);
@@ -180,6 +185,22 @@ class LateMachineTest {
 
   @Test
   void nextIncarnation_votes_whileACallOfThePreviousOneHangs() {
+    List<?> answers =
+        Retry.repeat(
+            () -> CompletableFuture.completedFuture(restartTheLeaderDuringAWrite()),
+            LateMachineTest::isFailedByAnElection);
+
+    assertThat(isFailedByAnElection(answers)).as("the last answers: %s", answers).isFalse();
+  }
+
+  private static boolean isFailedByAnElection(List<?> answers) {
+    return answers.size() == 1
+        && (answers.get(0) instanceof ProposalResult.Rejected
+            || answers.contains(new ProposalResult.Unknown<String>(UnknownReason.LEADERSHIP_LOST)));
+  }
+
+  /** Returns the answers to the write. Ends early if an election fails it before the call hangs. */
+  private List<?> restartTheLeaderDuringAWrite() {
     TestPartition partition = partition();
     partition.commitOnce("a");
     ReplicaId hung = partition.awaitLeader();
@@ -187,8 +208,13 @@ class LateMachineTest {
     calls.put(hung, gate);
     Clients clients = new Clients(kit);
     clients.propose(partition.ref(hung), "b");
-    gate.awaitEntered();
+    TestPartition.await(() -> gate.isEntered() || isFailedByAnElection(clients.to("b")));
     calls.remove(hung);
+    if (isFailedByAnElection(clients.to("b"))) {
+      gate.open();
+      partition.stopAll();
+      return clients.to("b");
+    }
     partition.store(hung).failNextWrite(false);
     TestPartition.await(() -> partition.describe(hung).detail().contains("is in a call of apply"));
     assertThat(clients.to("b"))
@@ -202,5 +228,6 @@ class LateMachineTest {
     assertThat(partition.awaitConverged()).containsExactly("a", "b", "c");
     assertThat(clients.total()).isEqualTo(1);
     partition.stopAll();
+    return clients.to("b");
   }
 }

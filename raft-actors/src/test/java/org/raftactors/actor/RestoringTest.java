@@ -149,23 +149,22 @@ class RestoringTest {
   /** It would lead for ever, and never bring the follower up to date. */
   @Test
   void leader_failsAndAnotherLeads_whenItReadsDamageForAFollower() {
-    // The leader must stay until it has read the damage, and another must be elected then.
-    String patient =
-        "raft-actors.partition { election-timeout-min = 5s, election-timeout-max = 6s,"
-            + " write-stall-timeout = 60s }";
-    TestPartition partition = new TestPartition(kit, 3, SMALL + patient, Ledger::new);
+    TestPartition partition = new TestPartition(kit, 3, SMALL, Ledger::new);
     partition.start(ONE);
     partition.start(TWO);
     for (int i = 0; i < 200; i++) {
       partition.commit("command " + i + " ".repeat(100));
     }
     ReplicaId leader = partition.awaitLeader();
+    ReplicaId intact = partition.other(leader);
+    partition.stop(intact); // Only the damaged replica can win an election now.
     partition.store(leader).refuse(50, new TestStore.BadRecord("record 50 has a bad checksum"));
     partition.start(THREE);
 
     partition.awaitState(leader, State.FAILED);
     assertThat(partition.describe(leader).detail())
         .contains("the journal is damaged", "record 50 has a bad checksum");
+    partition.start(intact);
     partition.commit("last");
     TestPartition.await(() -> partition.ledger(THREE).applied().contains("last"));
     assertThat(partition.ledger(THREE).applied()).hasSizeGreaterThan(200);

@@ -534,7 +534,7 @@ public final class TestPartition {
     return Retry.read(() -> ask(at, "all", level)).result();
   }
 
-  private CompletionStage<ReadResult<String>> ask(ReplicaId at, String query, ReadLevel level) {
+  CompletionStage<ReadResult<String>> ask(ReplicaId at, String query, ReadLevel level) {
     return AskPattern.ask(
         ref(at),
         replyTo -> Read.of(PlainCodecs.TEXT, query, level, replyTo),

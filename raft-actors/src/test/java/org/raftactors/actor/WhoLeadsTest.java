@@ -16,7 +16,6 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ProposalResult;
 import org.raftactors.ProposeBatch;
-import org.raftactors.Read;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectReason;
@@ -97,13 +96,18 @@ class WhoLeadsTest {
 
   @Test
   void staleRead_isRefused_whileTheStateMachineHangs() {
-    TestPartition partition = new TestPartition(kit, 3, IMPATIENT, GatedLedger::new);
-    partition.ids().forEach(partition::start);
+    TestPartition partition =
+        new TestPartition(kit, 3, IMPATIENT + TestPartition.FIXED_LEADER, GatedLedger::new);
+    partition.ids().subList(0, 2).forEach(partition::start);
     partition.commit("a");
+    // Only this follower has the short stall timeout, so the leader never hands over.
+    ReplicaId hung = partition.ids().get(2);
+    partition.reconfigure(TestPartition.FIXED_LEADER + IMPATIENT);
+    partition.start(hung);
     partition.awaitConverged();
-    ReplicaId hung = partition.other(partition.awaitLeader());
     Gate gate = GatedLedger.of(partition, hung).holdApplies();
     partition.commit("b");
+    gate.awaitEntered();
     TestPartition.await(() -> !partition.describe(hung).detail().isEmpty());
 
     assertThat(partition.read(hung, ReadLevel.stale(Duration.ofDays(1))))
@@ -173,11 +177,14 @@ class WhoLeadsTest {
     partition.awaitConverged();
     ReplicaId former = partition.awaitLeader();
     Gate gate = GatedLedger.of(partition, former).holdQueries();
-    var reader = kit.<ReadResult<String>>createTestProbe();
-    partition
-        .ref(former)
-        .tell(Read.of(PlainCodecs.TEXT, "all", ReadLevel.LINEARIZABLE, reader.getRef()));
     try {
+      // An election can reject a read before it reaches the state machine.
+      TestPartition.await(
+          () -> {
+            var read = partition.ask(former, "all", ReadLevel.LINEARIZABLE).toCompletableFuture();
+            TestPartition.await(() -> gate.isEntered() || read.isDone());
+            return gate.isEntered() || !partition.awaitLeader().equals(former);
+          });
       awaitAnotherThan(partition, former);
     } finally {
       gate.open();

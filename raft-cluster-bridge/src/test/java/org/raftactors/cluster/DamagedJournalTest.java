@@ -10,10 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -25,14 +22,10 @@ import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.PartitionStatus.State;
 import org.raftactors.ProposalResult;
-import org.raftactors.RaftPartition;
 import org.raftactors.ReadLevel;
 import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
-import org.raftactors.TransferLeadership;
-import org.raftactors.core.TransferOutcome;
-import org.raftactors.core.membership.ReplicaId;
 import org.rocksdb.RocksDBException;
 
 /** Nodes with a bit changed in one record of a journal: its replica fails, and nothing is lost. */
@@ -121,11 +114,12 @@ class DamagedJournalTest {
     }
     cluster.up("n1", n1.application(), SMALL);
     cluster.awaitReady("n1", "n2");
-    await().atMost(LONG).until(() -> leads("n1"));
+    cluster.down("n2"); // Only n1 can win an election now, because the log of n3 is shorter.
 
     cluster.up("n3", SMALL);
 
     awaitFailed("n1", FIRST, damaged);
+    done(cluster.up("n2", SMALL).started());
     assertThat(cluster.awaitLeader(FIRST)).isNotEqualTo("n1");
     cluster.awaitReady("n2", "n3");
     for (int i = 0; i < 40; i++) {
@@ -171,24 +165,6 @@ class DamagedJournalTest {
     assertThat(result).isNotInstanceOf(ProposalResult.Committed.class);
     PartitionId partition = cluster.get(failed).node().partitionFor("key0");
     assertThat(cluster.status(failed, partition).state()).isEqualTo(State.FAILED);
-  }
-
-  /** Tells whether a node leads; asks the leader to hand over to it otherwise. */
-  private boolean leads(String id) {
-    String leader = cluster.awaitLeader(FIRST);
-    if (leader.equals(id)) {
-      return true;
-    }
-    RealCluster.Running from = cluster.get(leader);
-    ReplicaId to = cluster.status(id, FIRST).replica();
-    ActorRef<RaftPartition.Command> replica = from.node().partition(FIRST).orElseThrow();
-    done(
-        AskPattern.<RaftPartition.Command, TransferOutcome>ask(
-            replica,
-            replyTo -> new TransferLeadership(Optional.of(to), replyTo),
-            LONG,
-            from.system().scheduler()));
-    return false;
   }
 
   /** State machines of one node that outlive it, as if they had storage of their own. */

@@ -37,6 +37,7 @@ import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.fixtures.Retry;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.StateStoreSample.Condition;
 import org.raftactors.state.DiskMachine;
@@ -115,12 +116,11 @@ class StateStoreRepairTest {
             .nodes(3)
             .start()) {
       NodeId node = cluster.nodes().get(0);
-      cluster.await(client(cluster, node).propose("a", "a")).resultOrThrow();
+      Retry.commit(id -> client(cluster, node).proposeOnce("a", "a", RequestId.of(id, "")));
       var hanging = broken("hangs", cluster.system(node));
       cluster.leaderOf(hanging, "hangs");
-      var first =
-          cluster.client(node, hanging).proposeOnce("hangs", "hangs", RequestId.of("first", ""));
-      cluster.await(first).resultOrThrow();
+      Retry.commit(
+          id -> cluster.client(node, hanging).proposeOnce("hangs", "hangs", RequestId.of(id, "")));
       try {
         for (String name : List.of("hangs", "fails")) {
           var named = broken(name, cluster.system(node));
