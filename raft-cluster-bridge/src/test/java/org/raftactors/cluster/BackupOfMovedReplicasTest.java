@@ -54,17 +54,22 @@ class BackupOfMovedReplicasTest {
                     .anyMatch(each -> holds(each, "n4")));
   }
 
-  /** Writes keys from 1 on until it is told to end. */
+  /** Writes keys from 1 on until it is told to end: one at each poll, since all are read back. */
   private static CompletableFuture<Void> write(
       RealCluster cluster, AtomicInteger acknowledged, AtomicBoolean end) {
     return CompletableFuture.runAsync(
-        () -> {
-          while (!end.get()) {
-            int next = acknowledged.get() + 1;
-            cluster.putWithoutId("n2", "key" + next, "text" + next);
-            acknowledged.set(next);
-          }
-        });
+        () ->
+            await()
+                .forever()
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .until(
+                    () -> {
+                      int next = acknowledged.get() + 1;
+                      cluster.putWithoutId("n2", "key" + next, "text" + next);
+                      acknowledged.set(next);
+                      return end.get();
+                    }));
   }
 
   private void backUp(RealCluster cluster, String node, String name) throws IOException {

@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -81,7 +82,11 @@ class NodeDataTest {
               .isInstanceOf(SnapshotResult.Taken.class);
         }
       }
-      await().atMost(LONG).until(() -> cluster.status("n1", FIRST).snapshots().baseIndex() > 0);
+      // The log is in its final state once the fourth snapshot has replaced the second.
+      long second = Objects.requireNonNull(INDEXES.get("key=text20"));
+      await()
+          .atMost(LONG)
+          .until(() -> cluster.status("n1", FIRST).snapshots().baseIndex() > second);
     }
   }
 

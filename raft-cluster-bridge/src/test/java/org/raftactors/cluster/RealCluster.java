@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -298,11 +297,9 @@ public final class RealCluster implements AutoCloseable {
 
   /**
    * Sets a key with plain entries, which leave the format level as it is. A retry may apply the
-   * command again, and then sets the same text. Each write begins after 100 ms, so a loop of these
-   * writes is a light load, and snapshots keep up with it.
+   * command again, and then sets the same text.
    */
   ProposalResult.Committed<String> putWithoutId(String node, String key, String text) {
-    LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
     ProposalResult<String> last =
         Retry.repeat(
             () -> get(node).client().propose(key, key + "=" + text, Duration.ofSeconds(20)),

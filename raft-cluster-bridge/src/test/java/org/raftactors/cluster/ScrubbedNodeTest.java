@@ -61,8 +61,12 @@ class ScrubbedNodeTest {
     cluster.awaitReady();
     partition = cluster.get("n1").node().partitionFor("key");
     // A start reads the log at each kept snapshot, so all of them must lie far after the damage.
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < 60; i++) {
       cluster.putWithoutId("n1", "key", "text" + i + " ".repeat(800));
+    }
+    long snapshot = 59;
+    for (int i = 0; i < 3; i++) { // Two are kept, and the one before them may not be deleted yet.
+      snapshot = writeUntilSnapshotAfter(snapshot);
     }
     await()
         .atMost(LONG)
@@ -75,6 +79,18 @@ class ScrubbedNodeTest {
       damaged = store.damage("key=text0");
       assertThat(store.hasSnapshotBehind(damaged)).isTrue(); // recovery will not see the damage
     }
+  }
+
+  /** Returns the index of the new snapshot of n3. */
+  private long writeUntilSnapshotAfter(long index) {
+    return await()
+        .atMost(LONG)
+        .until(
+            () -> {
+              cluster.putWithoutId("n1", "key", "later" + " ".repeat(800));
+              return cluster.status("n3", partition).snapshots().newestIndex();
+            },
+            newest -> newest > index);
   }
 
   @AfterEach
