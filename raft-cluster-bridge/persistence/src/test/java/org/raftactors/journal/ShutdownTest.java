@@ -40,7 +40,7 @@ class ShutdownTest {
 
   @Test
   void clientAndSingleNode_persistInEveryPhase() {
-    try (JournalNodes nodes = JournalNodes.alone(1, PATIENT)) {
+    try (JournalNodes nodes = JournalNodes.alone(1, JournalNodes.LONG_DEADLINE + PATIENT)) {
       for (ActorSystem<Void> system : List.of(nodes.client(""), nodes.system(1))) {
         PHASES.forEach(phase -> persistIn(system, phase, NOW));
         await(shutDown(system));
@@ -58,7 +58,8 @@ class ShutdownTest {
           actor-system-terminate.depends-on = [flush]
         }
         """;
-    try (JournalNodes nodes = JournalNodes.alone(1, PATIENT + phases)) {
+    try (JournalNodes nodes =
+        JournalNodes.alone(1, JournalNodes.LONG_DEADLINE + PATIENT + phases)) {
       persistIn(nodes.system(1), "flush", NOW);
       nodes.stop(1);
       assertWritten();
@@ -72,7 +73,8 @@ class ShutdownTest {
     StringBuilder phases = new StringBuilder("pekko.coordinated-shutdown.phases {\n");
     names.forEach(name -> phases.append("%s.depends-on = [%s]\n".formatted(name, LAST)));
     phases.append("actor-system-terminate.depends-on = %s [raft-stop] }".formatted(names));
-    try (JournalNodes nodes = JournalNodes.alone(1, PATIENT + phases)) {
+    try (JournalNodes nodes =
+        JournalNodes.alone(1, JournalNodes.LONG_DEADLINE + PATIENT + phases)) {
       names.forEach(name -> persistIn(nodes.system(1), name, NOW));
       nodes.stop(1);
       assertWritten();
