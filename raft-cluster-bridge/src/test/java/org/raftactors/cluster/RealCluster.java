@@ -297,15 +297,17 @@ public final class RealCluster implements AutoCloseable {
 
   /**
    * Sets a key with plain entries, which leave the format level as it is. A retry may apply the
-   * command again, and then sets the same text.
+   * command again, and then sets the same text. Each attempt begins after 100 ms, so a loop of
+   * these writes is a light load, and snapshots keep up with it.
    */
   ProposalResult.Committed<String> putWithoutId(String node, String key, String text) {
-    ProposalResult<String> last =
-        Retry.repeat(
-            () -> get(node).client().propose(key, key + "=" + text, Duration.ofSeconds(20)),
-            outcome -> !(outcome instanceof ProposalResult.Committed));
-    assertThat(last).isInstanceOf(ProposalResult.Committed.class);
-    return (ProposalResult.Committed<String>) last;
+    return (ProposalResult.Committed<String>)
+        await()
+            .atMost(LONG)
+            .until(
+                () ->
+                    done(get(node).client().propose(key, key + "=" + text, Duration.ofSeconds(20))),
+                ProposalResult.Committed.class::isInstance);
   }
 
   /** Fails if a write commits. Outcomes may be unknown until the node misses its majority. */
