@@ -118,7 +118,7 @@ final class AdminServer implements OperatorServer {
 
   static ServerSettings settings(Config application) {
     Config defaults =
-        ConfigFactory.parseResources(Http.class.getClassLoader(), "reference.conf")
+        ConfigFactory.defaultReferenceUnresolved(Http.class.getClassLoader())
             .withOnlyPath("pekko.http")
             .resolve();
     return ServerSettings.create(
