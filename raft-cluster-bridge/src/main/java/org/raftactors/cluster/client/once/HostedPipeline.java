@@ -187,6 +187,7 @@ final class HostedPipeline {
       leader.sawTerm(term);
       leader.restartSilence(now);
       leader.served(!stopped);
+      notBefore = 0; // The leader has made room since its refusal, so a long pause would idle it.
       if (!stopped) {
         window = Math.min(HostedTable.WINDOW, window + 1);
       }

@@ -380,6 +380,23 @@ class HostedPipelineTest implements HostedEffects {
     assertThat(addressees()).containsExactly(FAR);
   }
 
+  /** A new leader in a young JVM estimates its pause from a few slow rounds. */
+  @Test
+  void overloadedLeader_isAskedAgainSoon_onceItHasCommittedTheEarlierCopies() {
+    flowToFar();
+    submit(1, 60_000);
+    submit(1, 60_000);
+    answer(
+        1,
+        any ->
+            new ProposalResult.Rejected<>(
+                RejectReason.OVERLOADED, Optional.empty(), Duration.ofSeconds(1)));
+    pass(100);
+    answer(0, this::apply);
+    pass(PipelineFixture.settings().backOffMin().toMillis());
+    assertThat(addressees()).containsExactly(FAR);
+  }
+
   @Test
   void slowLeader_isHeard_afterLaterCopiesHaveLeft() {
     openWith(3);
