@@ -62,8 +62,10 @@ public final class Evaluation<C, R> {
   private static final StepBound ROUND_BYTES =
       new StepBound("bytes of records in a round", 1 << 20, 1);
 
-  /** Reads wait behind a round, so it ends after this time. */
+  /** Reads wait behind a round, so it ends after this time unless commits are slow. */
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private static final long LONGEST_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final long COMMAND_FAILED = Declined.positionOf(RejectCause.COMMAND_FAILED);
 
@@ -122,10 +124,20 @@ public final class Evaluation<C, R> {
     this.quietSeconds = agesIds ? Math.toIntExact(quietMillis / 1000) : 0;
   }
 
-  /** Returns the payloads of the first entries of the round, which is at least one entry. */
-  public List<Payload> run(BatchBudget.Share memory) {
+  /**
+   * Returns the payloads of the first entries of the round, which is at least one entry.
+   *
+   * <p>The next round begins only when this one is committed and applied. If that is slow, as in a
+   * young JVM on a busy machine, short rounds could not keep up with the requests. So a round may
+   * run for as long as its first request has waited since the previous round.
+   *
+   * @param previousEnd the monotonic time at which the previous round was evaluated
+   */
+  public List<Payload> run(BatchBudget.Share memory, long previousEnd) {
     List<Payload> records = new ArrayList<>(round.entries().size());
     long began = clock.nanos();
+    long waited = began - Math.max(previousEnd, round.admittedAt().get(0));
+    long mostNanos = Math.max(ROUND_NANOS, Math.min(waited, LONGEST_ROUND_NANOS));
     long bytes = 0;
     applier.slowFailures.forgetUpTo(round.admittedAt().get(0));
     do {
@@ -138,7 +150,7 @@ public final class Evaluation<C, R> {
         && !memory.isFull()
         && aborted == null
         && !forgets
-        && clock.nanos() - began < ROUND_NANOS);
+        && clock.nanos() - began < mostNanos);
     memory.end();
     return records;
   }

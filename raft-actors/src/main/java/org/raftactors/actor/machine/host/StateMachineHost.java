@@ -143,6 +143,9 @@ public final class StateMachineHost<C, Q, R> {
   /** When the last entries were handed over. A leader has had at least its term's first entry. */
   private long appliedAt;
 
+  /** The monotonic time at which the evaluation of the last round ended. */
+  private long evaluatedAt = Long.MIN_VALUE;
+
   /** A committed entry that cannot be applied stands behind {@link #position}. */
   private boolean blocked;
 
@@ -302,7 +305,8 @@ public final class StateMachineHost<C, Q, R> {
     long quietMillis = Duration.ofNanos(clock.nanos() - appliedAt).toMillis();
     var evaluation =
         new Evaluation<>(round, clock, quietMillis, contextAt(first), hosted, calls, rows);
-    List<Payload> records = evaluation.run(produced);
+    List<Payload> records = evaluation.run(produced, evaluatedAt);
+    evaluatedAt = clock.nanos();
     Optional.ofNullable(evaluation.returned()).ifPresent(post::commandReturned);
     progress.otherCall(false);
     return records;

@@ -12,6 +12,8 @@ import java.util.Objects;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.StorageFailure;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
@@ -224,6 +226,19 @@ class EvaluationTest {
     Payload plain = Payload.of(new HostedEntry.Plain(0, ADD).encode());
 
     assertThat(replica.evaluate(Collections.nCopies(10, plain))).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"920, 0, 10", "0, 920, 10", "999, 0, 3", "0, 999, 3", "0, 0, 25"})
+  void round_lastsLonger_onlyIfItsFirstRequestHasWaitedForASlowCommit(
+      long previousEndMillis, long admittedMillis, int evaluated) {
+    replica.nanosOfACommand = 8_000_000;
+    replica.nanos = 1_000_000_000;
+    replica.evaluatedAt = previousEndMillis * 1_000_000;
+    replica.admittedAt = admittedMillis * 1_000_000;
+    Payload plain = Payload.of(new HostedEntry.Plain(0, ADD).encode());
+
+    assertThat(replica.evaluate(Collections.nCopies(100, plain))).hasSize(evaluated);
   }
 
   @Test

@@ -80,6 +80,7 @@ final class RecordingReplica implements Recorder {
   long nanosOfACommand;
   long nanos;
   long admittedAt;
+  long evaluatedAt;
   private final Post post =
       (Post)
           Proxy.newProxyInstance(
@@ -145,7 +146,7 @@ final class RecordingReplica implements Recorder {
             applier,
             calls,
             post)
-        .run(BatchBudget.withoutNode());
+        .run(BatchBudget.withoutNode(), evaluatedAt);
   }
 
   private LogEntry entry(int ahead, Payload payload) {
