@@ -230,7 +230,7 @@ class EvaluationTest {
 
   @ParameterizedTest
   @CsvSource({"920, 0, 10", "0, 920, 10", "999, 0, 3", "0, 999, 3", "0, 0, 25"})
-  void round_lastsLonger_onlyIfItsFirstRequestHasWaitedForASlowCommit(
+  void round_lastsLonger_whenItsFirstRequestHasWaitedForASlowCommit(
       long previousEndMillis, long admittedMillis, int evaluated) {
     replica.nanosOfACommand = 8_000_000;
     replica.nanos = 1_000_000_000;

@@ -160,6 +160,7 @@ final class HostedPipeline {
         if (settled && results.get(i) instanceof ProposalResult.Committed<byte[]> committed) {
           timeout.committed(batch, now);
           served(batch.to, committed.token().term(), now);
+          madeRoom(batch.to, now);
         } else if (settled && HostedCalls.isFromLeader(results.get(i))) {
           served(batch.to, leader.term(), now);
         } else if (!settled && current) {
@@ -187,10 +188,17 @@ final class HostedPipeline {
       leader.sawTerm(term);
       leader.restartSilence(now);
       leader.served(!stopped);
-      notBefore = 0; // The leader has made room since its refusal, so a long pause would idle it.
       if (!stopped) {
         window = Math.min(HostedTable.WINDOW, window + 1);
       }
+    }
+  }
+
+  /** After a commit, only the back-off applies. The pause of a refusal would idle the leader. */
+  private void madeRoom(ReplicaId replica, long now) {
+    if (stopped && now < notBefore && leader.isTarget(replica)) {
+      notBefore = now;
+      resumeAt = NEVER;
     }
   }
 
