@@ -39,6 +39,8 @@
 
     <!-- JVMs with tests are short-lived and share few processors: the second compiler and the verifier cost more than they gain. Huge pages exist on Linux only. -->
     <test.jvm.options>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
+    <!-- The profile for JDK 24 and later sets these options. -->
+    <test.jvm.permissions/>
 
     <!-- Tests provoke many errors on purpose. Their logs go to target/surefire-reports and target/failsafe-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -507,7 +509,7 @@
               <disable>${surefire.quiet}</disable>
             </statelessTestsetInfoReporter>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${test.jvm.options}</argLine>
+            <argLine>${test.jvm.permissions} ${test.jvm.options}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -515,7 +517,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${test.jvm.options}</argLine>
+            <argLine>${test.jvm.permissions} ${test.jvm.options}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -903,6 +905,16 @@
       <properties>
         <javac.lint>none</javac.lint>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Without these options, each JVM with tests warns of RocksDB's native code and of Pekko's use of Unsafe. -->
+      <id>jdk-after-23</id>
+      <activation>
+        <jdk>[24,)</jdk>
+      </activation>
+      <properties>
+        <test.jvm.permissions>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.permissions>
       </properties>
     </profile>
     <!-- A test that -Dtest or -Dit.test names runs whatever its tag is. -->
