@@ -63,10 +63,10 @@ public final class BuggyCode extends URLClassLoader {
   }
 
   /** Calls a model's static method {@code run} with one seed after the other, until it throws. */
-  public Optional<Throwable> firstFailureOf(Class<?> model, int seeds)
+  public Optional<Throwable> firstFailureOf(Class<?> model, List<Long> seeds)
       throws ReflectiveOperationException {
     Method run = loadClass(model.getName()).getMethod("run", long.class);
-    for (long seed = 0; seed < seeds; seed++) {
+    for (long seed : seeds) {
       try {
         run.invoke(null, seed);
       } catch (InvocationTargetException e) {

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -28,13 +29,14 @@ import java.util.stream.Stream;
  * file has the same name and text, so a class can move to another package. Blank lines and lines
  * that begin with {@code #} are comments. The word {@code BUG} in a replacement stands for the
  * bug's {@linkplain Switches switch}. The simulation of nodes reads further fields, which steer its
- * search.
+ * search. The field {@code seed} names a seed that has revealed the bug, for {@link #seeds}.
  */
 public record PlantedBug(String name, Map<String, List<String>> fields, List<Edit> edits) {
 
   static final Path FOLDER = Path.of("src", "test", "resources", "planted-bugs");
 
-  private static final Pattern FIELD = Pattern.compile("(breaks|with|without|storms|missed): (.+)");
+  private static final Pattern FIELD =
+      Pattern.compile("(breaks|with|without|storms|missed|seed): (.+)");
 
   /** One change of the source file whose path ends with {@code file}. */
   public record Edit(String file, String original, String replacement) {}
@@ -105,6 +107,16 @@ public record PlantedBug(String name, Map<String, List<String>> fields, List<Edi
   /** Returns the value of each line that has the field. */
   public List<String> values(String field) {
     return fields.getOrDefault(field, List.of());
+  }
+
+  /**
+   * Returns a range of seeds, beginning with any that have revealed the bug before. If the code has
+   * changed since then, a search only takes longer.
+   */
+  public List<Long> seeds(long first, int count) {
+    List<Long> range = LongStream.range(first, first + count).boxed().toList();
+    Stream<Long> known = values("seed").stream().map(Long::valueOf).filter(range::contains);
+    return Stream.concat(known, range.stream()).distinct().toList();
   }
 
   /** The bugs of a suite that have switches are compiled in together. */

@@ -23,16 +23,16 @@ class MisbehaviourTest {
 
   private static final int SCHEDULES = 200;
 
-  private static Set<Property> found(Misbehaviour misbehaviour) {
+  private static void assertBreaks(Misbehaviour misbehaviour, Property... expected) {
     Set<Property> found = EnumSet.noneOf(Property.class);
-    for (int i = 0; i < SCHEDULES; i++) {
+    for (int i = 0; i < SCHEDULES && !found.containsAll(List.of(expected)); i++) {
       Plan plan = Plan.draw(Simulation.seed(2, i));
       Violation violation = Simulation.play(plan, misbehaviour, null).violation();
       if (violation != null) {
         found.add(violation.property());
       }
     }
-    return found;
+    assertThat(found).contains(expected);
   }
 
   private static @Nullable Property firstWhereMembersChange(Misbehaviour misbehaviour) {
@@ -50,25 +50,27 @@ class MisbehaviourTest {
   @Test
   @DisplayName("4, F2: acknowledging what a crash can take back is found at once")
   void acknowledgementBeforeDurability_isFound() {
-    assertThat(found(Misbehaviour.ACKNOWLEDGE_BEFORE_DURABLE))
-        .contains(Property.DURABLE_BEFORE_PROMISED, Property.COMMITTED_ON_DURABLE_QUORUM);
+    assertBreaks(
+        Misbehaviour.ACKNOWLEDGE_BEFORE_DURABLE,
+        Property.DURABLE_BEFORE_PROMISED,
+        Property.COMMITTED_ON_DURABLE_QUORUM);
   }
 
   @Test
   @DisplayName("F2: a write that was synced and is lost is found by what it breaks")
   void lostWrite_isFound() {
-    assertThat(found(Misbehaviour.LOSE_LAST))
-        .contains(
-            Property.LEADER_COMPLETENESS,
-            Property.ONE_VOTE_PER_TERM,
-            Property.MATCH_INDEX_TRUTH,
-            Property.LIVENESS);
+    assertBreaks(
+        Misbehaviour.LOSE_LAST,
+        Property.LEADER_COMPLETENESS,
+        Property.ONE_VOTE_PER_TERM,
+        Property.MATCH_INDEX_TRUTH,
+        Property.LIVENESS);
   }
 
   @Test
   @DisplayName("4, F6: a vote that was forgotten is given twice")
   void forgottenVote_isFound() {
-    assertThat(found(Misbehaviour.FORGET_VOTE)).contains(Property.ONE_VOTE_PER_TERM);
+    assertBreaks(Misbehaviour.FORGET_VOTE, Property.ONE_VOTE_PER_TERM);
   }
 
   @Test

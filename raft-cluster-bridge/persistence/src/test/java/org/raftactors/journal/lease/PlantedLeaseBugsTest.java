@@ -20,7 +20,10 @@ class PlantedLeaseBugsTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("bugs")
   void simulation_fails_withoutTheRule(PlantedBug bug) throws Exception {
-    assertThat(BuggyJournal.with(bug).firstFailureOf(LeaseRun.class, 1000).map(Throwable::toString))
+    assertThat(
+            BuggyJournal.with(bug)
+                .firstFailureOf(LeaseRun.class, bug.seeds(0, 1000))
+                .map(Throwable::toString))
         .as("what a judge finds without the rule '%s'", bug)
         .hasValueSatisfying(found -> assertThat(found).contains("AssertionError: " + bug.breaks()));
   }

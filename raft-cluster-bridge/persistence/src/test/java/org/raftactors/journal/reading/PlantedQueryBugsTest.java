@@ -20,7 +20,7 @@ class PlantedQueryBugsTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("bugs")
   void model_fails_withoutTheRule(PlantedBug bug) throws Exception {
-    assertThat(BuggyJournal.with(bug).firstFailureOf(ModelRun.class, 1000))
+    assertThat(BuggyJournal.with(bug).firstFailureOf(ModelRun.class, bug.seeds(0, 1000)))
         .as("a judge finds that the rule '%s' is missing", bug.breaks())
         .containsInstanceOf(AssertionError.class);
   }
