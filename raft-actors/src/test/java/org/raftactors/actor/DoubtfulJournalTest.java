@@ -88,6 +88,7 @@ class DoubtfulJournalTest {
 
     partition.doubtful.clear();
     partition.commit("c");
+    partition.assertNoEffectIfRejected("b", Await.done(result));
     assertThat(partition.crashes()).isEmpty();
     partition.stopAll();
     return result;

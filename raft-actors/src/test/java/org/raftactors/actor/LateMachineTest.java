@@ -212,6 +212,8 @@ class LateMachineTest {
     calls.remove(hung);
     if (isFailedByAnElection(clients.to("b"))) {
       gate.open();
+      partition.assertNoEffectIfRejected("b", clients.to("b").get(0));
+      assertThat(clients.total()).isEqualTo(1);
       partition.stopAll();
       return clients.to("b");
     }

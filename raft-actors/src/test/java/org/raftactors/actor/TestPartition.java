@@ -517,6 +517,17 @@ public final class TestPartition {
     if (!(outcome instanceof ProposalResult.Unknown)) {
       return outcome instanceof ProposalResult.Committed;
     }
+    return isApplied(command);
+  }
+
+  /** Fails if a unique command was applied, although its only proposal was rejected. */
+  void assertNoEffectIfRejected(String command, Object outcome) {
+    if (outcome instanceof ProposalResult.Rejected && isApplied(command)) {
+      throw new AssertionError(command + " was applied in spite of " + outcome);
+    }
+  }
+
+  private boolean isApplied(String command) {
     ReadResult<String> all = Retry.read(() -> ask(awaitLeader(), "all", ReadLevel.LINEARIZABLE));
     return List.of(all.resultOrThrow().split(",", -1)).contains(command);
   }

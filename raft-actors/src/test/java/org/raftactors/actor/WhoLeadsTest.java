@@ -74,6 +74,7 @@ class WhoLeadsTest {
     TestPartition.await(() -> waiting.isDone() || !partition.describe(former).detail().isEmpty());
     if (waiting.isDone()) {
       gate.open();
+      partition.assertNoEffectIfRejected("b", Await.done(waiting));
       partition.stopAll();
       assertThat(Await.done(waiting)).isNotInstanceOf(ProposalResult.Committed.class);
       return waiting;
