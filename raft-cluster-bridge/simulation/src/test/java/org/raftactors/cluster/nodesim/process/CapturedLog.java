@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the log of this JVM to the trace of a run instead of the console. The level is WARN unless
- * {@code -Dnodes.log} names another level, which does not change the course of the run.
+ * {@code -Dnodes.log} names another level, which can change the course of the run.
  */
 final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
