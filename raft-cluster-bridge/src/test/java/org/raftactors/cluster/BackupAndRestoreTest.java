@@ -53,6 +53,7 @@ class BackupAndRestoreTest {
       old.up("old");
       old.awaitReady();
       for (int i = 0; i < 50; i++) {
+        // Without ids, the backup has the first format, in which a test damages a fixed offset.
         old.putWithoutId("old", "key" + i, "text" + i);
       }
       clusterId = done(old.get("old").started()).clusterId();
@@ -126,7 +127,7 @@ class BackupAndRestoreTest {
         assertThat(cluster.status(id, part.partition()).voters()).hasSize(3);
       }
     }
-    cluster.putWithoutId("n2", "key1", "changed");
+    cluster.put("n2", "key1", "changed");
 
     // From now on it is a cluster as any other: after a restart, after a snapshot of its own.
     SnapshotResult taken = done(cluster.get("n1").node().takeSnapshot(FIRST, LONG));

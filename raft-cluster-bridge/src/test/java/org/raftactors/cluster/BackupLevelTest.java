@@ -28,6 +28,7 @@ class BackupLevelTest {
     try (RealCluster old = new RealCluster(directory, "old")) {
       var node = old.up("old").node();
       old.awaitReady();
+      // An id would raise the level to 5 too early.
       old.putWithoutId("old", "key", "text");
       assertThat(done(old.get("old").client().requestLevel(4, LONG))).isTrue();
       assertThat(versionOf(node.backup(LONG), "before")).isEqualTo(1);

@@ -66,7 +66,7 @@ class BackupOfMovedReplicasTest {
                 .until(
                     () -> {
                       int next = acknowledged.get() + 1;
-                      cluster.putWithoutId("n2", "key" + next, "text" + next);
+                      cluster.put("n2", "key" + next, "text" + next);
                       acknowledged.set(next);
                       return end.get();
                     }));
@@ -101,6 +101,7 @@ class BackupOfMovedReplicasTest {
     try (RealCluster cluster = new RealCluster(directory, NODES.toArray(String[]::new))) {
       FOUNDERS.forEach(id -> cluster.founder(id, FOUNDERS));
       cluster.awaitReady();
+      cluster.put("n2", "key0", "text0"); // The level must not rise during a backup.
       AtomicInteger acknowledged = new AtomicInteger();
       AtomicBoolean end = new AtomicBoolean();
       CompletableFuture<Void> writer = write(cluster, acknowledged, end);
@@ -136,6 +137,7 @@ class BackupOfMovedReplicasTest {
       cluster.join("n4", "", "n1", "n2", "n3");
       awaitMoves(cluster);
       for (int i = 0; i < 100; i++) {
+        // With ids, kept results would double the snapshot, whose size sets the time of the copy.
         cluster.putWithoutId("n1", "key" + i, text);
       }
       MappedPartition moved =

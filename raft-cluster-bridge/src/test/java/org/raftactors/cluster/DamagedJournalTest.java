@@ -68,7 +68,7 @@ class DamagedJournalTest {
     List.of("n1", "n2", "n3").forEach(cluster::up);
     cluster.awaitReady();
     for (int i = 0; i < 20; i++) {
-      cluster.putWithoutId("n1", "key" + i, "text" + i);
+      cluster.put("n1", "key" + i, "text" + i);
     }
     PartitionId partition = cluster.get("n1").node().partitionFor("key0");
     awaitApplied("n3", partition);
@@ -81,9 +81,9 @@ class DamagedJournalTest {
     cluster.awaitReady("n1", "n2");
     for (int i = 0; i < 20; i++) {
       assertThat(cluster.read("n2", "key" + i, ReadLevel.LINEARIZABLE)).isEqualTo("text" + i);
-      cluster.putWithoutId("n1", "key" + i, "new" + i);
+      cluster.put("n1", "key" + i, "new" + i);
     }
-    cluster.putWithoutId("n3", "key0", "by the others");
+    cluster.put("n3", "key0", "by the others");
     assertThat(cluster.read("n3", "key0", ReadLevel.LINEARIZABLE)).isEqualTo("by the others");
     PartitionId other = new PartitionId(3 - partition.value());
     await().atMost(LONG).until(() -> cluster.status("n3", other).state() == State.RUNNING);
@@ -101,6 +101,7 @@ class DamagedJournalTest {
     cluster.up("n2", SMALL);
     cluster.up("n3", SMALL);
     cluster.awaitReady();
+    // With ids, n1 would read its log again at its start, and meet the damage too early.
     cluster.putWithoutId("n1", "before", "text");
     cluster.down("n3");
     for (int i = 0; i < 40; i++) {

@@ -53,7 +53,7 @@ class DeferredPartitionsTest {
       assertThat(cluster.status("n1", LAST).deferred()).isTrue();
 
       String key = keyOf(node, LAST);
-      cluster.putWithoutId("n1", key, "kept");
+      cluster.put("n1", key, "kept");
       cluster.down("n3");
       cluster.down("n2");
       await().atMost(LONG).until(() -> !done(node.ready()));

@@ -42,7 +42,7 @@ class DeferredRecoveryTest {
               .filter(each -> node.partitionFor(each).equals(LAST))
               .findFirst()
               .orElseThrow();
-      old.putWithoutId("n1", key, "kept");
+      old.put("n1", key, "kept");
       try (InputStream stream = node.backup(LONG)) {
         BackupFile.write(stream, backup);
       }

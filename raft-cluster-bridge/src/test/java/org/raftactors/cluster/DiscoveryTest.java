@@ -108,6 +108,7 @@ class DiscoveryTest {
     try (RealCluster before = new RealCluster(directory, "n1");
         RealCluster after = new RealCluster(directory, "n1")) {
       before.up("n1");
+      // This write has no id, so that the client's early request has to raise the level.
       before.putWithoutId("n1", "a", "1");
       var system = before.remote(NO_NODES, ScriptedDiscovery.SETTINGS);
       var provider = ScriptedDiscovery.of(system);

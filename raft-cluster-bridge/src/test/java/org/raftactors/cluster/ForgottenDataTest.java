@@ -44,7 +44,7 @@ class ForgottenDataTest {
     IDS.forEach(id -> cluster.up(id, ONE));
     cluster.awaitReady();
     clusterId = done(cluster.get("n1").started()).clusterId();
-    cluster.putWithoutId("n1", "account", "100");
+    cluster.put("n1", "account", "100");
   }
 
   @AfterEach
@@ -60,7 +60,7 @@ class ForgottenDataTest {
   private void acknowledge250_then(Act operator) throws Exception {
     cluster.down("n3");
     cluster.awaitReady("n1", "n2");
-    cluster.putWithoutId("n1", "account", "250");
+    cluster.put("n1", "account", "250");
     cluster.down("n2");
     cluster.down("n1");
     operator.run();

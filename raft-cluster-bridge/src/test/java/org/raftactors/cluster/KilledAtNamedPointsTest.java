@@ -167,6 +167,7 @@ class KilledAtNamedPointsTest {
           completions.add(
               () -> {
                 if (!(done(first) instanceof ProposalResult.Committed)) {
+                  // With ids, the kept results would let each snapshot outgrow the last.
                   cluster.putWithoutId("n1", key, text);
                 }
               });

@@ -35,6 +35,7 @@ class LaggingMapTest {
       cluster.awaitIntroduced();
       ClusterPartitions atA = cluster.get("a").node().cluster().partitions();
       ClusterPartitions atC = cluster.get("c").node().cluster().partitions();
+      // The plan is to raise the level, and a plain write is to follow the split: no ids here.
       cluster.putWithoutId("c", "key", "before");
       // The first plan raises the level, from which on requests name a generation.
       done(atC.whenDone(granted(() -> atC.splitAt("other"))));

@@ -37,6 +37,7 @@ class LargeCommandsTest {
       for (String id : List.of("n1", "n2")) {
         RaftClient<String, String, String> client = cluster.get(id).client();
         String value = id.repeat(MAX / 2 - 1);
+        // This command fills a whole entry, so it goes without an id.
         assertThat(cluster.putWithoutId(id, "k", value).result().endsWith(" " + value)).isTrue();
         assertThat(cluster.read(id, "k", ReadLevel.LINEARIZABLE).equals(value)).isTrue();
         assertThat(cluster.read(id, "q".repeat(1 << 20), ReadLevel.LINEARIZABLE))

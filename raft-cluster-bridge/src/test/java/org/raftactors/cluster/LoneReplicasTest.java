@@ -64,7 +64,7 @@ class LoneReplicasTest {
   @Test
   @DisplayName("L-4, L-7, L-19, S-4: a node joins, changes partitions without leading, and leaves")
   void node_changesPartitions_withoutLeadingTheMap() {
-    cluster.putWithoutId("n1", "k", "1");
+    cluster.put("n1", "k", "1");
     joinBySnapshot();
     PartitionId owner = cluster.get("n2").node().partitionFor("k");
     moveIn(owner);

@@ -81,6 +81,7 @@ class LostMajorityTest {
   /** Writes to both partitions, and waits until a node has it. */
   private static void put(RealCluster cluster, String node, String name) {
     for (PartitionId partition : List.of(P1, P2)) {
+      // An id would raise the level, by which a test tells that no node was admitted.
       cluster.putWithoutId(node, key(name, partition), name);
     }
     assertHas(cluster, node, name);

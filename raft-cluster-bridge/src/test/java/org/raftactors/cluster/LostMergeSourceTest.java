@@ -55,7 +55,7 @@ class LostMergeSourceTest {
       cluster.founder("n1", List.of("n1"));
       cluster.awaitReady();
       assertThat(KEYS).map(key -> cluster.read("n1", key, ReadLevel.LINEARIZABLE)).isEqualTo(KEYS);
-      KEYS.forEach(key -> cluster.putWithoutId("n1", key, "new"));
+      KEYS.forEach(key -> cluster.put("n1", key, "new"));
     }
   }
 

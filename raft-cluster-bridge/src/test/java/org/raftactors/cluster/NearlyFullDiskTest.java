@@ -30,6 +30,7 @@ class NearlyFullDiskTest {
     try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       IDS.forEach(id -> cluster.up(id, ONE));
       cluster.awaitReady();
+      // An id would raise the level, which a node might have to store after its disk is full.
       cluster.putWithoutId("n1", "account", "100");
       IDS.forEach(cluster::down);
       String floor = onlyTheReserve();
@@ -46,6 +47,7 @@ class NearlyFullDiskTest {
       cluster.up("n2", ONE);
       cluster.up("n3", ONE, onlyTheReserve());
       for (int i = 0; i < 20; i++) {
+        // With ids, n3 would also lack the rise of the level, and only these writes are to count.
         cluster.putWithoutId("n1", "account", "" + i);
       }
       await()
@@ -125,7 +127,7 @@ class NearlyFullDiskTest {
     cluster.founder("n1", List.of("n1"), ONE);
     cluster.awaitReady();
     cluster.awaitIntroduced();
-    cluster.putWithoutId("n1", "account", "100");
+    cluster.put("n1", "account", "100");
     ClusterPartitions partitions = cluster.get("n1").node().cluster().partitions();
     done(partitions.create("orders").thenCompose(partitions::whenDone));
     cluster.down("n1");

@@ -76,6 +76,7 @@ class NodeDataTest {
       cluster.awaitReady();
       clusterId = done(node.started()).clusterId();
       for (int i = 10; i < 50; i++) {
+        // A test expects a command at every index, and ids could add entries without one.
         cluster.putWithoutId("n1", "key", "text" + i);
         if (i % 10 == 0) {
           assertThat(done(node.node().takeSnapshot(FIRST, LONG)))

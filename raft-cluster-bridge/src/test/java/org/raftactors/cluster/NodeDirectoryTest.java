@@ -52,6 +52,7 @@ class NodeDirectoryTest {
         .atMost(LONG)
         .until(
             () -> {
+              // Release 0.1.0, whose directory a test imitates, had no request ids.
               cluster.putWithoutId("n1", "key", "text");
               SnapshotResult taken = done(cluster.get("n1").node().takeSnapshot(FIRST, LONG));
               assertThat(taken).isInstanceOf(SnapshotResult.Taken.class);

@@ -73,6 +73,7 @@ class NodeOnASmallVolumeTest {
     String value = value(written++);
     if (!(done(cluster.get("n1").client().propose(key, key + "=" + value, RealCluster.LONG))
         instanceof ProposalResult.Committed)) {
+      // With ids, the kept results would make the state large.
       cluster.putWithoutId("n1", key, value);
     }
   }

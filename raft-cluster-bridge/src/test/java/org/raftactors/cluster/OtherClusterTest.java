@@ -49,11 +49,11 @@ class OtherClusterTest {
       cluster.up("n1", ONE_PARTITION);
       RealCluster.Running n2 = cluster.up("n2", ONE_PARTITION);
       cluster.awaitReady();
-      cluster.putWithoutId("n2", "balance", "200");
+      cluster.put("n2", "balance", "200");
       cluster.down("n1");
       RealCluster.Running trial = other.up("trial", ONE_PARTITION);
       other.awaitReady();
-      other.putWithoutId("trial", "balance", "100");
+      other.put("trial", "balance", "100");
 
       assertThat(awaitFinding(n2.node(), "other-cluster", "node trial of another cluster").text())
           .contains(done(trial.started()).clusterId());

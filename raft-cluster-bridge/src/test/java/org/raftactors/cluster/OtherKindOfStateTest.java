@@ -74,7 +74,7 @@ class OtherKindOfStateTest {
   void replica_failsAndKeepsItsData_whenItsSnapshotIsOfTheOtherKind(boolean writtenOnDisk) {
     try (RealCluster cluster = new RealCluster(directory, "n1")) {
       RaftNode first = start(cluster, writtenOnDisk);
-      cluster.putWithoutId("n1", "key", "text");
+      cluster.put("n1", "key", "text");
       assertThat(done(first.takeSnapshot(new PartitionId(1), LONG)))
           .isInstanceOf(SnapshotResult.Taken.class);
       cluster.down("n1");

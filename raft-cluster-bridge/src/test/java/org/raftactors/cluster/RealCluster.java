@@ -296,18 +296,12 @@ public final class RealCluster implements AutoCloseable {
   }
 
   /**
-   * Sets a key with plain entries, which leave the format level as it is. A retry may apply the
-   * command again, and then sets the same text. Each attempt begins after 100 ms, so a loop of
-   * these writes is a light load, and snapshots keep up with it.
+   * Sets a key with plain entries, which leave the format level as it is, and keep no result. Each
+   * caller says why it cannot use {@link #put}.
    */
   ProposalResult.Committed<String> putWithoutId(String node, String key, String text) {
-    return (ProposalResult.Committed<String>)
-        await()
-            .atMost(LONG)
-            .until(
-                () ->
-                    done(get(node).client().propose(key, key + "=" + text, Duration.ofSeconds(20))),
-                ProposalResult.Committed.class::isInstance);
+    return Retry.commitWithoutId(
+        () -> get(node).client().propose(key, key + "=" + text, Duration.ofSeconds(20)));
   }
 
   /** Fails if a write commits. Outcomes may be unknown until the node misses its majority. */

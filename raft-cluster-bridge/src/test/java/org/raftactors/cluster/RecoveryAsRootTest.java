@@ -41,7 +41,7 @@ class RecoveryAsRootTest {
     try (RealCluster cluster = new RealCluster(directory, "n1")) {
       cluster.up("n1", "raft-actors.node.partitions = 1");
       cluster.awaitReady();
-      cluster.putWithoutId("n1", "key", "value");
+      cluster.put("n1", "key", "value");
     }
     Path node = directory.resolve("n1");
     for (Path each : filesOfRoot(node)) {

@@ -34,6 +34,7 @@ class RepairedReplicaTest {
     try (RealCluster cluster = new RealCluster(directory, "n1", "n2", "n3")) {
       List.of("n1", "n2", "n3").forEach(id -> cluster.up(id, SOON));
       cluster.awaitReady();
+      // This write has no id, so that the repair begins at the lowest level.
       long index = cluster.putWithoutId("n1", "key0", "text0").token().index();
       PartitionId partition = cluster.get("n1").node().partitionFor("key0");
       await()
@@ -74,7 +75,7 @@ class RepairedReplicaTest {
               });
       cluster.awaitReady();
       cluster.down("n1"); // now the successor is needed
-      cluster.putWithoutId("n2", "key1", "text1");
+      cluster.put("n2", "key1", "text1");
       assertThat(cluster.read("n3", "key0", ReadLevel.LINEARIZABLE)).isEqualTo("text0");
       assertThat(done(cluster.get("n3").node().cluster().data().get("a"))).contains("in p0");
     }

@@ -89,6 +89,7 @@ class ReshapedDataTest {
     try (RealCluster old = new RealCluster(directory, "n1", "n2")) {
       old.founder("n1", List.of("n1"), "raft-actors.node.partitions = " + INITIAL);
       old.awaitReady();
+      // Ids would raise the level, and the backup would no longer have format 2.
       KEYS.forEach(key -> old.putWithoutId("n1", key, key));
       ClusterPartitions partitions = partitions(old, "n1");
       done(partitions.balance(false));
@@ -144,7 +145,7 @@ class ReshapedDataTest {
             reports, Set.copyOf(ClusterRecovery.plan(reports, Set.of()).unaccepted())));
     cluster.founder("n1", List.of("n1"));
     cluster.awaitReady();
-    KEYS.stream().filter(lost::contains).forEach(key -> cluster.putWithoutId("n1", key, key));
+    KEYS.stream().filter(lost::contains).forEach(key -> cluster.put("n1", key, key));
     change(partitions(cluster, "n1"), all -> all.merge(p(3), all.list().get(2).id()));
     cluster.down("n1");
     assertStoresAll(directory.resolve("n1"));

@@ -40,7 +40,7 @@ class RollingCopiesTest {
       IDS.forEach(id -> cluster.up(id, ONE));
       for (String id : IDS) {
         cluster.awaitReady();
-        cluster.putWithoutId(id, "before-" + id, "100");
+        cluster.put(id, "before-" + id, "100");
         assertThat(cluster.read(id, "before-" + id, ReadLevel.LINEARIZABLE)).isEqualTo("100");
         await().atMost(LONG).until(() -> cluster.status(id, P1), RollingCopiesTest::isDurable);
         cluster.down(id);

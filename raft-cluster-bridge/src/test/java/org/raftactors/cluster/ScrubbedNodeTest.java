@@ -62,6 +62,7 @@ class ScrubbedNodeTest {
     partition = cluster.get("n1").node().partitionFor("key");
     // A start reads the log at each kept snapshot, so all of them must lie far after the damage.
     for (int i = 0; i < 60; i++) {
+      // These writes have no ids, because the node must be idle while a test copies its files.
       cluster.putWithoutId("n1", "key", "text" + i + " ".repeat(800));
     }
     long snapshot = 59;
@@ -142,7 +143,7 @@ class ScrubbedNodeTest {
 
     awaitFailed();
     cluster.awaitReady("n1", "n2");
-    cluster.putWithoutId("n1", "key", "by the others");
+    cluster.put("n1", "key", "by the others");
     assertThat(cluster.read("n3", "key", ReadLevel.LINEARIZABLE)).isEqualTo("by the others");
     assertCountsInNoMajority();
   }

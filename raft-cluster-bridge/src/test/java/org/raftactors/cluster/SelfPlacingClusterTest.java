@@ -52,6 +52,7 @@ class SelfPlacingClusterTest {
       readUntil(cluster, i -> "k0", () -> codes(node).contains("hot-key"));
       assertThat(node.map().lastPartition()).isEqualTo(2);
 
+      // These writes have no ids, so that the automatic split has to raise the level.
       IntStream.range(0, KEYS).forEach(i -> cluster.putWithoutId("n1", "k" + i, "v" + i));
       readUntil(cluster, i -> "k" + i, () -> !reasons(node, Plan.Kind.SPLIT).isEmpty());
       await().atMost(LONG).until(() -> !reasons(node, Plan.Kind.MERGE).isEmpty());

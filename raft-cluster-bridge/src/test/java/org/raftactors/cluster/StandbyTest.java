@@ -45,6 +45,7 @@ class StandbyTest {
       primary.up("old");
       primary.awaitReady();
       for (int i = 0; i < 5; i++) {
+        // Without ids, the backups have the first format, which a standby must still follow.
         primary.putWithoutId("old", "key" + i, "text" + i);
         try (InputStream stream = primary.get("old").node().backup(LONG)) {
           LABELS.add(BackupFile.write(stream, source.resolve("backup" + i)).label());
@@ -106,7 +107,7 @@ class StandbyTest {
               IntStream.range(0, 5)
                   .mapToObj(i -> cluster.read("n2", "key" + i, ReadLevel.LINEARIZABLE)))
           .containsExactly("text0", "text1", "text2", "text3", "(none)");
-      cluster.putWithoutId("n1", "key4", "new");
+      cluster.put("n1", "key4", "new");
       assertThat(done(cluster.get("n1").started()).clusterId())
           .isNotEqualTo(LABELS.get(3).clusterId());
     }

@@ -186,7 +186,7 @@ class StreamsAndLeadersTest {
 
   private static void writeAndAwait(
       RealCluster cluster, List<Committed<String>> seen, String text) {
-    cluster.putWithoutId("b", "k", text);
+    cluster.put("b", "k", text);
     await()
         .atMost(LONG)
         .until(() -> seen.stream().anyMatch(each -> each.commands().contains("k=" + text)));

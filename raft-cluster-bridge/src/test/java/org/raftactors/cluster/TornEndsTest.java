@@ -72,6 +72,7 @@ class TornEndsTest {
       cluster.awaitReady();
       cluster.awaitIntroduced();
       awaitNotesWritten(cluster.get("n3"));
+      // An id would raise the level, and the last write might then be the note of that level.
       cluster.putWithoutId("n1", "account", "100");
       await()
           .atMost(LONG)

@@ -51,6 +51,7 @@ import org.raftactors.cluster.group.Groups;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.fixtures.Retry;
 import org.raftactors.journal.RaftPersistence;
 import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.monitoring.ProjectionDelays;
@@ -469,8 +470,8 @@ class ReadModelTest {
   }
 
   private void putWithoutId(RaftClient<Edit, String, String> client, String key) {
-    await(client.propose(key, new Edit(key, Kind.PUT, "r/", "1"), JournalNodes.PATIENCE))
-        .resultOrThrow();
+    Edit edit = new Edit(key, Kind.PUT, "r/", "1");
+    Retry.commitWithoutId(() -> client.propose(key, edit, JournalNodes.PATIENCE));
     expected.put(key + "|r/", "1");
   }
 
