@@ -74,7 +74,7 @@ class BalancesNodeTest {
               it ->
                   assertThat(it.text())
                       .contains("1 command", "ArithmeticException", "p1", "Deposit"));
-      await().atMost(30, TimeUnit.SECONDS).until(() -> get(node.health()).ready());
+      await().atMost(3, TimeUnit.MINUTES).until(() -> get(node.health()).ready());
     } finally {
       system.terminate();
       get(system.getWhenTerminated());

@@ -24,7 +24,7 @@ class ChangedModeTest {
 
   @Test
   void nodeBeside_isRefused_whenItsJournalIsAlone() {
-    try (JournalNodes one = JournalNodes.alone(1, JournalNodes.LONG_DEADLINE)) {
+    try (JournalNodes one = JournalNodes.alone(1, "")) {
       await(new Entity(one.system(1), "a").persist("kept"));
 
       one.start(1, MODE + "beside");
@@ -43,7 +43,7 @@ class ChangedModeTest {
 
   @Test
   void nodeAlone_isRefused_whenItsClusterHasAnotherApplication() {
-    try (JournalNodes one = JournalNodes.beside(1, JournalNodes.LONG_DEADLINE + KIND + "\"\"")) {
+    try (JournalNodes one = JournalNodes.beside(1, KIND + "\"\"")) {
       await(new Entity(one.system(1), "a").persist("kept"));
 
       one.start(1, MODE + "alone" + KIND + "journalalone");

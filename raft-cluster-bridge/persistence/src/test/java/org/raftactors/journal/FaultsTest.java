@@ -41,7 +41,7 @@ class FaultsTest {
 
   @BeforeAll
   void startNodes() {
-    three = JournalNodes.alone(3, JournalNodes.LONG_DEADLINE);
+    three = JournalNodes.alone(3, "");
   }
 
   @AfterAll
@@ -112,7 +112,7 @@ class FaultsTest {
 
   @Test
   void write_failsClearly_onAFullDisk() {
-    try (JournalNodes one = JournalNodes.alone(1, JournalNodes.LONG_DEADLINE)) {
+    try (JournalNodes one = JournalNodes.alone(1, "")) {
       await(new Entity(one.system(1), "a").persist("kept"));
       long floor = Math.min(1L << 40, one.directory(1).toFile().getUsableSpace() / 2 * 3);
       one.start(1, IMPATIENT + "raft-actors.persistence.rocksdb.store.min-free-disk = " + floor);
@@ -132,7 +132,7 @@ class FaultsTest {
 
   @Test
   void node_refusesAnEmptyDisk_untilABackupIsRestored(@TempDir Path folder) throws IOException {
-    try (JournalNodes one = JournalNodes.alone(1, JournalNodes.LONG_DEADLINE)) {
+    try (JournalNodes one = JournalNodes.alone(1, "")) {
       await(new Entity(one.system(1), "a").persist("kept"));
       Path backup = folder.resolve("journal.backup");
       try (InputStream bytes = one.node(1).backup(PATIENCE)) {

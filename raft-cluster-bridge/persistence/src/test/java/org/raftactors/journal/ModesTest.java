@@ -36,13 +36,12 @@ import org.raftactors.journal.testing.TypedEntities;
 @Tag("long")
 class ModesTest {
 
-  private static final String SETTINGS = JournalNodes.LONG_DEADLINE + PekkoSuites.SETTINGS;
-
   @Nested
   class Alone extends InAnyMode {
     @Override
     JournalNodes start() {
-      return JournalNodes.alone(3, SETTINGS + "\nraft-actors.node.begin-at-newest-level = off");
+      return JournalNodes.alone(
+          3, PekkoSuites.SETTINGS + "\nraft-actors.node.begin-at-newest-level = off");
     }
 
     @Test
@@ -56,7 +55,7 @@ class ModesTest {
   class Beside extends InAnyMode {
     @Override
     JournalNodes start() {
-      return JournalNodes.beside(3, SETTINGS);
+      return JournalNodes.beside(3, PekkoSuites.SETTINGS);
     }
 
     @Test

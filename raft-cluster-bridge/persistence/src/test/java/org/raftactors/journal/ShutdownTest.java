@@ -40,7 +40,7 @@ class ShutdownTest {
 
   @Test
   void clientAndSingleNode_persistInEveryPhase() {
-    try (JournalNodes nodes = JournalNodes.alone(1, JournalNodes.LONG_DEADLINE + PATIENT)) {
+    try (JournalNodes nodes = JournalNodes.alone(1, PATIENT)) {
       for (ActorSystem<Void> system : List.of(nodes.client(""), nodes.system(1))) {
         PHASES.forEach(phase -> persistIn(system, phase, NOW));
         await(shutDown(system));
@@ -58,8 +58,7 @@ class ShutdownTest {
           actor-system-terminate.depends-on = [flush]
         }
         """;
-    try (JournalNodes nodes =
-        JournalNodes.alone(1, JournalNodes.LONG_DEADLINE + PATIENT + phases)) {
+    try (JournalNodes nodes = JournalNodes.alone(1, PATIENT + phases)) {
       persistIn(nodes.system(1), "flush", NOW);
       nodes.stop(1);
       assertWritten();
@@ -73,8 +72,7 @@ class ShutdownTest {
     StringBuilder phases = new StringBuilder("pekko.coordinated-shutdown.phases {\n");
     names.forEach(name -> phases.append("%s.depends-on = [%s]\n".formatted(name, LAST)));
     phases.append("actor-system-terminate.depends-on = %s [raft-stop] }".formatted(names));
-    try (JournalNodes nodes =
-        JournalNodes.alone(1, JournalNodes.LONG_DEADLINE + PATIENT + phases)) {
+    try (JournalNodes nodes = JournalNodes.alone(1, PATIENT + phases)) {
       names.forEach(name -> persistIn(nodes.system(1), name, NOW));
       nodes.stop(1);
       assertWritten();
@@ -83,7 +81,7 @@ class ShutdownTest {
 
   @Test
   void slowestMember_persists_whenAllMembersStopTogether() {
-    try (JournalNodes nodes = JournalNodes.alone(3, PATIENT + JournalNodes.LONG_DEADLINE)) {
+    try (JournalNodes nodes = JournalNodes.alone(3, PATIENT)) {
       var client = nodes.client("pekko.actor.provider = cluster");
       var all = List.of(nodes.system(1), nodes.system(2), nodes.system(3), client);
       all.forEach(each -> Cluster.get(each).join(nodes.system(1).address()));

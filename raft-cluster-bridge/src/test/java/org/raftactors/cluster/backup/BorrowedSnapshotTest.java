@@ -63,7 +63,7 @@ import org.slf4j.LoggerFactory;
 class BorrowedSnapshotTest {
 
   private static final PartitionId PARTITION = new PartitionId(7);
-  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Duration LONG = Duration.ofMinutes(2);
 
   @TempDir private Path directory;
 

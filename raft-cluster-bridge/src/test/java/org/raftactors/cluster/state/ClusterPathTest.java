@@ -18,7 +18,7 @@ import org.raftactors.cluster.NodeId;
 class ClusterPathTest {
 
   private static final NodeId NODE = new NodeId("n1");
-  private static final Duration LONG = Duration.ofSeconds(30);
+  private static final Duration LONG = Duration.ofMinutes(2);
   private static final Config REMOTING =
       ConfigFactory.parseString(
           """

@@ -70,7 +70,7 @@ class ArchivedJournalTest {
 
   @Test
   void mistake_isUndoneByRestoringAnEarlierPoint() throws Exception {
-    try (JournalNodes nodes = JournalNodes.alone(1, JournalNodes.LONG_DEADLINE + settings())) {
+    try (JournalNodes nodes = JournalNodes.alone(1, settings())) {
       Entity entity = new Entity(nodes.system(1), "a");
       await(entity.persist("1", "2"));
       Instant before = awaitPoint(nodes);
@@ -96,7 +96,7 @@ class ArchivedJournalTest {
   }
 
   private void archiveAnEvent() throws Exception {
-    try (JournalNodes nodes = JournalNodes.alone(1, JournalNodes.LONG_DEADLINE + settings())) {
+    try (JournalNodes nodes = JournalNodes.alone(1, settings())) {
       await(new Entity(nodes.system(1), "a").persist("1"));
       awaitPoint(nodes);
     }
@@ -159,7 +159,7 @@ class ArchivedJournalTest {
 
   @Test
   void modeBeside_needsTheMainApplication() throws Exception {
-    try (JournalNodes nodes = JournalNodes.beside(1, JournalNodes.LONG_DEADLINE + settings())) {
+    try (JournalNodes nodes = JournalNodes.beside(1, settings())) {
       await(new Entity(nodes.system(1), "a").persist("1"));
       awaitPoint(nodes);
     }

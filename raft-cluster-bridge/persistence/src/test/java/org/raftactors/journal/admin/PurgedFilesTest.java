@@ -32,7 +32,7 @@ import org.raftactors.journal.testing.JournalNodes;
 @Tag("long")
 class PurgedFilesTest {
 
-  @AutoClose final JournalNodes nodes = JournalNodes.beside(3, JournalNodes.LONG_DEADLINE);
+  @AutoClose final JournalNodes nodes = JournalNodes.beside(3, "");
 
   private final byte[] secret = randomBytes(1);
   private final byte[] kept = randomBytes(2);

@@ -36,7 +36,7 @@ class QueriesOnNodesTest {
 
   @BeforeAll
   static void start() {
-    nodes = JournalNodes.beside(3, JournalNodes.LONG_DEADLINE);
+    nodes = JournalNodes.beside(3, "");
     client = nodes.client("");
   }
 

@@ -54,9 +54,6 @@ public final class JournalNodes implements AutoCloseable {
   /** With any value for this setting, the actor systems are classic ones. */
   public static final String CLASSIC = "test.classic-actor-system";
 
-  /** A setting with which the journal retries a request for nearly as long as a test waits. */
-  public static final String LONG_DEADLINE = "raft-actors.persistence.replicated.deadline = 80s\n";
-
   private static final String SYSTEM = "journal";
   private static final String MODE = "raft-actors.persistence.replicated.mode";
 

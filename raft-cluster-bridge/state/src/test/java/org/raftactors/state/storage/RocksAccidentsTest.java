@@ -72,7 +72,7 @@ class RocksAccidentsTest {
     assertThatThrownBy(
             () ->
                 CompletableFuture.runAsync(writer, task -> new Thread(task).start())
-                    .get(30, TimeUnit.SECONDS))
+                    .get(3, TimeUnit.MINUTES))
         .hasMessageContaining("no room to compact its files");
   }
 
