@@ -8,8 +8,8 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -18,6 +18,7 @@ import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.query.javadsl.CurrentEventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.stream.javadsl.Sink;
+import org.awaitility.Awaitility;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
 import org.raftactors.SnapshotReader;
@@ -120,18 +121,25 @@ final class KilledNode {
   }
 
   /** Once all is applied that was known to be committed. */
-  private void sayWhatIsThere() throws Exception {
-    PartitionStatus status = status();
-    while (status.state() != PartitionStatus.State.RUNNING
-        || status.appliedIndex() < status.commitIndex()
-        || status.snapshots().installing()) {
-      TimeUnit.MILLISECONDS.sleep(20); // this is a program, and nobody else can tell it
-      PartitionStatus before = status;
-      status = status();
-      if (!status.equals(before)) {
-        ANSWERS.println(status); // without the mark: the test shows it if it waits in vain
-      }
-    }
+  private void sayWhatIsThere() {
+    AtomicReference<PartitionStatus> shown = new AtomicReference<>();
+    PartitionStatus status =
+        Awaitility.await()
+            .forever() // The test ends this process if it waits in vain.
+            .pollDelay(Duration.ZERO)
+            .pollInterval(Duration.ofMillis(20))
+            .pollInSameThread()
+            .dontCatchUncaughtExceptions()
+            .until(
+                this::status,
+                now -> {
+                  if (!now.equals(shown.getAndSet(now))) {
+                    ANSWERS.println(now); // Without the mark, only a failed test shows this.
+                  }
+                  return now.state() == PartitionStatus.State.RUNNING
+                      && now.appliedIndex() >= now.commitIndex()
+                      && !now.snapshots().installing();
+                });
     say("restored " + status.lastIndex() + " " + summary());
   }
 
