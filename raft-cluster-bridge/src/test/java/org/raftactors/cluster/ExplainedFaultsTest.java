@@ -18,7 +18,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -47,6 +46,9 @@ import org.slf4j.event.Level;
 /**
  * The questions of the manual's "When something is wrong", each asked of a cluster that is broken
  * that way. One cluster serves all: each test repairs it, but for the last one.
+ *
+ * <p>Findings that need a steady rate or a leader that stays are tested in virtual time, by {@code
+ * IncidentsTest} and {@code HangingNodesTest}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -238,7 +240,7 @@ class ExplainedFaultsTest {
   }
 
   @Test
-  void slowDisks_explainLagWaitingWritesAndOverload() {
+  void slowDisk_explainsTheLagOfItsReplica() {
     lead("n1");
     StuckDisk.until(cluster.get("n3").system(), repaired);
     findsAfter(
@@ -246,31 +248,14 @@ class ExplainedFaultsTest {
         "n2",
         "disk-slow: n3 .* a sync has not returned",
         "replica-behind: The replica of p1 on n3 .*: n3 has a slow disk");
-
-    StuckDisk.until(cluster.get("n2").system(), repaired);
-    findsAfter(
-        () -> IntStream.range(0, 5).forEach(i -> write()),
-        "n2",
-        "writes-wait: Writes to p1 .*n2 has a slow disk; n3 has a slow disk",
-        "overloaded: n1");
   }
 
   @Test
-  void stateMachine_isSlowThenHung() {
+  void hungStateMachine_isNamed() {
     lead("n1");
-    Semaphore steps = new Semaphore(0);
-    var unused = repaired.thenRun(() -> steps.release(1_000));
-    beforeApply.put("n3", steps::acquireUninterruptibly);
-    cluster.putWithoutId("n1", "a", "1");
+    beforeApply.put("n3", repaired::join);
 
-    findsAfter(
-        () -> {
-          cluster.putWithoutId("n1", "a", "2");
-          steps.release();
-        },
-        "n1",
-        "state-machine-slow: The replica of p1 on n3");
-    finds("n1", "state-machine-hung: The replica of p1 on n3");
+    findsAfter(this::write, "n1", "state-machine-hung: The replica of p1 on n3");
   }
 
   @Test

@@ -9,15 +9,16 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
-import org.raftactors.PartitionStatus;
 import org.raftactors.PlainCodecs;
 import org.raftactors.ReadLevel;
 import org.raftactors.SnapshotReader;
@@ -31,18 +32,24 @@ import org.raftactors.persistence.rocksdb.RocksDbStores;
 /**
  * A process whose state machines never return from the command {@code hang}. It offers {@code
  * /write/PARTITION}, {@code /hang/PARTITION} and {@code /read/PARTITION}, which answer with the
- * result, and {@code /terms/PARTITION} with the terms of all later partitions. For the hanging
- * disk, it offers {@code /assume-fast-disk} and {@code /committing-stack}.
+ * result, and {@code /is-hung/PARTITION}. For the hanging disk, it offers {@code /assume-fast-disk}
+ * and {@code /committing-stack}.
  */
 public final class HangingMember {
 
   /** Longer than any election timeout of the test. */
   private static final Duration DEADLINE = Duration.ofSeconds(8);
 
-  private static final class Machine implements StateMachine<String, String, String> {
+  private static final Set<Long> HUNG_PARTITIONS = ConcurrentHashMap.newKeySet();
+
+  private record Machine(long partition) implements StateMachine<String, String, String> {
     @Override
     public String apply(ApplyContext context, String command) {
-      return command.equals("hang") ? new CompletableFuture<String>().join() : command;
+      if (command.equals("hang")) {
+        HUNG_PARTITIONS.add(partition);
+        return new CompletableFuture<String>().join();
+      }
+      return command;
     }
 
     @Override
@@ -66,7 +73,7 @@ public final class HangingMember {
     RaftApplication<String, String, String> application =
         RaftApplication.of(
             new Codecs<>(PlainCodecs.TEXT, PlainCodecs.TEXT, PlainCodecs.TEXT),
-            any -> new Machine());
+            partition -> new Machine(partition.value()));
     ActorSystem<?> system = ActorSystem.create(Behaviors.empty(), "hanging");
     RaftNode node = RaftNode.get(system);
     node.start(application).toCompletableFuture().join();
@@ -119,14 +126,8 @@ public final class HangingMember {
     String[] path = exchange.getRequestURI().getPath().split("/", -1);
     CompletionStage<?> answer =
         switch (path[1]) {
-          case "terms" ->
-              node.partitions()
-                  .thenApply(
-                      all ->
-                          all.stream()
-                              .filter(each -> each.partition().value() > Long.parseLong(path[2]))
-                              .map(PartitionStatus::term)
-                              .toList());
+          case "is-hung" ->
+              CompletableFuture.completedFuture(HUNG_PARTITIONS.contains(Long.valueOf(path[2])));
           case "read" ->
               client.read(keyOf(node, path[2]), "read", ReadLevel.LINEARIZABLE, DEADLINE);
           default -> client.propose(keyOf(node, path[2]), path[1], DEADLINE);

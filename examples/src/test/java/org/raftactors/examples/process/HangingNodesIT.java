@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.assertj.core.api.SoftAssertions;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,8 @@ import org.raftactors.testkit.ports.FreePorts;
 /**
  * First the disks and then the state machines of three processes hang, for longer than an election
  * timeout. Each process has a single loop. All processes hang at once, so no healthy majority can
- * hide a loop that has stopped. In each process, the sync that hangs is a sync on the loop.
+ * hide a loop that has stopped. In each process, the sync that hangs is a sync on the loop. The
+ * simulated {@code HangingNodesTest} asserts that answers are prompt, and that no term changes.
  */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
@@ -78,47 +79,50 @@ class HangingNodesIT {
 
   @Test
   void heartbeatsAndOtherPartitions_goOn_whileDisksOrStateMachinesHang() throws Exception {
-    // A stopped loop hinders progress in every run, and a busy machine only in a rare run.
-    SoftAssertions progress = hangDisksAndStateMachines();
-    for (int run = 2; run <= 3 && !progress.errorsCollected().isEmpty(); run++) {
-      System.err.println("HangingNodesIT runs again after " + progress.errorsCollected());
-      killAll();
-      nodes.clear();
-      directory = Files.createDirectory(directory.resolve("again"));
-      progress = hangDisksAndStateMachines();
-    }
-    progress.assertAll();
-  }
-
-  /** Fails at once if a hanging write is confirmed, and returns the checks that depend on time. */
-  private SoftAssertions hangDisksAndStateMachines() throws Exception {
-    SoftAssertions progress = new SoftAssertions();
     startAll();
     writeToAll();
-    // Partition 1 is left out, because a leader whose own write hangs hands over its leadership.
-    String terms = ask(0, "terms/1").join();
 
-    assertUnconfirmed(writeThatHangsOnAllLoops().join(), progress);
-    for (int node = 0; node < 3; node++) { // Such a read needs a round of heartbeats.
-      progress.assertThat(ask(node, "read/2").join()).startsWith("Answered");
-    }
-    releaseDisks();
-    writeToAll();
+    patiently("reads while all disks hang").until(this::readsAreAnsweredWhileDisksHang);
 
     List<CompletableFuture<String>> hung =
         IntStream.range(1, PARTITIONS).mapToObj(partition -> ask(0, "hang/" + partition)).toList();
-    hung.forEach(write -> assertUnconfirmed(write.join(), progress));
+    hung.forEach(write -> assertUnconfirmed(write.join()));
+    IntStream.range(1, PARTITIONS).forEach(this::awaitHungStateMachines);
     for (int node = 0; node < 3; node++) {
-      progress.assertThat(ask(node, "write/" + PARTITIONS).join()).startsWith("Committed");
-      progress.assertThat(ask(node, "terms/1").join()).isEqualTo(terms);
+      awaitResult(node, "write/" + PARTITIONS, "Committed");
     }
-    return progress;
   }
 
-  /** A write that an election has rejected is safe, but it has made nothing hang. */
-  private static void assertUnconfirmed(String outcome, SoftAssertions progress) {
+  /**
+   * Such a read needs a round of heartbeats, so it always fails if a loop has stopped. It also
+   * fails after a leader has stepped down, because no election can end until the disks work again.
+   */
+  private boolean readsAreAnsweredWhileDisksHang() throws IOException {
+    String outcome = writeThatHangsOnAllLoops().join();
+    assertUnconfirmed(outcome);
+    boolean answered =
+        outcome.startsWith("Unknown")
+            && askAll("read/2").stream().allMatch(read -> read.startsWith("Answered"));
+    releaseDisks();
+    writeToAll();
+    return answered;
+  }
+
+  /** Sends the command again while it hangs nowhere, because an election may have dropped it. */
+  private void awaitHungStateMachines(int partition) {
+    patiently("hung state machines of partition " + partition)
+        .until(
+            () -> {
+              List<String> hung = askAll("is-hung/" + partition);
+              if (!hung.contains("true")) {
+                assertUnconfirmed(ask(0, "hang/" + partition).join());
+              }
+              return hung.stream().allMatch("true"::equals);
+            });
+  }
+
+  private static void assertUnconfirmed(String outcome) {
     assertThat(outcome).containsPattern("^(Unknown|Rejected)");
-    progress.assertThat(outcome).startsWith("Unknown");
   }
 
   /**
@@ -179,10 +183,14 @@ class HangingNodesIT {
   }
 
   private void awaitResult(int node, String path, String kind) {
-    ProcessCluster.awaiting(path + "; the logs are in " + LOGS)
-        .atMost(Duration.ofMinutes(5))
-        .failFast("a node has ended", () -> !nodes.stream().allMatch(Process::isAlive))
+    patiently(path)
         .until(() -> ask(node, path).exceptionally(Throwable::toString).join().startsWith(kind));
+  }
+
+  private ConditionFactory patiently(String what) {
+    return ProcessCluster.awaiting(what + "; the logs are in " + LOGS)
+        .atMost(Duration.ofMinutes(5))
+        .failFast("a node has ended", () -> !nodes.stream().allMatch(Process::isAlive));
   }
 
   private CompletableFuture<String> ask(int node, String path) {

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * SIGTERM: a node hands over what it leads, ends by itself, and is there again after a start. The
- * simulated {@code FailoverTest} asserts that no request waits or fails meanwhile.
+ * simulated {@code FailoverTest} asserts that the first attempt succeeds, and that no request waits
+ * or fails meanwhile.
  */
 @Tag("long")
 class StoppedNodesIT {
@@ -40,10 +41,11 @@ class StoppedNodesIT {
     List<Attempt> attempts;
     try (Workload load = new Workload(cluster.nodes())) {
       load.awaitProgress(cluster.nodes(), 50);
-      int handOvers = 0;
-      for (int round = 0; handOvers < 2; round++) {
-        assertThat(round - handOvers).as("stops without a hand-over").isLessThan(5);
-        handOvers += restartTheLeader(load) ? 1 : 0;
+      for (int round = 0; round < 2; round++) {
+        awaiting("a stop with a hand-over")
+            .atMost(ProcessCluster.CEILING.multipliedBy(3)) // A restart has several waits.
+            .pollInSameThread()
+            .until(() -> restartTheLeader(load));
       }
       attempts = load.stop();
     }

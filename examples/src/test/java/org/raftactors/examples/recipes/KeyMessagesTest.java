@@ -165,13 +165,14 @@ class KeyMessagesTest {
             assertThat(admin(0, "explain", "--json"))
                 .contains("\"ready\":true,\"appVersion\":\"0.0.0\"", "\"bytes\":"));
 
-    cluster.await(client.propose(A + " put"));
-
     eventually(
-        () ->
-            assertThat(admin(0, "explain"))
-                .contains("The same holds on n")
-                .containsOnlyOnce("has stopped, and keeps"));
+        () -> {
+          // This command is never confirmed, and an election may drop any one attempt.
+          var unused = client.propose(A + " put");
+          assertThat(admin(0, "explain"))
+              .contains("The same holds on n")
+              .containsOnlyOnce("has stopped, and keeps");
+        });
   }
 
   @Test
