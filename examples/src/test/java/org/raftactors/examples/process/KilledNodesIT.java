@@ -1,107 +1,77 @@
 package org.raftactors.examples.process;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.raftactors.examples.process.ProcessCluster.awaiting;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * {@code kill -9} under load, each kind a few times: nothing that was acknowledged is lost, doubled
- * or moved. {@link RandomKillsIT} and chaos do it again and again.
+ * Kills nodes of the wallet under load, in each of several ways. No acknowledged write may be lost
+ * or doubled. The chaos runner does the same at random.
  */
 @Tag("long")
 class KilledNodesIT {
 
-  @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
+  @RegisterExtension final WalletCluster cluster = new WalletCluster();
 
   @Test
   @DisplayName("49: every acknowledged write is there once after kills under load")
   void acknowledgedWrites_areAppliedOnce_afterKillsUnderLoad() throws Exception {
-    cluster.startAll();
-    List<Attempt> attempts;
-    try (Workload load = new Workload(cluster.nodes())) {
-      load.awaitProgress(cluster.nodes(), 50);
-      for (int round = 0; round < 2; round++) {
-        killAndRestart(load, cluster.awaitLeader(cluster.nodes(), 1));
-      }
-      NodeProcess leader = cluster.awaitLeader(cluster.nodes(), 1);
-      killAndRestart(load, cluster.others(leader).get(1));
-      killMajority(load);
+    cluster.start(cluster.nodes());
+    try (Payers load = new Payers(cluster)) {
+      load.awaitProgress(cluster.nodes());
+      killAndRestart(load, cluster.awaitLeader());
+      killAndRestart(load, cluster.awaitLeader());
+      killAndRestart(load, cluster.others(cluster.awaitLeader()).get(1));
+      NodeProcess leader = cluster.awaitLeader();
+      killTogether(load, List.of(leader, cluster.others(leader).get(0)));
       killSilencedLeader(load);
-      attempts = load.stop();
-    }
-    Map<String, Long> outcomes = Verdict.check(cluster, attempts);
-    System.err.println("KilledNodesIT: " + outcomes);
-    assertThat(outcomes.get(Attempt.Outcome.ACKNOWLEDGED.toString())).isGreaterThan(300);
+      killTogether(load, cluster.nodes());
 
-    List<JsonNode> before = cluster.awaitAgreement();
-    for (NodeProcess node : cluster.nodes()) {
+      load.stopAndCheckAnswers();
+      load.repeatAndCheckMoney();
+    }
+  }
+
+  private void killAndRestart(Payers load, NodeProcess node) throws Exception {
+    node.kill();
+    load.awaitProgress(cluster.others(node));
+    cluster.start(List.of(node));
+    load.awaitProgress(cluster.nodes());
+  }
+
+  private void killTogether(Payers load, List<NodeProcess> nodes) throws Exception {
+    for (NodeProcess node : nodes) {
       node.kill();
     }
-    cluster.startAll();
-    List<JsonNode> after = cluster.awaitAgreement();
-    for (String of : List.of("lastCommandIndex", "commands", "keys", "history", "content")) {
-      assertThat(after)
-          .extracting(digest -> digest.get(of).asText())
-          .as("%s after all were killed and started again", of)
-          .isEqualTo(before.stream().map(digest -> digest.get(of).asText()).toList());
-    }
-  }
-
-  private void killAndRestart(Workload load, NodeProcess node) throws Exception {
-    node.kill();
-    load.awaitProgress(cluster.others(node), 50);
-    node.start();
-    cluster.awaitReady(node);
-    load.awaitProgress(cluster.nodes(), 20);
-  }
-
-  private void killMajority(Workload load) throws Exception {
-    NodeProcess leader = cluster.awaitLeader(cluster.nodes(), 1);
-    NodeProcess follower = cluster.others(leader).get(0);
-    leader.kill();
-    follower.kill();
-    follower.start();
-    leader.start();
-    cluster.awaitReady(leader);
-    cluster.awaitReady(follower);
-    load.awaitProgress(cluster.nodes(), 20);
+    cluster.start(nodes);
+    load.awaitProgress(cluster.nodes());
   }
 
   /**
    * A leader whose followers stand still goes on taking writes for a moment. If it acknowledged any
-   * of them, its death would be their end.
+   * of them, its death would lose them.
    */
-  private void killSilencedLeader(Workload load) throws Exception {
-    NodeProcess leader = cluster.awaitLeader(cluster.nodes(), 1);
-    for (NodeProcess follower : cluster.others(leader)) {
+  private void killSilencedLeader(Payers load) throws Exception {
+    NodeProcess leader = cluster.awaitLeader();
+    List<NodeProcess> followers = cluster.others(leader);
+    for (NodeProcess follower : followers) {
       follower.pause();
     }
     long before = load.acknowledgedThrough(leader);
     awaiting(leader + " notices that it is alone, or wrongly acknowledges ten writes")
-        .until(
-            () ->
-                load.acknowledgedThrough(leader) >= before + 10
-                    || cluster
-                        .status(leader, 1)
-                        .filter(status -> !status.get("role").asText().equals("leader"))
-                        .isPresent());
+        .until(() -> load.acknowledgedThrough(leader) >= before + 10 || !cluster.leads(leader));
     leader.kill();
-    for (NodeProcess follower : cluster.others(leader)) {
-      // With what waits in the buffers of its connections, which it would otherwise still read.
+    for (NodeProcess follower : followers) {
+      // This also drops what waits in the buffers of its connections, which it would still read.
       follower.kill();
-      follower.start();
     }
-    cluster.others(leader).forEach(cluster::awaitReady);
-    load.awaitProgress(cluster.others(leader), 20);
-    leader.start();
-    cluster.awaitReady(leader);
-    load.awaitProgress(cluster.nodes(), 20);
+    cluster.start(followers);
+    load.awaitProgress(followers);
+    cluster.start(List.of(leader));
+    load.awaitProgress(cluster.nodes());
   }
 }
