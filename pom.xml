@@ -45,8 +45,10 @@
     <!-- Tests provoke many errors on purpose. Their logs go to target/surefire-reports and target/failsafe-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
-    <!-- What the quick tier leaves out. The profile "long" adds all of it. -->
-    <surefire.excluded.tag>long</surefire.excluded.tag>
+    <!-- What the quick tier leaves out. The profiles "long" and "release" add it. -->
+    <surefire.excluded.tag>long,release</surefire.excluded.tag>
+    <failsafe.excluded.tag>release</failsafe.excluded.tag>
+    <included.tag/>
     <skipITs>true</skipITs>
     <class.archive.phase>none</class.archive.phase>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -504,6 +506,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
+            <groups>${included.tag}</groups>
             <excludedGroups>${surefire.excluded.tag}</excludedGroups>
             <statelessTestsetInfoReporter>
               <disable>${surefire.quiet}</disable>
@@ -516,6 +519,8 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
+            <groups>${included.tag}</groups>
+            <excludedGroups>${failsafe.excluded.tag}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.jvm.permissions} ${test.jvm.options}</argLine>
           </configuration>
@@ -694,7 +699,7 @@
   <profiles>
     <profile>
       <!-- Error Prone, NullAway, the formatter and Checkstyle. They use internals of javac, and work on JDK 17 to 25.
-           The last two run after a module is packed, so that CI can still build and check the modules that need it. -->
+           The last two run before a module's tests, so that the gate reports them early. -->
       <id>checks</id>
       <properties>
         <errorprone.option>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode</errorprone.option>
@@ -726,7 +731,7 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
-                <phase>package</phase>
+                <phase>process-test-classes</phase>
               </execution>
             </executions>
           </plugin>
@@ -734,7 +739,7 @@
             <artifactId>maven-checkstyle-plugin</artifactId>
             <executions>
               <execution>
-                <phase>package</phase>
+                <phase>process-test-classes</phase>
                 <goals>
                   <goal>check</goal>
                 </goals>
@@ -745,21 +750,19 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds the tests with the tag "long", the process tests with their class archive, the Javadoc jars, and the check of versions. -->
+      <!-- Runs all tests that lack the tag "release", as the gate does. It also makes the class archive, and checks the versions. -->
       <id>long</id>
-      <!-- These examples have libraries that must stay off the class path of examples/bin, and publishing needs the Javadoc. -->
+      <!-- These examples have libraries that must stay off the class path of examples/bin. -->
       <modules>
-        <module>examples/languages</module>
         <module>examples/sharding</module>
         <module>examples/shop</module>
         <module>examples/spring</module>
         <module>raft-cluster-bridge/publishing</module>
       </modules>
       <properties>
-        <surefire.excluded.tag/>
+        <surefire.excluded.tag>release</surefire.excluded.tag>
         <skipITs>false</skipITs>
         <class.archive.phase>package</class.archive.phase>
-        <maven.javadoc.skip>false</maven.javadoc.skip>
         <surefire.quiet>false</surefire.quiet>
       </properties>
       <build>
@@ -786,11 +789,20 @@
       </build>
     </profile>
     <profile>
-      <!-- Together with the profile "long", runs exactly the tests that "mvn verify" leaves out. -->
-      <id>without-quick</id>
+      <!-- Together with the profile "long", runs only the tests of the part that the property release.part names. -->
+      <id>release</id>
       <properties>
-        <surefire.excluded.tag>!long</surefire.excluded.tag>
+        <included.tag>${release.part}</included.tag>
+        <surefire.excluded.tag/>
+        <failsafe.excluded.tag/>
       </properties>
+    </profile>
+    <profile>
+      <!-- The examples in Scala and Kotlin, which need their own compilers. -->
+      <id>languages</id>
+      <modules>
+        <module>examples/languages</module>
+      </modules>
     </profile>
     <profile>
       <!-- Builds what Maven Central demands into raft-cluster-bridge/publishing/target. CONTRIBUTING.md has the command. -->
@@ -938,6 +950,7 @@
         </property>
       </activation>
       <properties>
+        <failsafe.excluded.tag/>
         <skipITs>false</skipITs>
         <class.archive.phase>package</class.archive.phase>
       </properties>

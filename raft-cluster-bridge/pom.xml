@@ -163,9 +163,9 @@
 
   <profiles>
     <profile>
-      <id>long</id>
+      <id>release</id>
       <properties>
-        <!-- Most of the long tests wait rather than work. -->
+        <!-- Most of these tests wait rather than work. -->
         <forkCount>5</forkCount>
       </properties>
     </profile>

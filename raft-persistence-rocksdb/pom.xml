@@ -102,7 +102,7 @@
   <profiles>
     <profile>
       <!-- Pekko's suites belong to the quick tier, and their engine fails if a tag filters its tests out. -->
-      <id>without-quick</id>
+      <id>release</id>
       <properties>
         <surefire.excludeJUnit5Engines>scalatest</surefire.excludeJUnit5Engines>
       </properties>

@@ -16,7 +16,8 @@
   <properties>
     <!-- Kotlin's compiler daemon would outlive the build. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
-    <!-- Only the long tier builds this module, so its tests run whatever their tags are. -->
+    <!-- The whole module belongs to the release part "publishing", because ScalaTest's suites have no tags of JUnit. -->
+    <included.tag/>
     <surefire.excluded.tag/>
   </properties>
 

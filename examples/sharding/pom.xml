@@ -13,11 +13,6 @@
   <name>Raft Actors example with Cluster Sharding</name>
   <description>Nodes as guests in an application with Cluster Sharding and a split brain resolver.</description>
 
-  <properties>
-    <!-- Only the long tier builds this module, so its tests run whatever their tags are. -->
-    <surefire.excluded.tag/>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.raftactors</groupId>

@@ -13,11 +13,6 @@
   <name>Raft Actors example with Pekko Persistence</name>
   <description>Sharded shopping carts and a projection on the replicated journal.</description>
 
-  <properties>
-    <!-- Only the long tier builds this module, so its tests run whatever their tags are. -->
-    <surefire.excluded.tag/>
-  </properties>
-
   <dependencies>
     <!-- The journal is needed only at run time, so the shop's code cannot import anything of it. -->
     <dependency>

@@ -13,11 +13,6 @@
   <name>Raft Actors example with Spring Boot</name>
   <description>A node in a Spring Boot application, which owns the shutdown.</description>
 
-  <properties>
-    <!-- Only the long tier builds this module, so its tests run whatever their tags are. -->
-    <surefire.excluded.tag/>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.raftactors</groupId>

@@ -13,11 +13,6 @@
   <name>Raft Actors publishing</name>
   <description>Lays out the built artifacts for Maven Central, and tests them with outside applications.</description>
 
-  <properties>
-    <!-- Only the long tier builds this module, so its tests run whatever their tags are. -->
-    <surefire.excluded.tag/>
-  </properties>
-
   <!-- Maven builds these first. The list must equal that of the BOM. -->
   <dependencies>
     <dependency>

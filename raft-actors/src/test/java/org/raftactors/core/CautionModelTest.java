@@ -21,7 +21,8 @@ import org.raftactors.fixtures.Installed;
  * Checks the model of {@link Caution} with spin. With all rules, each search visits all states
  * within its bounds, and finds no error. Without any one rule, a search finds an error.
  */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class CautionModelTest {
 
   private static final Path MODEL = Path.of("src", "test", "resources", "models", "caution.pml");

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.fixtures.Installed;
 
 /** Runs the model of recorded outcomes and of request ids as rows, with fixed seeds. */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class RecordingModelTest {
 
   private static final Path MODEL = Path.of("src", "test", "resources", "models", "recording.py");

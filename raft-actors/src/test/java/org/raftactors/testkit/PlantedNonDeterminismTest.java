@@ -16,7 +16,8 @@ import org.raftactors.ApplyContext;
 
 /** State machines that are not deterministic: each must be found within a few seeds. */
 @ExtendWith(QuietLogs.class)
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedNonDeterminismTest {
 
   private static final int SEEDS = 20;

@@ -19,7 +19,8 @@ import org.raftactors.StateMachine;
 
 /** State machines whose snapshots are wrong: the replicas restore them, and that is found. */
 @ExtendWith(QuietLogs.class)
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedSnapshotsTest {
 
   private static final int SEEDS = 100;

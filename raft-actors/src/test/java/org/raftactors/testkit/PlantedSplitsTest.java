@@ -17,7 +17,8 @@ import org.raftactors.StateMachine;
 
 /** State machines that split or merge wrongly, and the words in which the simulation says so. */
 @ExtendWith(QuietLogs.class)
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedSplitsTest {
 
   enum Bug {

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 
 /** Lists of nodes as people write them. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class AddressListsTest {
 
   private static final String NAMED = "pekko.remote.artery.canonical.hostname = localhost";

@@ -30,7 +30,8 @@ import org.raftactors.backup.UnusableBackupException;
 import org.raftactors.cluster.storage.NodeDirectory;
 
 /** Whole nodes: a backup of one cluster, and what another one makes of it. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class BackupAndRestoreTest {
 
   private static final PartitionId FIRST = new PartitionId(1);

@@ -16,7 +16,8 @@ import org.raftactors.ReadLevel;
 import org.raftactors.backup.BackupFile;
 
 /** Release 0.3.0 refuses a backup whose header has a version above 3. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class BackupLevelTest {
 
   private static final int VERSION_AT = 8;

@@ -28,7 +28,8 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.fixtures.Await;
 
 /** More nodes than replicas: no node holds all partitions, and each can make a backup. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class BackupOfMovedReplicasTest {
 
   private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");

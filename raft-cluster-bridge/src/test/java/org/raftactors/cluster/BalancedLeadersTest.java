@@ -15,7 +15,8 @@ import org.raftactors.core.Role;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ReplicaSample;
 
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class BalancedLeadersTest {
   private static final NodeId DRAINED = new NodeId("c");
 

@@ -27,7 +27,8 @@ import org.raftactors.cluster.formation.ClusterView;
 import org.raftactors.cluster.state.NodeCommand;
 
 /** Requests to the cluster as a program makes them: their stages, refusals and freshness. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ClusterRequestsTest {
 
   private static final List<String> FIRST = List.of("n1", "n2", "n3");

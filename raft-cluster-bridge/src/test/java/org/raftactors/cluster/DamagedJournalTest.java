@@ -29,7 +29,8 @@ import org.raftactors.StateMachine;
 import org.rocksdb.RocksDBException;
 
 /** Nodes with a bit changed in one record of a journal: its replica fails, and nothing is lost. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class DamagedJournalTest {
 
   /** Entries soon leave memory, and a restart soon begins behind them. */

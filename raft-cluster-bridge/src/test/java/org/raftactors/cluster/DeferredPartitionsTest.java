@@ -18,7 +18,8 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 
 /** Clusters whose replicas start when they are needed. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class DeferredPartitionsTest {
 
   /** The background takes minutes to reach the last ones. */

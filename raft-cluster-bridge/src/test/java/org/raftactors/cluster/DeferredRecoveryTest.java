@@ -20,7 +20,8 @@ import org.raftactors.cluster.recovery.RecoveryPlan;
 import org.raftactors.inspect.ReplicaData;
 
 /** A restored replica that has not been started has a snapshot, and no journal. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class DeferredRecoveryTest {
   private static final String PARTITIONS = "raft-actors.node.partitions = 16";
   private static final String DEFERRED =

@@ -21,7 +21,8 @@ import org.raftactors.cluster.discovery.ScriptedDiscovery;
 import org.raftactors.cluster.settings.NodeSettings;
 
 /** Real nodes and clients whose only contact points come from Pekko Discovery. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class DiscoveryTest {
   private static final String JOINS = "raft-actors.node { join = on, initial-nodes = [] }";
   private static final String NO_NODES = "raft-actors.remote.nodes = []";

@@ -22,7 +22,8 @@ import org.raftactors.fixtures.Await;
  * A node's peers do not wait for its replicas to be there before they send. Artery may learn the
  * addresses then, as those of nobody: what it learned must not count once the replicas are there.
  */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class EarlyMessagesTest {
 
   @TempDir Path directory;

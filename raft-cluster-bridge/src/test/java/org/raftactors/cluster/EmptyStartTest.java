@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 
 /** Nodes that find no data, and are told that there should be some, or see it beside the store. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class EmptyStartTest {
 
   private static final String OFF = "raft-actors.node.bootstrap = off";

@@ -22,7 +22,8 @@ import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 
 /** All storage of a replica that has ended is deleted, and no later start deletes it again. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class EndedStorageTest {
   private static final PartitionId SOURCE = new PartitionId(2);
 

@@ -52,7 +52,8 @@ import org.slf4j.event.Level;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ExplainedFaultsTest {
 
   private static final PartitionId P1 = new PartitionId(1);

@@ -19,7 +19,8 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 
 /** Mistakes of an application that stop a replica, and what {@code explain} says about each. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class FailedApplicationTest {
   private static final long FACTORY_THROWS = 1;
   private static final long STORAGE_IS_AHEAD = 2;

@@ -26,7 +26,8 @@ import org.raftactors.ReadLevel;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 
 /** Operators who put back less than a node has promised: no acknowledged write is lost by it. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ForgottenDataTest {
 
   private static final PartitionId FIRST = new PartitionId(1);

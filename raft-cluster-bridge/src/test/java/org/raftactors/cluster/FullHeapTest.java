@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * Three processes fill the shares that stay full, and are then flooded with large requests and
  * results. Prints the peak of each share in percent. {@code -Dheap.mebibytes} sets their heap.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class FullHeapTest {
 
   private static final Logger LOG = LoggerFactory.getLogger(FullHeapTest.class);

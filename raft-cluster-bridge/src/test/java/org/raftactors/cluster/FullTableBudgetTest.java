@@ -20,7 +20,8 @@ import org.raftactors.fixtures.Retry;
 import org.raftactors.monitoring.TableBudget;
 
 /** A node that only follows has too little memory for the request ids of its partitions. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class FullTableBudgetTest {
   private static final Duration NEVER = Duration.ofHours(1);
 

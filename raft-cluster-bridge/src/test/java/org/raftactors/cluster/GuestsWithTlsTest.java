@@ -27,7 +27,8 @@ import org.raftactors.ProposalResult;
 import org.raftactors.fixtures.Await;
 
 /** An application whose members include {@code raft-guest-tls.conf}, with real remoting. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class GuestsWithTlsTest {
 
   private static final String MEMBER =

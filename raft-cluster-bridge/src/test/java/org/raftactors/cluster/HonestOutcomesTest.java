@@ -32,7 +32,8 @@ import org.raftactors.core.Role;
 import org.raftactors.fixtures.Await;
 
 /** Answers to a client where trying again would not help, on one node as on many. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class HonestOutcomesTest {
 
   private static final int ROOM = 16 << 20;

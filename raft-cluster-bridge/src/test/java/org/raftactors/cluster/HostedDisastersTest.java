@@ -28,7 +28,8 @@ import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.format.Feature;
 
 /** Request ids and tickets in a cluster that was promoted from a standby's backup, or recovered. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class HostedDisastersTest {
   private static final String KEY = "key";
   private static final List<String> REQUESTS = List.of("in a snapshot", "in the log");

@@ -3,7 +3,8 @@ package org.raftactors.cluster;
 import org.junit.jupiter.api.Tag;
 
 /** The requests mean the same for a client without a replica that uses TLS. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class HostedRemoteTlsRequestsTest extends HostedRequestsTest {
   @Override
   Via via() {

@@ -36,7 +36,8 @@ import org.raftactors.Token;
 
 /** Sessions, request ids, tickets and timers on three nodes whose partitions change. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class HostedReshapingTest {
   private static final PartitionId FIRST = new PartitionId(1);
   private static final Duration HOUR = Duration.ofHours(1);

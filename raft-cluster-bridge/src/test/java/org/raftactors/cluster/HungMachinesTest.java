@@ -22,7 +22,8 @@ import org.raftactors.cluster.client.StatusQuestion;
 import org.raftactors.fixtures.Await;
 
 /** A state machine that hangs stops its partition, and no other. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class HungMachinesTest {
 
   private record Hanging(CountDownLatch gate, AtomicInteger hung)

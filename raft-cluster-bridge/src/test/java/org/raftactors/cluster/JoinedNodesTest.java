@@ -29,7 +29,8 @@ import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.fixtures.Await;
 
 /** Real nodes that join a cluster that exists, and leave it. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class JoinedNodesTest {
 
   @TempDir private Path directory;

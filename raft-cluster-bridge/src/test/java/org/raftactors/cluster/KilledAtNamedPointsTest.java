@@ -34,7 +34,8 @@ import org.raftactors.core.Role;
  * again without any other node to help it, and must have all that it ever acknowledged, and a state
  * that was once everybody's; with the others, it must become equal to them.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class KilledAtNamedPointsTest {
 
   private static final PartitionId FIRST = new PartitionId(1);

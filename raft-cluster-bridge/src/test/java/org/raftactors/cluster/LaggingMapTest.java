@@ -18,7 +18,8 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 
 /** A node whose replica of the system partition gives it no map any more. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class LaggingMapTest {
 
   /** A map of so many partitions takes several messages. */

@@ -15,7 +15,8 @@ import org.raftactors.RejectReason;
 import org.raftactors.fixtures.Await;
 
 /** Commands, results and queries far beyond a frame of remoting, with just one key set. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class LargeCommandsTest {
 
   private static final int MAX = 8 << 20;

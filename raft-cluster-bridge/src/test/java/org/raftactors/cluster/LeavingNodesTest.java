@@ -16,7 +16,8 @@ import org.raftactors.ReadLevel;
 import org.raftactors.core.Role;
 
 /** Nodes that operators let go, or spare. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class LeavingNodesTest {
 
   private static final List<String> FIRST = List.of("n1", "n2", "n3");

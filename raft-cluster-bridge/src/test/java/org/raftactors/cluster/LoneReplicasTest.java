@@ -33,7 +33,8 @@ import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Each partition has one replica. Node n1 leads the system partition, and n2 is asked. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class LoneReplicasTest {
   private static final NodeId N1 = new NodeId("n1");
   private static final NodeId N2 = new NodeId("n2");

@@ -43,7 +43,8 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.inspect.Finding;
 
 /** Recoveries of real stores, and the nodes that return afterwards. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class LostMajorityTest {
 
   private static final List<String> FIRST = List.of("n1", "n2", "n3");

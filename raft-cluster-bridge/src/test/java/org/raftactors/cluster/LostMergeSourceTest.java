@@ -30,7 +30,8 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.snapshot.ReadOnlySnapshots;
 
 /** Recovery of a node that has copied the sources of merges, whose only replicas are lost. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class LostMergeSourceTest {
   private static final List<String> KEYS = IntStream.range(0, 48).mapToObj(i -> "key" + i).toList();
   private static final PartitionId P1 = new PartitionId(1);

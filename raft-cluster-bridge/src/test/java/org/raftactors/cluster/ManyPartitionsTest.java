@@ -37,7 +37,8 @@ import org.raftactors.StateMachine;
 import org.slf4j.LoggerFactory;
 
 /** A node with a hundred partitions comes back: all of them, a few at a time, and it says so. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ManyPartitionsTest {
 
   private static final int PARTITIONS = 100;

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 
 /** A lagging projection runs as the leader's work of a partition that is merged away. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class MergedProjectionTest {
   private static final PartitionId SURVIVOR = new PartitionId(1);
   private static final PartitionId SOURCE = new PartitionId(2);

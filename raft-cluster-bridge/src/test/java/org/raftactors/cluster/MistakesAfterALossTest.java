@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 
 /** An operator's mistakes while one of three nodes is gone for good. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class MistakesAfterALossTest {
 
   private static final NodeId N1 = new NodeId("n1");

@@ -30,7 +30,8 @@ import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.core.membership.ReplicaId;
 
 /** Replicas that move while real nodes run. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class MovedReplicaTest {
 
   @TempDir private Path directory;

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 
 /** Votes, the notes of a node about itself and changes of the map may use the reserve of a disk. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class NearlyFullDiskTest {
 
   private static final List<String> IDS = List.of("n1", "n2", "n3");

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 
 /** Nodes come back at other addresses than the settings and the map of the other nodes have. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class NewAddressesTest {
 
   private static final String ONE_PARTITION = "raft-actors.node.partitions = 1";

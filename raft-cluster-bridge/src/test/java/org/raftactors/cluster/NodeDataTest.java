@@ -36,7 +36,8 @@ import org.raftactors.inspect.PastState;
 import org.raftactors.inspect.ReplicaData;
 
 /** The directory that a real node has left, whole and damaged. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class NodeDataTest {
 
   private static final PartitionId FIRST = new PartitionId(1);

@@ -18,7 +18,8 @@ import org.raftactors.ReadLevel;
 import org.raftactors.SnapshotResult;
 
 /** All that a node keeps is in the directory that the user has configured. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class NodeDirectoryTest {
 
   private static final PartitionId FIRST = new PartitionId(1);

@@ -17,7 +17,8 @@ import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 
 /** A real node with a small state, whose usual logs would be much larger than its real volume. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class NodeOnASmallVolumeTest {
 
   private static final int MIB = 1 << 20;

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.persistence.rocksdb.internal.FailingDisk;
 
 /** A disk that fails for a while: replicas come back by themselves, and so do a node's notes. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class NotesOnAFailingDiskTest {
 
   private static final String ONE = "raft-actors.node.partitions = 1";

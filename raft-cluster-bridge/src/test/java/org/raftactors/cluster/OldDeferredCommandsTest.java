@@ -26,7 +26,8 @@ import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 
 /** A codec that no longer reads the command of a ticket or timer does not block the partition. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class OldDeferredCommandsTest {
   private static final String SETTINGS = "raft-actors.node.partitions = 1";
 

@@ -41,7 +41,8 @@ import org.raftactors.UnknownReason;
 import org.slf4j.LoggerFactory;
 
 /** Mistakes that are easy to make in a first application, and what the answers and the log say. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class OrdinaryMistakesTest {
   private static final String ONE_PARTITION = "raft-actors.node.partitions = 1";
   private static final Codecs<String, String, String> CODECS =

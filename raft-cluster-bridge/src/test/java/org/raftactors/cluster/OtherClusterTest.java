@@ -16,7 +16,8 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 
 /** Another cluster, or another node, runs at the address of a dead node. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class OtherClusterTest {
 
   private static final String ONE_PARTITION = "raft-actors.node.partitions = 1";

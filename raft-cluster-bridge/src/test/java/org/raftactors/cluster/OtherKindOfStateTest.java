@@ -24,7 +24,8 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
 /** A node is started with another kind of state machine than that which wrote its snapshot. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class OtherKindOfStateTest {
 
   @TempDir private Path directory = Path.of("");

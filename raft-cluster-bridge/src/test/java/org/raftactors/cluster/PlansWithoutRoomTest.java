@@ -30,7 +30,8 @@ import org.raftactors.core.membership.ReplicaId;
  * have none. Each plan is refused, and is given up if it was opened all the same.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class PlansWithoutRoomTest {
 
   private static final PartitionId P1 = new PartitionId(1);

@@ -35,7 +35,8 @@ import org.raftactors.ReadLevel;
  * raft-node.conf} has it, and with one. With real processes and their exit codes: the examples'
  * {@code DownedNodesIT}.
  */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RaftNodeDowningTest {
 
   private static final List<String> ALL = List.of("n1", "n2", "n3");

@@ -150,7 +150,8 @@ class RaftNodeTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void twoNodes_serve_afterARestartWithoutTheThird() {
     start();
     cluster.put("n1", "a", "1");
@@ -195,7 +196,8 @@ class RaftNodeTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void node_refusesWrites_inAMinority() {
     start();
     cluster.put("n1", "a", "1");
@@ -236,7 +238,8 @@ class RaftNodeTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void nodeOfAnotherCluster_shutsDownForTheMajority() {
     start();
     List.of("n1", "n2", "n3").forEach(cluster::down);

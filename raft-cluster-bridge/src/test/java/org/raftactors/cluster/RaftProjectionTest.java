@@ -25,7 +25,8 @@ import org.raftactors.cluster.MemoryOffsets.Fault;
 import org.raftactors.monitoring.LogText;
 
 /** The runner of projections on one node with two partitions. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 @SuppressWarnings("NullAway.Init") // Each test starts its own node.
 class RaftProjectionTest {
   private static final PartitionId P1 = new PartitionId(1);

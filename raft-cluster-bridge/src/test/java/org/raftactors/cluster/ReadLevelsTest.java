@@ -20,7 +20,8 @@ import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 
 /** Leases and tokens on three nodes, before and after the leader is cut off. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ReadLevelsTest {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");

@@ -17,7 +17,8 @@ import org.raftactors.cluster.recovery.ClusterRecovery;
 
 /** An operator recovers as root, and the node then starts as the user of its service. */
 @EnabledIfSystemProperty(named = "user.name", matches = "root")
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RecoveryAsRootTest {
 
   private static final int SERVICE = 65534;

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes with a node that cannot start, and what their supervisor learns. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RefusedStartTest {
 
   private static final String INCLUDE = "include classpath(\"raft-node.conf\")\n";

@@ -15,7 +15,8 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 
 /** A cluster whose settings name another number of partitions than it was created with. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RememberedPartitionsTest {
 
   private static final int KEYS = 20;

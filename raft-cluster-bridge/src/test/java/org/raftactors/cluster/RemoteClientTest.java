@@ -35,7 +35,8 @@ import org.raftactors.Token;
 import org.raftactors.monitoring.KeyTraffic;
 
 /** A client without a replica on three real nodes, of which its settings name only the first. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 @SuppressWarnings("NullAway.Init") // The test sets the fields before its steps use them.
 class RemoteClientTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3");

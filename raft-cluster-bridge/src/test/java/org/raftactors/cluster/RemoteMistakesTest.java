@@ -33,7 +33,8 @@ import org.raftactors.security.Security;
 import org.slf4j.LoggerFactory;
 
 /** What a process without replicas is told when it cannot use its cluster. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RemoteMistakesTest {
   private static final String QUICK = "raft-actors.remote.probe-interval = 100ms";
 

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * A client without a replica knows its node by a name, which a hosts file of the test resolves. The
  * client needs a JVM of its own for that file.
  */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one loopback address")
 class RemoteNamesTest {
 

@@ -22,7 +22,8 @@ import org.raftactors.core.membership.ReplicaId;
  * Replicas whose journals are damaged, that of the system partition among them, in a cluster
  * without a node to spare.
  */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RepairedReplicaTest {
 
   private static final String SOON = "raft-actors.node.repair-after = 3s";

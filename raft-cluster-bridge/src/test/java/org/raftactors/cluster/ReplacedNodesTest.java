@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.ReadLevel;
 
 /** A cluster of which no first node is left. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ReplacedNodesTest {
 
   private static final List<String> FIRST = List.of("n1", "n2", "n3");

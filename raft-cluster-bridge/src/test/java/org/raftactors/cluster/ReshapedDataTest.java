@@ -37,7 +37,8 @@ import org.raftactors.inspect.ReplicaData;
 /**
  * Backup, restore, inspection and recovery of partitions that were split, merged, named and moved.
  */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ReshapedDataTest {
 
   private static final int INITIAL = 4;

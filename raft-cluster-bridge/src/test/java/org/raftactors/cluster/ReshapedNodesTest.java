@@ -22,7 +22,8 @@ import org.raftactors.cluster.GatedRegisters.Gate;
 import org.raftactors.cluster.system.PlanStep;
 
 /** Splits and merges on four nodes, led by their own controllers. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ReshapedNodesTest {
 
   private static final NodeId N3 = new NodeId("n3");

@@ -33,7 +33,8 @@ import org.raftactors.Token;
 import org.raftactors.backup.BackupFile;
 
 /** A slow consumer follows a key into a child and back. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ReshapedStreamsTest {
 
   @TempDir private Path directory = Path.of("");

@@ -17,7 +17,8 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 
 /** Nodes that come back to a cluster that has changed, and requests that meet each other. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ReturningNodesTest {
 
   private static final List<String> FIRST = List.of("n1", "n2", "n3");

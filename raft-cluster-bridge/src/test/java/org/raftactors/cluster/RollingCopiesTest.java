@@ -23,7 +23,8 @@ import org.raftactors.cluster.recovery.RecoveryPlan;
 import org.raftactors.cluster.recovery.SurvivorReport;
 
 /** Each node is stopped, copied and started, one after the other. Then all disks are lost. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RollingCopiesTest {
 
   private static final List<String> IDS = List.of("n1", "n2", "n3");

@@ -27,7 +27,8 @@ import org.raftactors.persistence.rocksdb.JournalDamage;
 import org.raftactors.persistence.rocksdb.ScrubReport;
 
 /** Damage that no recovery meets: a scrub finds it, and the replica that it concerns stops. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ScrubbedNodeTest {
 
   /** A restart soon begins behind the first entries, and snapshots replace none of them. */

@@ -22,7 +22,8 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.Plan;
 
 /** Nodes that spread replicas over zones, and split and merge by load, without an operator. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class SelfPlacingClusterTest {
   private static final int KEYS = 16;
   private static final List<String> FOUNDERS = List.of("n1", "n2", "n3");

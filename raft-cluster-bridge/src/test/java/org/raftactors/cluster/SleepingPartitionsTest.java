@@ -23,7 +23,8 @@ import org.raftactors.core.Role;
 import org.raftactors.fixtures.Retry;
 
 /** Nothing here sends a request while it waits: a look at the status wakes nobody. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class SleepingPartitionsTest {
   private static final PartitionId ONLY = new PartitionId(1);
   private static final List<String> ALL = List.of("n1", "n2", "n3");

@@ -30,7 +30,8 @@ import org.raftactors.backup.BackupStore;
 import org.raftactors.cluster.storage.NodeDirectory;
 
 /** A standby follows the backups of a real cluster, which is lost. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class StandbyTest {
 
   private static final List<BackupLabel> LABELS = new ArrayList<>();

@@ -25,7 +25,8 @@ import org.raftactors.cluster.storage.StoreOpening;
 import org.slf4j.LoggerFactory;
 
 /** The process before has left its ports, and still closes its store. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class StillClosingProcessTest {
 
   /** Has the lock of a store, as a process that has it open, until its input ends. */

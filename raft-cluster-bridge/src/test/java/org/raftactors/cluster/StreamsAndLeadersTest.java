@@ -34,7 +34,8 @@ import org.raftactors.ReadLog;
 import org.raftactors.SnapshotResult;
 
 /** Streams, waits for a leader and a leader's work, between nodes. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class StreamsAndLeadersTest {
   @TempDir private Path directory = Path.of("");
 

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with TLS restart at each other's addresses. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class SwappedAddressesTest {
 
   private static final List<String> ALL = List.of("n1", "n2", "n3");

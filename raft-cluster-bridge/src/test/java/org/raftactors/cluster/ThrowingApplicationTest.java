@@ -40,7 +40,8 @@ import org.raftactors.StateMachine;
 import org.raftactors.UnknownReason;
 
 /** A call into the application that changes no state harms only itself, whatever it throws. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ThrowingApplicationTest {
   private static final PartitionId FIRST = new PartitionId(1);
 

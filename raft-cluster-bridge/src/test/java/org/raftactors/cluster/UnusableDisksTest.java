@@ -16,7 +16,8 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.monitoring.Monitor;
 
 /** Readiness and explanations name a disk that is unusable, even if no request has met it yet. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class UnusableDisksTest {
 
   private static final String ONE_PARTITION = "raft-actors.node.partitions = 1";

@@ -35,7 +35,8 @@ import org.raftactors.StateMachine;
 import org.raftactors.cluster.state.NodeApplications;
 
 /** A client or a stream of the main application that was meant for a named application. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class WrongApplicationTest {
 
   interface Payment {}

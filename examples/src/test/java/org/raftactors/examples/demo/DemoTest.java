@@ -16,7 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** The whole demonstration, twice over the same logs: every replica comes to the same entries. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class DemoTest {
 
   private static final Pattern APPLIED = Pattern.compile("(n\\d) has (\\{.*})", Pattern.MULTILINE);

@@ -19,7 +19,8 @@ import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.wallet.Wallet;
 
 /** The client without a replica that the manual shows. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class AccountClientTest {
 
   @Test

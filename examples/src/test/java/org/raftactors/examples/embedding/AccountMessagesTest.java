@@ -35,7 +35,8 @@ import org.raftactors.examples.wallet.Wallet.Deposit;
 import org.raftactors.examples.wallet.Wallet.Result;
 
 /** Requests as messages and as a stream, as {@code src-docs/actors.md} shows them. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccountMessagesTest {
   private static final NodeId N1 = new NodeId("n1");

@@ -43,7 +43,8 @@ import org.raftactors.testkit.ports.FreePorts;
 
 /** The requests that src-docs/requests.md and src-docs/feeds.md show. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class AccountRequestsTest {
 
   private static final Duration SESSION_TIME_TO_LIVE = Duration.ofSeconds(6);

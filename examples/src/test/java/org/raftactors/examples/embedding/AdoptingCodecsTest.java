@@ -30,7 +30,8 @@ import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
 
 /** A service with the codecs that release 0.5.0 taught adopts the default codecs, and goes back. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 @SuppressWarnings("SameNameButDifferent") // Two builds have the same classes.
 class AdoptingCodecsTest {
 

@@ -31,7 +31,8 @@ import org.raftactors.state.StateStore;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** The state machine of README.md on a node. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class BalancesNodeTest {
 
   @TempDir private Path directory = Path.of("");

@@ -26,7 +26,8 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
 /** The balances on real nodes. The page src-docs/testing.md quotes this class. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class BalancesTest {
 
   static final Codecs<Deposit, String, Long> CODECS =

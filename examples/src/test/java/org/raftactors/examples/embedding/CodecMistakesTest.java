@@ -43,7 +43,8 @@ import org.raftactors.state.StateStore;
 import org.slf4j.LoggerFactory;
 
 /** Mistakes with codecs fail their request before its commit, and say what to change. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 @SuppressWarnings("NullAway.Init") // Set before all tests.
 class CodecMistakesTest {
 

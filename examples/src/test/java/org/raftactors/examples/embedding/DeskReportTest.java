@@ -26,7 +26,8 @@ import org.raftactors.testkit.ports.FreePorts;
 import org.sqlite.SQLiteDataSource;
 
 /** The projection of src-docs/feeds.md, on SQLite. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class DeskReportTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final RaftApplication<Tickets.Take, Tickets.Last, Long> APPLICATION =

@@ -29,7 +29,8 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
 /** The remedy that the log and the manual give for replicas of which no majority agrees. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class DifferingReplicasTest {
 
   private static final Codecs<String, String, String> CODECS =

@@ -61,7 +61,8 @@ import org.raftactors.state.StateStore;
  * Takes a ledger on RocksDB through the life of a cluster. After each step, the rows must match the
  * answers that the clients got.
  */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
 class DiskBankTest {
 

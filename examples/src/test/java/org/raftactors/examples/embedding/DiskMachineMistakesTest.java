@@ -39,7 +39,8 @@ import org.raftactors.state.StateStore;
 
 /** A state machine on disk that touches a wrong key, or is not deterministic, on real nodes. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class DiskMachineMistakesTest {
 
   private static final Codecs<String, String, String> CODECS =

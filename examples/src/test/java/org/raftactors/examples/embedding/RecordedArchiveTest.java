@@ -38,7 +38,8 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
 /** An archive of recorded entries is restored without any code of its applications. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RecordedArchiveTest {
 
   private static final Duration CEILING = Duration.ofMinutes(1);

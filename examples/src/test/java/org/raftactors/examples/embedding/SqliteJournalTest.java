@@ -58,7 +58,8 @@ import org.sqlite.SQLiteException;
  * log.db-wal} is part of the database. Deleted entries free space for reuse, but SQLite shrinks its
  * file only on {@code VACUUM}.
  */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class SqliteJournalTest {
 
   /** SQLite's codes for a damaged file, for one that is no database, and for missing tables. */

@@ -47,7 +47,8 @@ import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
 
 /** A real node repairs a damaged state store by itself, and tells its operator. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class StateStoreRepairTest {
 
   private static final Codecs<String, String, String> CODECS =

@@ -26,7 +26,8 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.testkit.TestCluster;
 
 /** The state machine with storage of its own of src-docs/without-recording.md, on a node. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class StoredCountersTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final PartitionId FIRST = new PartitionId(1);

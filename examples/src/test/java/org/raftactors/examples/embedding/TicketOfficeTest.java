@@ -19,7 +19,8 @@ import org.raftactors.ReadResult;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** The ticket office, with its configuration, on a port and in a directory of its own. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class TicketOfficeTest {
 
   @TempDir private Path directory = Path.of("");

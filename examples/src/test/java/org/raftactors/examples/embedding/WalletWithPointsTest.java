@@ -24,7 +24,8 @@ import org.raftactors.state.StateStore;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** The example of src-docs/embedding.md: two state machines on one node. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class WalletWithPointsTest {
 
   @Test

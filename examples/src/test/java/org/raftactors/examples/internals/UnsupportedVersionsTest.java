@@ -35,7 +35,8 @@ import org.raftactors.cluster.RaftRemote;
 import scala.Option;
 
 /** Starts each part of the library in a class loader whose Pekko claims another version. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class UnsupportedVersionsTest {
 
   private static final String REFUSAL =

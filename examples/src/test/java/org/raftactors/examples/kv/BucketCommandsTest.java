@@ -32,7 +32,8 @@ import org.raftactors.backup.BackupStore;
 import org.raftactors.s3.testing.SeaweedFs;
 
 /** The commands for backups, with a bucket of a real server in place of files and directories. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class BucketCommandsTest {
 
   private static final Path BACKUP = Path.of("src/test/resources/released/backup-0.1.0");

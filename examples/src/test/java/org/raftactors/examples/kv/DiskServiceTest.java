@@ -39,7 +39,8 @@ import org.raftactors.examples.kv.KvNodes.Run;
 import org.raftactors.state.StateStore;
 
 /** Every feature of a node works with a state machine on disk, and the cluster keeps its choice. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class DiskServiceTest {
 
   private static final PartitionId P1 = new PartitionId(1);

@@ -33,7 +33,8 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** An operator reshapes two nodes of the service, which run in this JVM, with {@code kv-admin}. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ElasticServiceTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

@@ -29,7 +29,8 @@ import org.junit.jupiter.api.Test;
  * others that says what is wrong, or is obeyed if there is nothing wrong with it, and the next one
  * is served. {@code -Dfuzz.seed=N -Dfuzz.requests=N} for others and more.
  */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class FuzzedRequestsTest {
 
   private static final long SEED = Long.getLong("fuzz.seed", 20261121);

@@ -29,7 +29,8 @@ import org.raftactors.examples.released.Released;
 import org.raftactors.fixtures.Await;
 import org.raftactors.testkit.ports.FreePorts;
 
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class KvClientTest {
 
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "client");

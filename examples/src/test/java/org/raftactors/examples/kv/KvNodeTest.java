@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** The program as a process of its own: its last words, and the traces that it leaves. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class KvNodeTest {
 
   private static final Duration LONG = Duration.ofSeconds(90);

@@ -43,7 +43,8 @@ import org.raftactors.fixtures.Await;
 
 /** The routes over a real socket, with a store of one replica behind them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class KvRoutesTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -43,7 +43,8 @@ import org.raftactors.UnknownReason;
 import scala.concurrent.duration.FiniteDuration;
 
 /** The server beneath the routes, as clients see it on their sockets. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class KvServerTest {
 
   private static final int TIMEOUT_MILLIS = 60_000;

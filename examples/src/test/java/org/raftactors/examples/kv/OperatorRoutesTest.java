@@ -32,7 +32,8 @@ import org.raftactors.examples.released.Released;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** Requests and command lines of operators, to a real node of the service. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class OperatorRoutesTest {
 
   private static final Duration LONG = Duration.ofSeconds(60);

@@ -31,7 +31,8 @@ import org.raftactors.examples.ThrowAwayCa;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** Bad connections at the port of remoting of a node in this JVM, with and without TLS. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RemotingGateTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

@@ -28,7 +28,8 @@ import org.raftactors.examples.ThrowAwayCa;
 import scala.Option;
 
 /** The end of an actor system whose remoting uses TLS. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class TlsTerminationTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

@@ -47,7 +47,8 @@ import org.raftactors.monitoring.ProjectionDelays;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** Three nodes in this JVM, scraped by a real Prometheus while they work and while they break. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class MonitoredClusterTest {
 
   private static final String HOST = "127.0.0.1";

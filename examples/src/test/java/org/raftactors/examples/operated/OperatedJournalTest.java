@@ -39,7 +39,8 @@ import org.raftactors.journal.RaftPersistence;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** A node and a client of the journal, through a recovery and a restore. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class OperatedJournalTest {
 
   @TempDir private Path directory = Path.of("");

@@ -39,7 +39,8 @@ import org.raftactors.metrics.RaftMetrics;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** The server for operators on a node that waits for a second initial node. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class OperatorServerTest {
 
   @TempDir private Path directory = Path.of("");

@@ -24,7 +24,8 @@ import org.raftactors.examples.embedding.Counters;
 import org.raftactors.monitoring.Monitor;
 
 /** Three nodes with the same settings for periodic backups. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ScheduledBackupsTest {
 
   @TempDir private Path directory = Path.of("");

@@ -49,7 +49,8 @@ import org.raftactors.testkit.ports.FreePorts;
  * Only their log archive in a bucket is left. A payer never gets money, so its balance says how
  * many of its payments the ledger has.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class ArchivedLedgerIT {
 
   private static final int PAYERS = 6;

@@ -21,7 +21,8 @@ import org.raftactors.cluster.NodeData;
 import org.raftactors.inspect.Finding;
 
 /** A cluster is backed up while it is written to, and another one begins with that. */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class BackupRestoreIT {
 
   private static final Path ADMIN = Path.of("bin", "kv-admin").toAbsolutePath();

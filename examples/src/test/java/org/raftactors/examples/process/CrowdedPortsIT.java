@@ -25,7 +25,8 @@ import org.raftactors.examples.ThrowAwayCa;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** A node with a small heap keeps serving while useless connections crowd all its ports at once. */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class CrowdedPortsIT {
 
   private static final String HEAP = "-Xmx80m";

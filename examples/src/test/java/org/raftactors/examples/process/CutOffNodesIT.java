@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Nodes that stand still (SIGSTOP) or are not there, seen from those that run. */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class CutOffNodesIT {
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Two nodes know each other by names, which a hosts file of the test resolves. Each write needs
  * both of them.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have only one loopback address")
 class DnsNamesIT {
 

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A split brain resolver that downs a node which stands still (SIGSTOP) for too long. {@link
  * CutOffNodesIT} shows nodes that nobody downs.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class DownedNodesIT {
 
   @RegisterExtension

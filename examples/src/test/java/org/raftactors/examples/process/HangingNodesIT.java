@@ -32,7 +32,8 @@ import org.raftactors.testkit.ports.FreePorts;
  * hide a loop that has stopped. In each process, the sync that hangs is a sync on the loop. The
  * simulated {@code HangingNodesTest} asserts that answers are prompt, and that no term changes.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 @EnabledOnOs(OS.LINUX)
 class HangingNodesIT {
 

@@ -15,7 +15,8 @@ import org.raftactors.fixtures.FileTrees;
  * WritesDuringMemberChangesTest} bounds the pauses of the writes and the silence of running nodes,
  * in virtual time.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class MembersIT {
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();

@@ -11,7 +11,8 @@ import org.raftactors.fixtures.FileTrees;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** Nodes that must not take part say why, in one line, and end with a status that is not zero. */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class RefusedNodesIT {
 
   @RegisterExtension

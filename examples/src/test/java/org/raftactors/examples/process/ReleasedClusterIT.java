@@ -32,7 +32,8 @@ import org.raftactors.fixtures.Installed;
  * splits, a merge, and the join and leave of a fourth node. It has a named partition and 48 request
  * ids.
  */
-@Tag("long")
+@Tag("release")
+@Tag("upgrades")
 class ReleasedClusterIT {
 
   private static final Path RELEASED = Path.of("src/test/resources/released");

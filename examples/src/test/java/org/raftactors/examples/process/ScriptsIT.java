@@ -3,13 +3,12 @@ package org.raftactors.examples.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.raftactors.examples.process.ProcessCluster.awaiting;
+import static org.raftactors.examples.process.Scripts.BIN;
+import static org.raftactors.examples.process.Scripts.ROOT;
+import static org.raftactors.examples.process.Scripts.nodes;
+import static org.raftactors.examples.process.Scripts.run;
+import static org.raftactors.examples.process.Scripts.start;
 
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,12 +16,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.raftactors.examples.process.Scripts.Ended;
 import org.raftactors.examples.released.Released;
 import org.raftactors.testkit.ports.FreePorts;
 
@@ -30,39 +28,9 @@ import org.raftactors.testkit.ports.FreePorts;
  * Runs the scripts of {@code examples/bin} as a new user does. With {@code -Dscripts.tls=true}, it
  * also runs {@code kv-cluster --tls}.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class ScriptsIT {
-
-  private static final Path BIN = Path.of("bin").toAbsolutePath();
-  private static final Path ROOT = Path.of("target", "process-tests", "ScriptsIT").toAbsolutePath();
-
-  private record Ended(int status, String output) {}
-
-  private static Process start(Path output, Map<String, String> environment, List<String> command)
-      throws IOException {
-    Files.createDirectories(ROOT);
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            // Not the project's directory: the scripts work from anywhere.
-            .directory(ROOT.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile());
-    builder.environment().putAll(environment);
-    // A checkout may make sources younger than the jars, and a build would take longer than a
-    // start.
-    builder.environment().put("KV_BUILD", "never");
-    return builder.start();
-  }
-
-  private static Ended run(Map<String, String> environment, String script, String... arguments)
-      throws IOException, InterruptedException {
-    Path output = ROOT.resolve(script + ".out");
-    List<String> command = new ArrayList<>(List.of(BIN.resolve(script).toString()));
-    command.addAll(List.of(arguments));
-    Process process = start(output, environment, command);
-    assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("%s ends", command).isTrue();
-    return new Ended(process.exitValue(), Files.readString(output));
-  }
 
   private static Map<String, String> smallNodes() {
     return Map.of("JAVA_OPTS", "-Xmx256m " + SharedClasses.options());
@@ -184,63 +152,6 @@ class ScriptsIT {
   }
 
   @Test
-  void wallet_endsItsProcess_whenItsApplicationCannotBeMade() throws Exception {
-    var badSetting = Map.of("JAVA_OPTS", "-Draft-actors.state.cache-size=much");
-    String port = "" + FreePorts.findBlock(3);
-
-    Ended node = run(badSetting, "wallet", "--node", "1", "--data-dir", "unused", "--port", port);
-
-    assertThat(node.output()).contains("raft-actors.state.cache-size", "much");
-    assertThat(node.status()).as(node.output()).isEqualTo(1);
-  }
-
-  @Test
-  void wallet_keepsATransfer_throughTheStepsThatItPrints() throws Exception {
-    int port = FreePorts.findBlock(9);
-    Path output = ROOT.resolve("wallet-cluster.out");
-    List<String> line = new ArrayList<>(List.of(BIN.resolve("wallet").toString(), "--fresh"));
-    Collections.addAll(line, "--data-dir", "wallet data", "--port", "" + port);
-    Collections.addAll(line, "--http-port", "" + (port + 3), "--admin-port", "" + (port + 6));
-    Process cluster = start(output, Map.of("JAVA_OPTS", "-XX:TieredStopAtLevel=1"), line);
-    try {
-      awaiting("the wallet is ready")
-          .until(() -> !cluster.isAlive() || Files.readString(output).contains("Ctrl-C stops"));
-      List<String> steps =
-          Files.readAllLines(output).stream().filter(each -> each.startsWith("  curl ")).toList();
-      assertThat(steps).as(Files.readString(output)).hasSize(4);
-      List<ProcessHandle> nodes = nodes(Files.readString(output));
-
-      repeatUntilAnswered(steps.get(0), "balance 100");
-      repeatUntilAnswered(steps.get(1), "balance 5");
-      repeatUntilAnswered(steps.get(2), "balance 70");
-      nodes.get(0).destroyForcibly();
-      repeatUntilAnswered(steps.get(3), "balance 35");
-
-      cluster.destroy();
-      assertThat(cluster.waitFor(60, TimeUnit.SECONDS)).isTrue();
-      assertThat(nodes).hasSize(3).noneMatch(ProcessHandle::isAlive);
-    } finally {
-      List<ProcessHandle> started = cluster.descendants().toList();
-      cluster.destroyForcibly();
-      started.forEach(ProcessHandle::destroyForcibly);
-    }
-  }
-
-  /** Sends what a printed line of curl would send. */
-  private static void repeatUntilAnswered(String curl, String answer) {
-    String[] words = curl.strip().split(" ", -1);
-    var request = HttpRequest.newBuilder(URI.create("http://" + words[words.length - 1]));
-    if (words[1].equals("-X")) {
-      request.method(words[2], BodyPublishers.noBody()).headers(words[4].split(":", 2));
-    }
-    HttpClient http = HttpClient.newHttpClient();
-    awaiting(curl)
-        .until(
-            () -> http.send(request.build(), BodyHandlers.ofString()).body().strip(),
-            answer::equals);
-  }
-
-  @Test
   @EnabledIfSystemProperty(
       named = "scripts.tls",
       matches = "true",
@@ -276,14 +187,5 @@ class ScriptsIT {
       cluster.destroyForcibly();
       started.forEach(ProcessHandle::destroyForcibly);
     }
-  }
-
-  private static List<ProcessHandle> nodes(String output) {
-    Matcher matcher = Pattern.compile("\\(process (\\d+)\\)").matcher(output);
-    List<ProcessHandle> nodes = new ArrayList<>();
-    while (matcher.find()) {
-      nodes.add(ProcessHandle.of(Long.parseLong(matcher.group(1))).orElseThrow());
-    }
-    return nodes;
   }
 }

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * -Dheap.mebibytes=256 -Dheap.log-mebibytes=1024} is the full size, with the library's defaults;
  * the buffers of smaller heaps are smaller in proportion. Prints what it measured.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class SmallHeapIT {
 
   private static final int FULL_HEAP = 256;

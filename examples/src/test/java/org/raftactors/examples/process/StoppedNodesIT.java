@@ -15,7 +15,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * simulated {@code FailoverTest} asserts that the first attempt succeeds, and that no request waits
  * or fails meanwhile.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class StoppedNodesIT {
 
   /**

@@ -44,7 +44,8 @@ import org.raftactors.testkit.ports.FreePorts;
  * payment of one cent until it is answered, and never gets money. So the number of a payment says
  * what its answer must be, however often it is retried.
  */
-@Tag("long")
+@Tag("release")
+@Tag("upgrades")
 class SwitchOverIT {
 
   private static final int PAYERS = 4;

@@ -19,7 +19,8 @@ import org.raftactors.examples.recipes.Carts.Result;
 import org.raftactors.examples.recipes.Carts.Status;
 
 /** A standby replica continues a cart whose leader is killed in the middle of its commands. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class CartsTest {
   private static final NodeId CALLER = new NodeId("n1");
   private static final PartitionId P1 = new PartitionId(1);

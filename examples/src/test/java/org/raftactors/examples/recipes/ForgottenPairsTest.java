@@ -49,7 +49,8 @@ import org.raftactors.state.simulation.SimulatedStore;
 
 /** Keys that end, and messages that are older than a forgotten pair, on a real node. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ForgottenPairsTest {
 
   private static final List<String> SENDERS = keysOf(1, 2);

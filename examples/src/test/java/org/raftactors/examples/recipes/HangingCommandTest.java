@@ -25,7 +25,8 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.StateStore;
 
 /** Commands that hang on the threads of a real node. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class HangingCommandTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

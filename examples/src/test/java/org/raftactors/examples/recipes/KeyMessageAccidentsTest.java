@@ -45,7 +45,8 @@ import org.raftactors.state.StateStore;
 
 /** Bad messages, full backlogs and an operator's slips, on a real node. */
 @SuppressWarnings("NullAway.Init") // Set before each test.
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class KeyMessageAccidentsTest {
 
   private static final PartitionId P1 = new PartitionId(1);

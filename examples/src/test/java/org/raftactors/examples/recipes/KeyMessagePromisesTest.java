@@ -52,7 +52,8 @@ import org.raftactors.state.StateStore;
 
 /** Promises about messages between keys, where the messages meet other features of a node. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class KeyMessagePromisesTest {
 
   private static final PartitionId P1 = new PartitionId(1);

@@ -58,7 +58,8 @@ import org.raftactors.state.StateStore;
 
 /** Messages between the keys of a state machine on disk, on real nodes. */
 @SuppressWarnings("NullAway.Init") // Each test starts its own cluster.
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class KeyMessagesTest {
 
   private static final PartitionId P1 = new PartitionId(1);

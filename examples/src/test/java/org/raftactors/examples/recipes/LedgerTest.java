@@ -120,7 +120,8 @@ class LedgerTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void transfers_areCreditedOrRefunded_acrossARestartOfAllNodes() {
     try (TestCluster cluster =
         TestCluster.builderPerSystem(LedgerTest::application)

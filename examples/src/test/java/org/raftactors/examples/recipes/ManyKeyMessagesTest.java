@@ -26,7 +26,8 @@ import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
 
 /** Large backlogs of messages. With {@code -Dmessages.senders=20}, there are 200,000 pairs. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ManyKeyMessagesTest {
 
   private final AtomicLong received = new AtomicLong();

@@ -91,7 +91,8 @@ class OutboxAuditTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void pairs_areReportedAndRepaired_afterAnUnevenBackup(@TempDir Path scratch) throws IOException {
     restoreAnUnevenBackup(scratch);
     run(new Send(A, B, 5)); // It has the number 1 again.
@@ -116,7 +117,8 @@ class OutboxAuditTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void reusedNumbers_areDroppedInTurn_afterAnUnevenBackup(@TempDir Path scratch)
       throws IOException {
     restoreAnUnevenBackup(scratch);

@@ -20,7 +20,8 @@ import org.raftactors.cluster.testkit.TestCluster;
 import org.raftactors.examples.embedding.Stock;
 
 /** Splits a hot range and merges it again when it is quiet, each with a killed leader. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RangeRecipesTest {
   private static final NodeId CALLER = new NodeId("n1");
   private static final PartitionId P1 = new PartitionId(1);

@@ -45,7 +45,8 @@ import org.raftactors.examples.recipes.Configuration.Document;
 import org.sqlite.SQLiteDataSource;
 
 /** The recipes that need no splits, side by side on one cluster. Most tests kill a leader. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RecipesTest {
   private static final NodeId CALLER = new NodeId("n1");

@@ -199,7 +199,8 @@ class RecordingTogetherTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void messages_raiseNoAlarm_whenTheyExceedARecordOnlyTogether() {
     long before = alarms().failedCommands();
 
@@ -210,7 +211,8 @@ class RecordingTogetherTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void timer_raisesTheAlarm_whenItsMessageIsTooLarge() {
     long before = alarms().failedCommands();
 
@@ -221,7 +223,8 @@ class RecordingTogetherTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void record_holdsUpToFourMebibytes() {
     var first = (ProposalResult.Committed<String>) done(client().propose("large add"));
     int fitting = (4 << 20) - 100;
@@ -235,7 +238,8 @@ class RecordingTogetherTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void retries_runNoCode_afterASplitARestartAMergeAndARestore() throws IOException {
     payOrRetry();
     result(client().setTimer("timer", "due", Instant.EPOCH, "timer risk"));
@@ -373,7 +377,8 @@ class RecordingTogetherTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void round_endsAtTheBoundOnUncommittedBytes() {
     AtomicInteger unapplied = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();

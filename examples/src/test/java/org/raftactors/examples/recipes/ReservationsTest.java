@@ -29,7 +29,8 @@ import org.raftactors.testkit.Feature;
 import org.raftactors.testkit.LoadGenerator;
 import org.raftactors.testkit.Operation;
 
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ReservationsTest {
 
   static final Codecs<Command, String, Long> CODECS =

@@ -32,7 +32,8 @@ import org.raftactors.examples.recipes.Transfers.Send;
 import org.raftactors.examples.recipes.Transfers.Status;
 
 /** Transfers on three nodes, where two relays on each leader always overlap. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class TransfersTest {
   private static final List<String> ACCOUNTS =
       IntStream.range(0, 8).mapToObj(i -> "account-" + i).toList();

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.examples.process.Programs;
 
 /** A build may run beside a real node, and inherit that node's JVM options. */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class TrainingIT {
 
   @Test

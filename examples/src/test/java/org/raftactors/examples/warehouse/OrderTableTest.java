@@ -26,7 +26,8 @@ import org.raftactors.examples.warehouse.Protocol.Result;
 import org.sqlite.SQLiteDataSource;
 
 /** Runs the warehouse with its read model on a node. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class OrderTableTest {
 
   private static final Duration CEILING = Duration.ofSeconds(60);

@@ -20,10 +20,11 @@ import org.raftactors.planted.PlantedBug;
 
 /**
  * Every planted bug is found by the scripts, the rule tests or the random schedules. A few are
- * planted with {@code -Plong}; {@code -Pplanted-bugs} plants all, tries every net on each of them,
- * and writes a table to {@code target/planted-bugs.md}.
+ * planted before a release; {@code -Pplanted-bugs} plants all, tries every net on each of them, and
+ * writes a table to {@code target/planted-bugs.md}.
  */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedBugsTest {
 
   private static final boolean ALL = Boolean.getBoolean("planted.all");

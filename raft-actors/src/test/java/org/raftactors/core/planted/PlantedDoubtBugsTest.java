@@ -12,7 +12,8 @@ import org.raftactors.testkit.simulation.check.Violation;
 
 /** Random schedules find the bugs in the handling of a journal with an unreadable end. */
 @SuppressWarnings("deprecation") // the core's simulator is deprecated only for applications
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedDoubtBugsTest {
 
   /** The search goes on after a known seed, in case the simulator draws other schedules later. */

@@ -14,9 +14,10 @@ import org.raftactors.planted.PlantedBug;
 
 /**
  * The random schedules of the hosted table find every planted bug. One for each of sessions, ids,
- * tickets, timers and splits is planted in the long tier; {@code -Pplanted-bugs} plants all.
+ * tickets, timers and splits is planted before a release; {@code -Pplanted-bugs} plants all.
  */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedHostedBugsTest {
   private static final int SEEDS = 2_000;
   private static final List<String> IN_EACH_BUILD =

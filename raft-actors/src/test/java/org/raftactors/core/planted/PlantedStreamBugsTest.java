@@ -12,7 +12,8 @@ import org.raftactors.planted.Patch;
 import org.raftactors.planted.PlantedBug;
 
 /** Shows that the model of streams can fail. {@code -Dplanted.all=true} runs every bug. */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedStreamBugsTest {
   private static final String PACKAGE = "org.raftactors.stream.";
 

@@ -15,7 +15,8 @@ import org.raftactors.testkit.QuietLogs;
 
 /** A timer wakes its partition by a rule of the shell, which the simulation of actors guards. */
 @ExtendWith(QuietLogs.class)
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedTimerBugsTest {
 
   static List<PlantedBug> bugs() {

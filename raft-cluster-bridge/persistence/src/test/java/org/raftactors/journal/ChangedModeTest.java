@@ -16,7 +16,8 @@ import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.state.StateStore;
 
 /** A node in the wrong mode does not start, and changes nothing. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ChangedModeTest {
 
   private static final String MODE = "raft-actors.persistence.replicated.mode = ";

@@ -31,7 +31,8 @@ import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.monitoring.Monitor;
 
 /** Each fault of the nodes gives a clear error or none, and loses no acknowledged event. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FaultsTest {
 

@@ -19,7 +19,8 @@ import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 
 /** A client outlives the nodes of its real Pekko cluster. The node simulation has more cases. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class LeftBehindTest {
 
   private static final String FROM_THE_IMAGE_OF_A_NODE =

@@ -35,7 +35,8 @@ import org.raftactors.state.StateStore;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** An application on one process, as a developer or a test runs it. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class OneProcessTest {
 
   private static final String DEVELOPMENT = include("shop-development.conf");

@@ -20,7 +20,8 @@ import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.journal.testing.TypedEntities;
 
 /** The journal works with the settings of Pekko that applications and their tests change. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class PekkoSettingsTest {
 
   private static final String OF_TESTS =

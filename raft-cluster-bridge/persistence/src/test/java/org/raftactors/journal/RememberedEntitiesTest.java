@@ -31,7 +31,8 @@ import org.raftactors.monitoring.JournalSample;
 import org.raftactors.monitoring.Monitor;
 
 /** Cluster Sharding starts all its entities at once, and keeps their ids in the journal, too. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RememberedEntitiesTest {
 
   private static final int ENTITIES = 10_000;

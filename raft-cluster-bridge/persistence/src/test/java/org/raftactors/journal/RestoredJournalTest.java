@@ -34,7 +34,8 @@ import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 
 /** Events keep their offsets, and leases their grants, when a node builds its state again. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RestoredJournalTest {
 
   private static final String SHORT_LEASE =

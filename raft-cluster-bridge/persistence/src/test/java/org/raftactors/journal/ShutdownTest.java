@@ -18,7 +18,8 @@ import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 
 /** An application persists in every phase of its shutdown, as it can with a database. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ShutdownTest {
 
   private static final String PATIENT =

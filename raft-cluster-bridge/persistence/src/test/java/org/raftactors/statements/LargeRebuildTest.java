@@ -29,7 +29,8 @@ import org.raftactors.util.Hashes;
  * A node and its runner share a heap of 256 MiB, and die in the middle of a rebuild. {@code
  * -Drebuild.rows=5000000} is the full size.
  */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class LargeRebuildTest {
   private static final int KEYS = Integer.getInteger("rebuild.rows", 20_000) / Cells.FILLED_ROWS;
   private static final long ROWS = (long) KEYS * Cells.FILLED_ROWS;

@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.fixtures.Installed;
 
 /** Publishes with a throwaway key, and checks the result against the rules of Maven Central. */
-@Tag("long")
+@Tag("release")
+@Tag("publishing")
 class CentralBundleIT {
 
   private static final String VERSION = Programs.property("raft.version");

@@ -25,7 +25,8 @@ import org.xml.sax.InputSource;
  * The published poms name what their jars use. This test asks {@code jdeps}, because Maven's {@code
  * dependency:analyze} cannot leave out the classes of the tests.
  */
-@Tag("long")
+@Tag("release")
+@Tag("publishing")
 class DeclaredDependenciesIT {
 
   @Test

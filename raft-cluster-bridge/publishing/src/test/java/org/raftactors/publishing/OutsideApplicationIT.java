@@ -27,7 +27,8 @@ import org.raftactors.testkit.ports.FreePorts;
  * repository begins empty. It takes other libraries from the user's local repository, which is only
  * read, and downloads the rest.
  */
-@Tag("long")
+@Tag("release")
+@Tag("publishing")
 class OutsideApplicationIT {
 
   private static final String LOWEST_PEKKO = property("pekko.lowest.version");

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.raftactors.backup.BackupStore;
 
 /** Servers that accept a connection and then stop reading, which no socket timeout notices. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class DeafServerTest extends WithScriptedServer {
 
   private static final String PASSWORD = "changeit";

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Throttling, broken connections, silence and wrong answers. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class FailingServerTest extends WithScriptedServer {
 
   private static final int PART = Upload.SMALLEST_PART;

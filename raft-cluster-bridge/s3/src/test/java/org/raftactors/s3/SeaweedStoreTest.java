@@ -34,7 +34,8 @@ import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
  * also uploads an object of more than 5 GiB in that heap, and reads it back. The directory for
  * temporary files needs that much room.
  */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class SeaweedStoreTest {
 
   private static final int PART = Upload.SMALLEST_PART;

@@ -14,7 +14,8 @@ import org.raftactors.planted.Patch;
 import org.raftactors.planted.PlantedBug;
 
 /** Bugs in the rules of waking that belong to the node, and the scenario that finds each. */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedWakeBugsTest {
 
   static List<PlantedBug> bugs() {

@@ -34,7 +34,8 @@ import org.raftactors.fixtures.Await;
 import org.raftactors.fixtures.FileTrees;
 
 /** Bootstrap and formation over real remoting and real stores; the replicas are dummies. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class NodeActorTest {
 
   private static final Duration LONG = Duration.ofSeconds(60);

@@ -33,7 +33,8 @@ import org.raftactors.fixtures.CutDetector;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** Three guests and five members without a node, with the settings that the manual shows. */
-@Tag("long")
+@Tag("release")
+@Tag("publishing")
 class ShopTest {
 
   private static final int GUESTS = 3;

@@ -35,7 +35,8 @@ import org.raftactors.testkit.ports.FreePorts;
  * Follows the manual's steps for Kubernetes, with local processes in place of the containers,
  * through a recovery and a restore. It needs Linux, {@code curl} and OpenSSL 3.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "each pod needs a loopback address of its own")
 class KubernetesIT {
 

@@ -35,7 +35,8 @@ import org.raftactors.testkit.ports.FreePorts;
  * -9}, the loss of all data, and a very short benchmark. With {@code -Dshop.second-disaster=true},
  * it also loses and restores the restored shop.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class ShopIT {
 
   private static final Path SCRIPT = Path.of("..", "bin", "shop").toAbsolutePath();

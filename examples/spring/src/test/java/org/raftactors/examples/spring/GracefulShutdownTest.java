@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** The service in a process of its own, because only a signal runs the JVM's shutdown hooks. */
-@Tag("long")
+@Tag("release")
+@Tag("publishing")
 class GracefulShutdownTest {
 
   private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -21,7 +21,8 @@ import org.raftactors.examples.process.SharedClasses;
  * tests count operations within a second or two and need an idle machine, so they run only with
  * {@code -Dbenchmark.scenarios=all}.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class BenchmarkIT {
 
   /** JVMs that are quickly there and small. */

@@ -32,7 +32,8 @@ import org.raftactors.SnapshotView;
 import org.raftactors.Token;
 import org.raftactors.fixtures.Await;
 
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class LoadGeneratorTest {
 
   private static final Token TOKEN = new Token(new PartitionId(1), 1, 1, 1);

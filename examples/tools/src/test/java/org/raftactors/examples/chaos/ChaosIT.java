@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Test;
  * snapshots are taken and sent all the time; {@code -Dchaos.seed} draws another one. Longer runs,
  * with all kinds of faults, are for the command line: {@code bin/chaos}.
  */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class ChaosIT {
 
   @Test

@@ -7,7 +7,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A short run of the journal's workload. Runs at real sizes are for the command line. */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class JournalChaosIT {
 
   @Test

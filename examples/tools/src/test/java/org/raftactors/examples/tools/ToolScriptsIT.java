@@ -9,7 +9,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.examples.process.Programs;
 
 /** The scripts that need the jar of this module find it, and end with the released statuses. */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class ToolScriptsIT {
 
   @ParameterizedTest

@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The limits of the port for operators, with the server's own settings. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class AdminPortTest {
 
   /** Less than the time after which any idle connection is closed. */

@@ -52,7 +52,8 @@ import org.raftactors.monitoring.Histogram.Bucket;
 
 /** The status page in a real browser. Pictures of it are left in {@code target/screenshots}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class StatusPageTest {
 
   private static final String MARKUP =

@@ -32,7 +32,8 @@ import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.state.StateStore;
 
 /** The journal comes back from its log archive, without any code of the application. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ArchivedJournalTest {
 
   @SuppressWarnings("NullAway.Init") // JUnit sets it.

@@ -128,7 +128,8 @@ class JournalAdminTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void events_areReadable_withEverySerializer() throws InterruptedException {
     var protobuf =
         ContainerFormats.SelectionEnvelope.newBuilder()
@@ -164,7 +165,8 @@ class JournalAdminTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void commands_reachTheModeBeside_withTheSettingsOfANodeOrAClient() throws InterruptedException {
     try (JournalNodes nodes = JournalNodes.beside(1, "")) {
       Config node = nodes.system(1).settings().config();
@@ -192,7 +194,8 @@ class JournalAdminTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void events_useTheCertificateOfANodeAndNameAWrongSystem() throws InterruptedException {
     String tls =
         "include required(classpath(\"raft-guest-tls.conf\"))\n"
@@ -210,7 +213,8 @@ class JournalAdminTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("nodes")
   void program_namesTheMissingArtifact() throws IOException, InterruptedException {
     String classPath =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))

@@ -29,7 +29,8 @@ import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 
 /** Searches the real files of three nodes for an erased value, before and after a purge. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class PurgedFilesTest {
 
   @AutoClose final JournalNodes nodes = JournalNodes.beside(3, "");

@@ -38,7 +38,8 @@ import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.monitoring.Monitor;
 
 /** An operator finds and repairs values that Jackson has written, but cannot read. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class RepairTest {
 
   /** Jackson cannot make an instance of this interface. */

@@ -34,7 +34,8 @@ import org.raftactors.testkit.ports.FreePorts;
  * Pekko's singleton, shards and resolver with leases from three nodes in the journal's mode alone.
  * The members are clients of these nodes, and form Pekko clusters of their own.
  */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LeaseClusterTest {
 

@@ -10,7 +10,8 @@ import org.raftactors.journal.testing.BuggyJournal;
 import org.raftactors.planted.PlantedBug;
 
 /** Leaves out each rule of the lease in the real source, and expects {@link LeaseRun} to fail. */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedLeaseBugsTest {
 
   static List<PlantedBug> bugs() {

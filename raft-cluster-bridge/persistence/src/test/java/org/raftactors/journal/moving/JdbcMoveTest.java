@@ -45,7 +45,8 @@ import org.raftactors.journal.testing.JournalNodes;
 import org.raftactors.journal.testing.Postgres;
 
 /** Moves between pekko-persistence-jdbc on PostgreSQL and a real node. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class JdbcMoveTest {
 
   private static final String ADAPTER =

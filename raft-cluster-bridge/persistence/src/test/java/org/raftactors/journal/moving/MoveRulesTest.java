@@ -40,7 +40,8 @@ import org.raftactors.journal.streams.FakeCluster;
 import scala.Option;
 
 /** The rules of import and export, between a journal in memory and partitions in memory. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class MoveRulesTest {
 
   private static final String ID = "Cart|1";

@@ -38,7 +38,8 @@ import org.raftactors.journal.streams.FakeCluster;
 import org.raftactors.journal.testing.Entity;
 
 /** If a move through real plugins matches, each entity recovers the same state from both sides. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class MovedEntitiesTest {
 
   private static final String JOURNAL = "quirky";

@@ -23,7 +23,8 @@ import org.raftactors.planted.Switches;
  * The judges of the simulated journal find the bugs in {@code src/test/resources/planted-bugs}. A
  * build compiles all bugs, and searches for those that a few schedules reveal.
  */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedJournalBugsTest {
 
   @Test

@@ -13,7 +13,8 @@ import org.raftactors.journal.testing.BuggyJournal;
 import org.raftactors.planted.PlantedBug;
 
 /** Leaves out each rule of writing in the real source, and expects the rule's test to fail. */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedWriteBugsTest {
 
   static List<PlantedBug> bugs() {

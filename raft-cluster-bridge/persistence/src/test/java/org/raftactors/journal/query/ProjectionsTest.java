@@ -46,7 +46,8 @@ import org.raftactors.journal.testing.Postgres;
  * nodes. Each node runs three projections of all carts: by tag, by the lower slices, and by the
  * upper slices. A fourth actor system in the mode client does the same, and runs each cart again.
  */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class ProjectionsTest {
 
   private static final String DATABASE = "postgres";

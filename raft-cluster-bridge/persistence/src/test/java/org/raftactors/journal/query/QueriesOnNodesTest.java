@@ -26,7 +26,8 @@ import org.raftactors.journal.testing.Entity;
 import org.raftactors.journal.testing.JournalNodes;
 
 /** The read journal on three real nodes in the mode beside, and in a client of those nodes. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class QueriesOnNodesTest {
 
   private static final Offset START = Offset.noOffset();

@@ -20,7 +20,8 @@ import org.raftactors.journal.testing.Postgres;
 import org.raftactors.monitoring.ProjectionDelays;
 
 /** What the manual tells operators to do with the offsets of a projection in PostgreSQL. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class StoredOffsetsTest {
 
   private static final String DATABASE = "postgres";

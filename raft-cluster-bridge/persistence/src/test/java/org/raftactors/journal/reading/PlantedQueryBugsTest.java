@@ -10,7 +10,8 @@ import org.raftactors.journal.testing.BuggyJournal;
 import org.raftactors.planted.PlantedBug;
 
 /** Leaves out each rule of the queries in the real source, and expects {@link ModelRun} to fail. */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedQueryBugsTest {
 
   static List<PlantedBug> bugs() {

@@ -82,7 +82,8 @@ class NodeSimulationTest {
         .isGreaterThan(500);
   }
 
-  private static void run(long firstSeed, int schedules) throws IOException {
+  /** Plays consecutive seeds. Each failure names the command that repeats it. */
+  static void run(long firstSeed, int schedules) throws IOException {
     var unused = run(firstSeed, schedules, WithArchive::addTo);
   }
 

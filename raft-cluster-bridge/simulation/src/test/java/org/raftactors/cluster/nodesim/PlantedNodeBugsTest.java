@@ -25,7 +25,8 @@ import org.raftactors.cluster.nodesim.state.OnDisk;
 class PlantedNodeBugsTest {
 
   @Test
-  @Tag("long")
+  @Tag("release")
+  @Tag("planted")
   void allBugs_compileTogether() {
     assertThatNoException().isThrownBy(() -> NodeBug.patch().load(name -> true).close());
   }

@@ -16,7 +16,8 @@ import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.state.OnDisk;
 
 /** A seed must give the same run in any JVM, whatever that JVM has run before. */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class RepeatabilityTest {
 
   private static final long FIRST_SEED = Long.getLong("nodes.seed", 1);

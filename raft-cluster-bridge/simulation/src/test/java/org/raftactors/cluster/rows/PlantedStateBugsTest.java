@@ -21,7 +21,8 @@ import org.raftactors.planted.PlantedBug;
 import org.slf4j.LoggerFactory;
 
 /** Bugs in the state on disk, each of which the simulation of a {@code DiskMachine} must find. */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class PlantedStateBugsTest {
 
   static List<PlantedBug> bugs() {

@@ -18,7 +18,8 @@ import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.formation.Membership;
 
 /** Holds Pekko Cluster to the contract, with the settings of a node but shorter intervals. */
-@Tag("long")
+@Tag("release")
+@Tag("planted")
 class RealMembershipContractTest extends MembershipContract {
 
   private static final Config SETTINGS =
