@@ -1,0 +1,59 @@
+# Tests each change. This workflow has been checked with actionlint, but has never run on GitHub.
+name: Gate
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: gate-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  gate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # UpgradeIT builds the last release from the history.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: gate-reports
+          path: |
+            **/target/*-reports
+            **/target/node-simulation
+            **/target/process-tests/**/*.log
+
+  quick-tier:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        jdk: ["21", "25"]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: ${{ matrix.jdk }}
+          cache: maven
+      - run: mvn -B verify
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: quick-tier-reports-jdk-${{ matrix.jdk }}
+          path: "**/target/*-reports"
