@@ -133,7 +133,15 @@ class ReleasedMessagesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.1.0, 7", "with-members, 7", "0.2.0, 9", "0.3.0, 9", "0.4.0, 9", "0.5.0, 9"})
+  @CsvSource({
+    "0.1.0, 7",
+    "with-members, 7",
+    "0.2.0, 9",
+    "0.3.0, 9",
+    "0.4.0, 9",
+    "0.5.0, 9",
+    "0.6.0, 9"
+  })
   void releasedMessages_areReadAsBefore(String release, int groups) throws Exception {
     List<List<Object>> samples = samples();
     int group = 0;
@@ -165,7 +173,7 @@ class ReleasedMessagesTest {
    * compared: its records may grow.
    */
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"})
   void releasedMessages_areWrittenAsBefore(String release) throws Exception {
     assertThat(whatReadersNeed(write())).containsAll(whatReadersNeed(lines(release)));
   }

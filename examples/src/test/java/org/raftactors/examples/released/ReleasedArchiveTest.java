@@ -33,7 +33,14 @@ class ReleasedArchiveTest {
   @TempDir private Path directory = Path.of("");
 
   @ParameterizedTest
-  @CsvSource({"0.4.0, false", "0.4.0, true", "0.5.0, false", "0.5.0, true"})
+  @CsvSource({
+    "0.4.0, false",
+    "0.4.0, true",
+    "0.5.0, false",
+    "0.5.0, true",
+    "0.6.0, false",
+    "0.6.0, true"
+  })
   void node_deliversTheWaitingMessagesOfARelease(String release, boolean rebuildsRows)
       throws Exception {
     unpack(release);
@@ -47,7 +54,7 @@ class ReleasedArchiveTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.4.0", "0.5.0"})
+  @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0"})
   void newCluster_deliversTheWaitingMessagesInTheBackupOfARelease(String release) throws Exception {
     unpack(release);
     try (LetterNode node = restored(directory.resolve("backup"))) {
@@ -56,7 +63,14 @@ class ReleasedArchiveTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.4.0, true, abc", "0.4.0, false, abcd", "0.5.0, true, abc", "0.5.0, false, abcd"})
+  @CsvSource({
+    "0.4.0, true, abc",
+    "0.4.0, false, abcd",
+    "0.5.0, true, abc",
+    "0.5.0, false, abcd",
+    "0.6.0, true, abc",
+    "0.6.0, false, abcd"
+  })
   void newCluster_continuesFromARestorePointOfARelease(
       String release, boolean early, String letters) throws Exception {
     unpack(release);
@@ -68,7 +82,7 @@ class ReleasedArchiveTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.4.0", "0.5.0"})
+  @ValueSource(strings = {"0.4.0", "0.5.0", "0.6.0"})
   void node_continuesTheArchiveOfARelease_acrossARiseOfTheLevel(String release) throws Exception {
     unpack(release);
     try (LetterNode node = new LetterNode(directory.resolve("n1"), archive())) {
