@@ -19,7 +19,11 @@ final class Sources {
   /** The shop has an application.conf of its own, which the reference does not describe. */
   private static final Set<String> SKIPPED = Set.of("target", "test", "data", ".git", "shop");
 
-  private static final List<Path> FILES = walk();
+  /** The same holds for this file of the starter project. */
+  private static final String STARTER = "wallet/src/main/resources/application.conf";
+
+  private static final List<Path> FILES =
+      walk().stream().filter(file -> !file.endsWith(STARTER)).toList();
 
   private Sources() {}
 

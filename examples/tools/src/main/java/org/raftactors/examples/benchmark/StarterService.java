@@ -26,6 +26,11 @@ final class StarterService extends Service {
       Path.of(System.getProperty("benchmark.bin", "examples/bin")).resolveSibling("wallet");
   private static final String LOGGING =
       "-Dlogback.configurationFile=" + PROJECT.resolve("src/main/resources/logback.xml");
+
+  /** The class path has the application.conf of the key-value service. */
+  private static final String SETTINGS =
+      "-Dconfig.file=" + PROJECT.resolve("src/main/resources/application.conf");
+
   private static final String USE_ARCHIVE = "-XX:SharedArchiveFile=";
   private static final int AUDIT_SECONDS = 120;
   private static final int FILL_STEP = 500_000;
@@ -47,6 +52,9 @@ final class StarterService extends Service {
     partitions = new int[options.service().accounts()];
     for (int port : FreePorts.find(size)) {
       List<String> line = jvm(nodes.size());
+      if (options.jvm().stream().noneMatch(option -> option.startsWith("-Dconfig."))) {
+        line.add(SETTINGS);
+      }
       line.addAll(List.of("-Dhttp-port=" + port, "-cp", ServerProcess.classPath()));
       line.add(WalletService.class.getName());
       nodes.add(process(ServerProcess.JAVA, "n" + (nodes.size() + 1), port, line, launcher.home()));
@@ -56,6 +64,7 @@ final class StarterService extends Service {
   private List<String> jvm(int node) {
     String id = "n" + (node + 1);
     List<String> jvm = new ArrayList<>(List.of("@" + PROJECT.resolve("jvm.options"), LOGGING));
+    jvm.add("-Xmx1g");
     if (needsArchive()) {
       jvm.add(USE_ARCHIVE + archive());
     }

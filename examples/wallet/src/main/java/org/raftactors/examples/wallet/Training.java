@@ -23,8 +23,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /**
  * Loads the classes that a node needs, so that the build can put them into a class archive, with
  * which nodes start sooner. It sends a few requests to two nodes with temporary data and free ports
- * on loopback. It takes no settings from {@code wallet.conf} or from system properties, because
- * those name your real data, nodes and backups.
+ * on loopback. It takes no settings from your files or from system properties, because those name
+ * your real data, nodes and backups.
  */
 public final class Training {
 

@@ -32,7 +32,13 @@ public final class WalletService {
   }
 
   public static void main(String[] args) {
-    start(ConfigFactory.load("wallet"));
+    start(settings());
+  }
+
+  /** Loads application.conf, or the file that replaces it, on top of the service's defaults. */
+  static Config settings() {
+    Config defaults = ConfigFactory.parseResources("wallet.conf");
+    return ConfigFactory.load(ConfigFactory.defaultApplication().withFallback(defaults));
   }
 
   static ActorSystem<Void> start(Config config) {
