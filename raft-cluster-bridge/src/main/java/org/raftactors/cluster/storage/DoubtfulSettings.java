@@ -37,10 +37,11 @@ public final class DoubtfulSettings {
     this.doubts = new ArrayList<>(SettingNames.warnings(config));
   }
 
-  /** Logs and returns each doubt, including those about unknown names. It touches no file. */
+  /** Logs and returns each doubt, including those about unknown names and unread sources. */
   public static List<String> warn(Config config, ProcessEnvironment process) {
     var found = new DoubtfulSettings(config, process);
     String store = config.getString(NodePlugins.JOURNAL + ".store") + ".";
+    found.doubts.addAll(NamedSource.doubts(config, process));
     found.values(store);
     found.places(store);
     found.doubts.forEach(LoggerFactory.getLogger(SettingNames.class)::warn);
