@@ -10,6 +10,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.pekko.Internals;
+import org.raftactors.cluster.storage.PassingFailure;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,7 +104,7 @@ final class ApplicationServer {
       LOG.info("The application's server is open");
     } catch (Exception | Error e) {
       String reason = "the application's server could not be opened: " + e;
-      RefusedStart.shutDown(system, reason, false);
+      RefusedStart.shutDown(system, reason, PassingFailure.isIn(e));
       opened.completeExceptionally(new NodeStartException(reason, e));
     }
   }

@@ -280,9 +280,9 @@ public final class RaftNode implements Extension {
    *
    * <p>The server stays open if a partition later loses its leader or its majority, because the
    * other partitions still serve. For the same reason, it opens at the latest a minute after {@link
-   * #start} has completed. If {@code opener} throws, for example because its port is in use, the
-   * actor system is shut down as after a wrong setting, unless {@code terminate-when-refused} is
-   * off.
+   * #start} has completed. If {@code opener} throws, the actor system is shut down, unless {@code
+   * terminate-when-refused} is off. The exit code is 75 if a {@link java.net.BindException} is
+   * among the causes, as when the port is in use, and otherwise 78.
    *
    * @param opener binds the port, and returns what closes the server
    * @return completes when the server is open; fails with {@link NodeStartException} if {@code

@@ -83,8 +83,9 @@ final class RefusedStart {
     if (how.getBoolean("exit-jvm")) {
       int code =
           passing ? system.settings().config().getInt(PASSING_CODE) : how.getInt("exit-code");
-      // Not a daemon: else the process could end before it, with 0.
       Thread exit = new Thread(() -> exit(system, code), "raft-node-exit");
+      // A thread inherits this from its creator. As a daemon, it would let the process end with 0.
+      exit.setDaemon(false);
       EXITS.add(exit);
       exit.start();
     }

@@ -1,10 +1,11 @@
 package org.raftactors.cluster.storage;
 
+import java.net.BindException;
 import org.apache.pekko.persistence.RecoveryTimedOut;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 
-/** Tells a store that may open at the next start from one that somebody has to see to first. */
+/** Tells a store or a port that may open at the next start from one that needs a person first. */
 public final class PassingFailure {
 
   private PassingFailure() {}
@@ -16,7 +17,7 @@ public final class PassingFailure {
    */
   public static boolean isIn(Throwable failure) {
     for (@Nullable Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof RecoveryTimedOut) {
+      if (each instanceof RecoveryTimedOut || each instanceof BindException) {
         return true;
       }
       if (each instanceof RocksDbStoreException store) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -90,8 +91,9 @@ class ApplicationServerTest {
     assertThat(events).isEmpty();
   }
 
-  @Test
-  void process_ends_ifThePortIsInUse() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void process_endsWithTheCodeOfTheCause_ifTheServerDoesNotOpen(boolean isPortInUse) {
     NodeProcess first = startAlone();
     List<Machine.Exit> exits = new ArrayList<>();
     cluster.start().node(1).onExit(exits::add);
@@ -100,12 +102,14 @@ class ApplicationServerTest {
         serve(
             first,
             () -> {
-              throw new BindException("port 8081 is in use");
+              String text = "cannot listen at 8081";
+              throw new CompletionException(
+                  isPortInUse ? new BindException(text) : new IllegalArgumentException(text));
             });
 
-    assertThatThrownBy(() -> cluster.answer(opened)).hasMessageContaining("port 8081 is in use");
+    assertThatThrownBy(() -> cluster.answer(opened)).hasMessageContaining("cannot listen at 8081");
     cluster.until("the process has ended", () -> !exits.isEmpty());
-    assertThat(exits.get(0).code()).isEqualTo(78);
+    assertThat(exits.get(0).code()).isEqualTo(isPortInUse ? 75 : 78);
   }
 
   /** Returns a server whose last request needs longer than one phase of the shutdown. */
