@@ -120,7 +120,8 @@ class ChangingCommandsTest {
     return TestCluster.builderPerSystem(system -> installed.application(StateStore.get(system)))
         .timeout(PATIENCE)
         .settings(
-            ConfigFactory.parseResources("wallet.conf").withOnlyPath("raft-actors.node.client"))
+            ConfigFactory.parseResources("wallet.conf")
+                .withOnlyPath("raft-actors.node.client.exactly-once.id-time-to-live"))
         .settings(
             """
             raft-actors.node.partitions = 4

@@ -74,6 +74,15 @@ class WalletSettingsTest {
         .hasMessageContaining("prodution.conf");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"deadline", "exactly-once.deadline"})
+  void deadline_endsBeforeTheServersTimeout(String name) throws IOException {
+    Config config = settings(Map.of());
+
+    assertThat(config.getDuration("raft-actors.node.client." + name))
+        .isLessThan(config.getDuration("pekko.http.server.request-timeout"));
+  }
+
   private static void assertIsProduction(Config config) {
     assertThat(config.getBoolean(BOOTSTRAP)).isFalse();
     assertThat(config.getString(DIRECTORY)).isEqualTo("/volume");

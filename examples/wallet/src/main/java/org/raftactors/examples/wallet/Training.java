@@ -38,6 +38,12 @@ public final class Training {
     // A run that hangs must not hold up the build, since nodes also start without an archive.
     CompletableFuture.delayedExecutor(3, TimeUnit.MINUTES)
         .execute(() -> Runtime.getRuntime().halt(1));
+    Thread.currentThread()
+        .setUncaughtExceptionHandler(
+            (thread, failure) -> {
+              thread.getThreadGroup().uncaughtException(thread, failure);
+              Runtime.getRuntime().halt(1); // A half-started node would keep the process alive.
+            });
     Path data = Files.createTempDirectory("wallet-training");
     List<ActorSystem<Void>> nodes = new ArrayList<>();
     try {

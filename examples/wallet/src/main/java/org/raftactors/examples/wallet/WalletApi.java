@@ -72,7 +72,7 @@ public record WalletApi(RaftClient<Command, String, Result> client) {
       int status = unknown.reason() == UnknownReason.RESULT_LOST ? 410 : 504;
       return new Reply(status, unknown.toString());
     }
-    return new Reply(503, outcome.toString());
+    return new Reply(503, outcome + "\nAn earlier attempt with this id may have been applied.");
   }
 
   private static Reply ofFailure(Throwable failure) {

@@ -1,0 +1,144 @@
+package org.raftactors.examples.wallet;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.cluster.RaftNode;
+import org.raftactors.fixtures.Await;
+import org.raftactors.testkit.ports.FreePorts;
+
+/** Without a majority, no answer of the starter denies a write that may still be applied. */
+@Tag("long")
+class WalletOutageTest {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final String IMPATIENT = "1s";
+  private static final String PATIENT = "infinite";
+
+  private final List<Integer> ports = FreePorts.find(4);
+  private final List<ActorSystem<Void>> systems = new ArrayList<>();
+
+  @TempDir private Path directory = Path.of("");
+
+  @AfterEach
+  void stopNodes() throws Exception {
+    systems.forEach(ActorSystem::terminate);
+    for (ActorSystem<Void> system : systems) {
+      Await.get(system.getWhenTerminated());
+    }
+  }
+
+  @Test
+  void write_isNeverDenied_whenTheServerGivesUpFirst() throws Exception {
+    ActorSystem<Void> first = start(0, IMPATIENT);
+    ActorSystem<Void> second = start(1, PATIENT);
+    awaitAnswer(0, "POST /alice/deposit/100", "balance 100");
+    stop(second);
+
+    assertThat(send(0, "POST /alice/deposit/7")).startsWith("HTTP/1.1 504").contains("Unknown");
+
+    second = start(1, PATIENT);
+    awaitAnswer(1, "GET /alice", "balance 107"); // Nobody has retried that deposit.
+
+    RaftNode node = RaftNode.get(first);
+    var api = new WalletApi(node.client(Wallet.application(first)));
+    Await.get(node.stop());
+    WalletApi.Reply retry = Await.get(api.answer("POST /alice/deposit/7", "POST /alice/deposit/7"));
+    assertThat(retry.status()).isEqualTo(503);
+    assertThat(retry.text()).startsWith("Rejected").contains("earlier attempt");
+
+    // The server asks for the body only when the service has the request.
+    try (Socket waiting = open(1, "POST /alice/deposit/1", "1\r\nExpect: 100-continue")) {
+      assertThat(waiting.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 100");
+      waiting.getOutputStream().write('x');
+      second.terminate();
+      assertThat(answer(waiting)).contains("HTTP/1.1 504");
+    }
+  }
+
+  private void awaitAnswer(int node, String request, String text) {
+    await()
+        .atMost(PATIENCE)
+        .ignoreExceptions()
+        .until(() -> send(node, request), answer -> answer.contains(text));
+  }
+
+  private String send(int node, String request) throws IOException {
+    try (Socket socket = open(node, request, "0")) {
+      return answer(socket);
+    }
+  }
+
+  private Socket open(int node, String request, String lengthAndMore) throws IOException {
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(2 + node));
+    socket.setSoTimeout((int) PATIENCE.toMillis());
+    String head =
+        """
+        %1$s HTTP/1.1\r
+        Host: a\r
+        Connection: close\r
+        Idempotency-Key: %1$s\r
+        Content-Length: %2$s\r
+        \r
+        """;
+    socket.getOutputStream().write(head.formatted(request, lengthAndMore).getBytes(US_ASCII));
+    return socket;
+  }
+
+  private static String answer(Socket socket) throws IOException {
+    return new String(socket.getInputStream().readAllBytes(), US_ASCII);
+  }
+
+  /** The long deadline and the long phase let the server act before the node does. */
+  private ActorSystem<Void> start(int node, String serverTimeout) {
+    String own =
+        """
+        raft-actors.node {
+          node-id = n%s
+          initial-nodes = ["n0@127.0.0.1:%s", "n1@127.0.0.1:%s"]
+          partitions = 1
+          client.exactly-once.deadline = 10m
+          hand-over-timeout = 1s
+        }
+        pekko.remote.artery.canonical.port = %s
+        http-port = %s
+        raft-actors.admin.server.port = off
+        raft-actors.persistence.rocksdb.store.directory = "%s"
+        pekko.http.server.request-timeout = %s
+        pekko.coordinated-shutdown.phases.service-requests-done.timeout = 3m
+        """
+            .formatted(
+                node,
+                ports.get(0),
+                ports.get(1),
+                ports.get(node),
+                ports.get(2 + node),
+                directory.resolve("n" + node),
+                serverTimeout);
+    var defaults = ConfigFactory.parseResources("wallet.conf");
+    var system =
+        WalletService.start(
+            ConfigFactory.load(ConfigFactory.parseString(own).withFallback(defaults)));
+    systems.add(system);
+    return system;
+  }
+
+  private static void stop(ActorSystem<Void> system) throws Exception {
+    system.terminate();
+    Await.get(system.getWhenTerminated());
+  }
+}
