@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -17,6 +18,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.examples.FailedMain;
 import org.raftactors.examples.NodeConfig;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
@@ -32,6 +34,7 @@ record Demo(ActorSystem<Void> system, RaftNode node, RaftClient<Edit, String, St
 
   /** Takes the directory of the logs, and the three nodes as {@code n1@127.0.0.1:PORT}. */
   public static void main(String... arguments) {
+    FailedMain.endsProcess();
     Demo[] nodes = {start(1, arguments), start(2, arguments), start(3, arguments)};
     show(nodes[0].set("apples", 3), nodes);
     show(nodes[0].set("pears", 5), nodes);
@@ -53,7 +56,10 @@ record Demo(ActorSystem<Void> system, RaftNode node, RaftClient<Edit, String, St
     String host = "127.0.0.1";
     int port = Integer.parseInt(arguments[id].substring(arguments[id].indexOf(':') + 1));
     Path data = Path.of(arguments[0], "n" + id);
-    var config = new NodeConfig("n" + id, host, port, host, all, data, 1).load();
+    // The main thread waits for all nodes, so a node that cannot start must not wait for it.
+    var config =
+        new NodeConfig("n" + id, host, port, host, all, data, 1)
+            .load(Map.of("raft-actors.node.exit-grace", "0s"));
     var system = ActorSystem.<Void>create(Behaviors.empty(), "demo", config);
     var codecs =
         Codecs.of(Edit.class, String.class, String.class).withKeys(Edit::dictionary, name -> name);

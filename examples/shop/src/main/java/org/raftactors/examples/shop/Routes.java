@@ -100,7 +100,7 @@ final class Routes implements HttpHandler {
       return e.getCause() instanceof StatusReply.ErrorMessage refusal
           ? new Response(409, String.valueOf(refusal.getMessage()))
           : new Response(
-              503, "The cart has not answered. Read it to see whether a change was made.");
+              504, "The cart has not answered. Read it to see whether a change was made.");
     }
   }
 

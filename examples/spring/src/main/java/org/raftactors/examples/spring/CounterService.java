@@ -11,10 +11,12 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.context.request.async.AsyncRequestTimeoutException;
 
 /** A web service with replicated counters. */
 @SpringBootApplication(proxyBeanMethods = false)
@@ -52,9 +54,17 @@ public class CounterService {
     if (outcome instanceof ProposalResult.Committed<Long> committed) {
       return ResponseEntity.ok("count " + committed.result());
     }
-    boolean rejected = outcome instanceof ProposalResult.Rejected;
-    return ResponseEntity.status(
-            rejected ? HttpStatus.SERVICE_UNAVAILABLE : HttpStatus.GATEWAY_TIMEOUT)
-        .body(outcome.toString());
+    if (outcome instanceof ProposalResult.Rejected) {
+      return ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE)
+          .body(outcome + "\nAn earlier attempt with this id may have been applied.");
+    }
+    return ResponseEntity.status(HttpStatus.GATEWAY_TIMEOUT).body(outcome.toString());
+  }
+
+  /** Replaces Spring's own 503 at its timeout, when the request is still under way. */
+  @ExceptionHandler(AsyncRequestTimeoutException.class)
+  ResponseEntity<String> timedOut() {
+    return ResponseEntity.status(HttpStatus.GATEWAY_TIMEOUT)
+        .body("Unknown: there is no outcome yet. Retry with the same id.");
   }
 }

@@ -25,7 +25,11 @@ class RaftConfiguration {
    */
   @Bean(destroyMethod = "close")
   ActorSystem<Void> actorSystem() {
-    return ActorSystem.create(Behaviors.empty(), "counters", ConfigFactory.load("counters"));
+    // An application.conf, or the file that -Dconfig.file names, overrides counters.conf.
+    var own =
+        ConfigFactory.defaultApplication()
+            .withFallback(ConfigFactory.parseResources("counters.conf"));
+    return ActorSystem.create(Behaviors.empty(), "counters", ConfigFactory.load(own));
   }
 
   @Bean

@@ -36,7 +36,7 @@ class GracefulShutdownTest {
 
   @Test
   void requestInFlight_isCommitted_afterTheSignal() throws Exception {
-    Process service = start("on");
+    Process service = start("raft-actors.node.bootstrap = on", "20s");
     await().atMost(PATIENCE).ignoreExceptions().until(this::isReady);
 
     // The server has accepted the request and waits for its body when the signal arrives.
@@ -65,13 +65,35 @@ class GracefulShutdownTest {
 
   @Test
   void process_endsWith78_whenItsNodeIsRefused() throws Exception {
-    Process service = start("off"); // The node has no data, and may not create a cluster.
+    // The node has no data, and may not create a cluster.
+    Process service = start("raft-actors.node.bootstrap = off", "20s");
 
     assertThat(service.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).as(log()).isTrue();
     assertThat(service.exitValue()).as(log()).isEqualTo(78);
   }
 
-  private Process start(String bootstrap) throws IOException {
+  @Test
+  void write_isNotDenied_whenSpringGivesUpFirst() throws Exception {
+    start(
+        """
+        raft-actors.node.initial-nodes = [
+          "n1@127.0.0.1:"${pekko.remote.artery.canonical.port}, "n2@127.0.0.1:%s"
+        ]
+        raft-actors.node.client.exactly-once.deadline = 10m
+        """
+            .formatted(FreePorts.one()),
+        "200ms");
+    await().atMost(PATIENCE).until(() -> log().contains("Started CounterService"));
+
+    String headers = "Idempotency-Key: 1\r\nContent-Type: text/plain\r\nContent-Length: 1\r\n";
+    try (Socket request = send("POST /counters", headers)) {
+      request.getOutputStream().write('a');
+      assertThat(answer(request)).startsWith("HTTP/1.1 504").contains("no outcome yet");
+    }
+  }
+
+  private Process start(String settings, String timeout) throws IOException {
+    Path file = Files.writeString(directory.resolve("production.conf"), settings);
     port = FreePorts.one();
     int remoting = FreePorts.one();
     return new ProcessBuilder(
@@ -82,7 +104,8 @@ class GracefulShutdownTest {
             "-Dserver.port=" + port,
             "-Dpekko.remote.artery.canonical.port=" + remoting,
             "-Draft-actors.persistence.rocksdb.store.directory=" + directory.resolve("n1"),
-            "-Draft-actors.node.bootstrap=" + bootstrap,
+            "-Dconfig.file=" + file,
+            "-Dspring.mvc.async.request-timeout=" + timeout,
             "-cp",
             System.getProperty("java.class.path"),
             CounterService.class.getName())

@@ -6,6 +6,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.raftactors.examples.FailedMain;
 
 /**
  * A process of the benchmark and its launcher: it obeys lines on stdin, answers with marked lines
@@ -24,8 +25,12 @@ final class Sayings {
 
   private final PrintStream out = System.out;
 
-  /** From now on, what libraries print does not look like an answer. */
+  /**
+   * From now on, what libraries print does not look like an answer, and the process ends if the
+   * calling thread fails.
+   */
   Sayings() {
+    FailedMain.endsProcess();
     System.setOut(System.err);
   }
 

@@ -43,7 +43,11 @@ final class WalletServer {
   public static void main(String[] arguments) throws Exception {
     Sayings sayings = new Sayings();
     Config place = BenchmarkServer.configuration(arguments);
-    Config config = ConfigFactory.parseResources("wallet.conf").withoutPath("raft-actors.admin");
+    // A bulk load has no impatient callers, so it keeps the library's longer deadline.
+    Config config =
+        ConfigFactory.parseResources("wallet.conf")
+            .withoutPath("raft-actors.admin")
+            .withoutPath("raft-actors.node.client.exactly-once.deadline");
     for (String path :
         List.of(
             "raft-actors.node.node-id",

@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.ApplyContext;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.examples.FailedMain;
 import org.raftactors.examples.wallet.Wallet;
 import org.raftactors.examples.wallet.WalletApi;
 import org.raftactors.state.DiskMachine;
@@ -48,6 +49,7 @@ public final class AgingWalletNode {
    * @throws IOException if the port is in use, or the file cannot be read
    */
   public static void main(String[] arguments) throws IOException {
+    FailedMain.endsProcess();
     var build = new Build(new Wallet(), Integer.parseInt(Files.readString(Path.of(arguments[2]))));
     var server = new AgingServer(arguments[0], Integer.parseInt(arguments[1]));
     ActorSystem<Void> system =

@@ -22,6 +22,7 @@ import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.cluster.RequestId;
+import org.raftactors.examples.FailedMain;
 import org.raftactors.examples.wallet.WalletApi;
 import org.raftactors.examples.warehouse.OrderTable;
 import org.raftactors.examples.warehouse.Protocol.Command;
@@ -77,6 +78,7 @@ public final class AgingWarehouseNode {
    * @throws IOException if the port is in use, or the file cannot be read
    */
   public static void main(String[] arguments) throws IOException {
+    FailedMain.endsProcess();
     int build = Integer.parseInt(Files.readString(Path.of(arguments[2])));
     var server = new AgingServer(arguments[0], Integer.parseInt(arguments[1]));
     var config = ConfigFactory.load("raft-node");
@@ -120,7 +122,7 @@ public final class AgingWarehouseNode {
   }
 
   private static WalletApi.Reply undecided(Object outcome) {
-    return new WalletApi.Reply(503, outcome.toString());
+    return new WalletApi.Reply(504, outcome.toString());
   }
 
   /** Encodes a value for a path or an answer. */

@@ -14,6 +14,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.raftactors.examples.FailedMain;
 
 /**
  * One member of the application. Only the chaos runner starts it, with those options of {@code
@@ -31,6 +32,7 @@ public final class JournalNode {
    * @throws IOException if the port of the workload is in use
    */
   public static void main(String[] arguments) throws IOException {
+    FailedMain.endsProcess();
     Map<String, String> options = new HashMap<>();
     for (int i = 0; i + 1 < arguments.length; i += 2) {
       options.put(arguments[i].substring("--".length()), arguments[i + 1]);

@@ -41,7 +41,7 @@ object Teller {
         case Balance(amount) => s"paid, $amount left"
         case Insufficient    => "not enough money"
       }
-    case rejected: ProposalResult.Rejected[Reply] => s"rejected: ${rejected.detail}"
+    case rejected: ProposalResult.Rejected[Reply] => s"this attempt was rejected: ${rejected.detail}"
     case _: ProposalResult.Unknown[Reply]         => "unknown: send it again"
   }
 }

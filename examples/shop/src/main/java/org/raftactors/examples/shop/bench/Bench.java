@@ -40,7 +40,7 @@ public final class Bench {
     String other = System.getProperty("shop.bench.journal", "");
     Config journal =
         other.isEmpty()
-            ? ConfigFactory.parseResources("application.conf")
+            ? ConfigFactory.defaultApplication()
             : ConfigFactory.parseFile(
                 new File(other), ConfigParseOptions.defaults().setAllowMissing(false));
     return ConfigFactory.load(journal.withFallback(ConfigFactory.parseResources("bench.conf")));
