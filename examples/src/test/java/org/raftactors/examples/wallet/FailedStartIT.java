@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** A starter that cannot start ends its process, with the exit code that the manual gives. */
-@Tag("long")
+@Tag("release")
+@Tag("processes")
 class FailedStartIT {
 
   private final List<Integer> ports = FreePorts.find(3);

@@ -22,7 +22,8 @@ import org.raftactors.fixtures.Await;
 import org.raftactors.testkit.ports.FreePorts;
 
 /** Without a majority, no answer of the starter denies a write that may still be applied. */
-@Tag("long")
+@Tag("release")
+@Tag("nodes")
 class WalletOutageTest {
 
   private static final Duration PATIENCE = Duration.ofMinutes(3);
