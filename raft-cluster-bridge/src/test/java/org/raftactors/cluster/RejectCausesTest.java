@@ -44,6 +44,7 @@ import org.raftactors.SnapshotReader;
 import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.Token;
+import org.raftactors.cluster.client.routing.Rejections;
 import org.slf4j.LoggerFactory;
 
 /** The causes with which a node's client rejects, and what its log says about them. */
@@ -204,6 +205,16 @@ class RejectCausesTest {
     Object result = done(outcome);
     assertThat(result).isInstanceOf(Rejection.class);
     return ((Rejection) result).cause();
+  }
+
+  @Test
+  void splitOrMerge_logsNoWarning_forTheReadsThatItEnds() {
+    Rejections rejections = new Rejections();
+    rejections.log(Rejections.of(RejectCause.RANGE_CHANGED));
+    rejections.log(Rejections.of(RejectCause.PARTITION_REMOVED));
+    rejections.log(Rejections.of(RejectCause.QUERY_TOO_LARGE));
+
+    assertThat(warnings()).singleElement().asString().contains("query-too-large");
   }
 
   private List<String> warnings() {

@@ -2,6 +2,7 @@ package org.raftactors.cluster.client.routing;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import org.raftactors.ProposalResult.Rejected;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
@@ -16,6 +17,10 @@ public final class Rejections {
   public static final Rejected<byte[]> LEVEL_NOT_RAISED = of(RejectCause.LEVEL_NOT_RAISED);
   public static final Rejected<byte[]> RESHAPING = of(RejectCause.RESHAPING);
   private static final Rejected<byte[]> PARTITION_REMOVED = of(RejectCause.PARTITION_REMOVED);
+
+  /** The lasting causes that a right program also meets, at a stop, a split or a merge. */
+  private static final Set<RejectCause> NO_MISTAKES =
+      Set.of(RejectCause.NODE_STOPPED, RejectCause.RANGE_CHANGED, RejectCause.PARTITION_REMOVED);
 
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(Rejections.class));
 
@@ -68,8 +73,7 @@ public final class Rejections {
   public void log(Rejection rejection) {
     RejectCause cause = rejection.cause();
     String format = "a request is rejected as {}: {}";
-    boolean isMistake =
-        cause.retryCanHelp() ? isBeforeStart(cause) : !cause.equals(RejectCause.NODE_STOPPED);
+    boolean isMistake = cause.retryCanHelp() ? isBeforeStart(cause) : !NO_MISTAKES.contains(cause);
     if (isMistake) {
       log.about(cause).warn(format, cause, rejection.detail());
     } else {
