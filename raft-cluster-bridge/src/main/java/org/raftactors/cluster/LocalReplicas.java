@@ -63,6 +63,10 @@ record LocalReplicas(
 
   /** See {@link RaftNode#purge}. */
   synchronized NodePurge purge(Duration grace) {
+    if (grace.isNegative() || grace.compareTo(Duration.ofDays(1)) > 0) {
+      throw new IllegalArgumentException(
+          "grace is " + grace.toSeconds() + " s, but must be from 0 to a day");
+    }
     NodePurge purge = new NodePurge(system, running());
     NodePurge last = lastPurge.get();
     if (last != null && !last.status().step().isEmpty()) {

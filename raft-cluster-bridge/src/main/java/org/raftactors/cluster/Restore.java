@@ -11,6 +11,7 @@ import org.raftactors.backup.BackupContents;
 import org.raftactors.backup.BackupFile;
 import org.raftactors.cluster.storage.NodeDirectory;
 import org.raftactors.cluster.storage.RestoreArea;
+import org.raftactors.cluster.storage.RestoreMark;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,9 +27,9 @@ import org.slf4j.LoggerFactory;
  * after that of its snapshot, with a log that stands on it. The new cluster may have other nodes
  * and another number of them; partitions keep their ids, ranges and names.
  *
- * <p>States of a node's directory: empty; a file that is not whole yet, with which a node refuses
- * to start, and over which the next attempt writes; the whole backup, durable under its name; a
- * node that has taken it over, which removes it. A crash leaves one of these.
+ * <p>States of a node's directory: empty; a mark or a file that is not whole yet, with which a node
+ * refuses to start, and over which the next attempt writes; the whole backup, durable under its
+ * name; a node that has taken it over, which removes it. A crash leaves one of these.
  *
  * <p>The new cluster has the partitions of the backup, whatever {@code raft-actors.node.partitions}
  * says. The backup must be a regular file and not a pipe, because it is read more than once. A node
@@ -51,21 +52,25 @@ public final class Restore {
    * Restores a backup for one node. Blocks. May be called again if it was interrupted. If root
    * calls this, the backup is given to the owner of the directory.
    *
-   * <p>Do not start the node if this call fails, because it could begin an empty cluster. The
-   * operators' command {@code restore} prevents that by a mark in the directory, and this method
-   * leaves no such mark.
+   * <p>If this call fails or is interrupted, it leaves a mark in an empty directory, so that the
+   * node does not begin an empty cluster there. A restore that succeeds removes the mark. To begin
+   * without a backup instead, delete the folder {@code restored} in the directory.
    *
    * @param backup the file
    * @param storeDirectory value of {@code raft-actors.persistence.rocksdb.store.directory} for the
    *     node; must be empty, or not exist
    * @return the contents of the backup
    * @throws org.raftactors.backup.UnusableBackupException naming the part, the byte and the rule,
-   *     if the backup is damaged: nothing was written then
+   *     if the backup is damaged: only the mark was written then
    * @throws RestoreRefusedException naming the directory and the rule, if there is data already:
-   *     nothing was written then
+   *     that data is unchanged then
    * @throws IOException if something cannot be read or written
    */
   public static BackupContents restore(Path backup, Path storeDirectory) throws IOException {
+    return RestoreMark.around(storeDirectory, () -> copy(backup, storeDirectory));
+  }
+
+  private static BackupContents copy(Path backup, Path storeDirectory) throws IOException {
     NodeDirectory node = new NodeDirectory(storeDirectory);
     BackupContents contents = BackupFile.verify(backup);
     refuseData(node.store(), node.data());

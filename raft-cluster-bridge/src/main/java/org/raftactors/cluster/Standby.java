@@ -23,6 +23,7 @@ import org.raftactors.backup.BackupStore;
 import org.raftactors.backup.UnusableBackupException;
 import org.raftactors.cluster.backup.StandbyDirectory;
 import org.raftactors.cluster.storage.NodeDirectory;
+import org.raftactors.cluster.storage.RestoreMark;
 import org.raftactors.process.ProcessEnvironment;
 
 /**
@@ -188,7 +189,8 @@ public final class Standby {
 
   /**
    * Ends the following, and {@linkplain Restore restores} the newest good copy for a node of a new
-   * cluster. Later calls restore the same backup.
+   * cluster. Later calls restore the same backup. After a failure, the node refuses to begin empty,
+   * as it does after a failed restore.
    *
    * @param storeDirectory of the node; must be empty, or not exist
    * @return the contents of the backup, whose id the other machines are promoted with
@@ -196,6 +198,10 @@ public final class Standby {
    *     then as before
    */
   public BackupContents promote(Path storeDirectory) throws IOException {
+    return RestoreMark.around(storeDirectory, () -> restoreNewest(storeDirectory));
+  }
+
+  private BackupContents restoreNewest(Path storeDirectory) throws IOException {
     Optional<BackupName> chosen =
         directory.note(StandbyDirectory.PROMOTED).flatMap(BackupName::parse);
     if (chosen.isPresent()) {
@@ -210,7 +216,7 @@ public final class Standby {
               + " has no good backup"
               + status.problems().stream().map(each -> "; " + each).collect(Collectors.joining()));
     }
-    return promote(storeDirectory, status.newest().get().id());
+    return restoreCopy(status.newest().get().id(), storeDirectory);
   }
 
   /**
@@ -223,6 +229,10 @@ public final class Standby {
    *     is then as before
    */
   public BackupContents promote(Path storeDirectory, String backupId) throws IOException {
+    return RestoreMark.around(storeDirectory, () -> restoreCopy(backupId, storeDirectory));
+  }
+
+  private BackupContents restoreCopy(String backupId, Path storeDirectory) throws IOException {
     List<BackupName> copies = copies();
     for (BackupName name : copies) {
       if (backupId.startsWith(name.shortId())) {

@@ -260,7 +260,7 @@ class BackupAndRestoreTest {
           .hasMessageContaining(data.toString())
           .hasMessageContaining("something")
           .hasMessageContaining("empty directories only");
-      assertThat(restored("n1")).doesNotExist();
+      assertThat(restored("n1").resolve("backup")).doesNotExist();
       Files.delete(data.resolve("something"));
     }
     restore("n1");
@@ -274,7 +274,7 @@ class BackupAndRestoreTest {
     assertThatThrownBy(() -> Restore.restore(damaged, directory.resolve("n1")))
         .isInstanceOf(UnusableBackupException.class)
         .hasMessageContaining(damaged.toString());
-    assertThat(restored("n1")).doesNotExist();
+    assertThat(restored("n1").toFile().list()).containsExactly("pending");
   }
 
   @Test

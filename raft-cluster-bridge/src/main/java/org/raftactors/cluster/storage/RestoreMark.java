@@ -8,23 +8,28 @@ import java.util.function.Consumer;
 import org.raftactors.backup.BackupFile;
 
 /**
- * Keeps a node from beginning an empty cluster after a command has failed to restore its backup.
+ * Keeps a node from beginning an empty cluster after the restore of its backup has failed.
  *
- * <p>The mark is durable before the command looks at the backup, and is removed when the command
+ * <p>The mark is durable before the restore looks at the backup, and is removed when the restore
  * has succeeded. So a failure and a crash both leave it. It has no effect beside a whole backup or
  * a store, or on a node that joins a cluster.
  */
 public final class RestoreMark {
 
-  /** The work of a command that restores a backup. */
+  /** The work of restoring a backup. */
   public interface Restoring<T> {
     T run() throws IOException;
   }
 
   private RestoreMark() {}
 
+  /** Restores under a mark. A directory that has data or a backup is not marked. */
+  public static <T> T around(Path store, Restoring<T> restoring) throws IOException {
+    return around(store, text -> {}, restoring);
+  }
+
   /**
-   * Restores under a mark. A directory that has data or a backup is not marked.
+   * Does the same for a command, which may fail at its download before it calls the library.
    *
    * @param complain is told if the mark stays
    */

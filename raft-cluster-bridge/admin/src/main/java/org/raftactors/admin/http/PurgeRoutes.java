@@ -50,10 +50,6 @@ record PurgeRoutes(RaftNode node) {
 
   private CompletionStage<HttpResponse> purge(Parameters given) {
     long grace = given.has("grace") ? given.number("grace") : 60;
-    if (grace > Duration.ofDays(1).toSeconds()) {
-      throw new Parameters.BadException(
-          "parameter grace is " + grace + " s, but must be at most a day");
-    }
     try {
       NodePurge purge = node.purge(Duration.ofSeconds(grace));
       var lines =
@@ -64,6 +60,8 @@ record PurgeRoutes(RaftNode node) {
       return CompletableFuture.completedStage(
           HttpResponse.create()
               .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, lines)));
+    } catch (IllegalArgumentException e) {
+      throw new Parameters.BadException("parameter " + e.getMessage());
     } catch (IllegalStateException e) {
       return unavailable(e);
     }

@@ -3,6 +3,7 @@ package org.raftactors.admin.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.NodeStartException;
+import org.raftactors.cluster.Restore;
+import org.raftactors.cluster.Standby;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.storage.EmptyStart;
 import org.raftactors.cluster.storage.NodeDirectory;
@@ -68,6 +71,23 @@ class FailedRestoreTest {
 
     Files.delete(area.resolve("pending"));
     assertThatCode(this::start).doesNotThrowAnyException();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"restore", "promote", "promote a certain backup"})
+  void node_refusesToBeginEmpty_afterAFailedCallOfAProgram(String call) {
+    Path missing = directory.resolve("missing");
+    assertThatIOException()
+        .isThrownBy(
+            () -> {
+              switch (call) {
+                case "restore" -> Restore.restore(missing, data());
+                case "promote" -> new Standby(missing).promote(data());
+                default -> new Standby(missing).promote(data(), "0123456789abcdef");
+              }
+            });
+
+    assertThatThrownBy(this::start).hasMessageContaining("Run the restore again");
   }
 
   @Test
