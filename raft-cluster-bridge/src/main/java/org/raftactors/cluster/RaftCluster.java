@@ -119,28 +119,34 @@ public final class RaftCluster {
    * neither lost messages nor lost commands</b>, so correct the state of both keys from your own
    * records.
    *
-   * <p>A sender that has lost commands uses their numbers again. A waiting message whose number is
-   * not above {@link StalledPair#received} may therefore come from a retry of a lost command, or
-   * from a timer that has fired again. This method delivers such a message, and the target then has
-   * its effect twice. Use {@link #dropMessage} for it first.
+   * <p>This method never delivers a message that is <i>in doubt</i>, which means that its target
+   * may have its effect already. Use {@link #dropMessage} or {@link #redeliverOld} for these:
    *
-   * @param pair only its partition, its keys and {@link StalledPair#sent} count
-   * @return fails with an {@link IllegalArgumentException} if the pair is not stalled, or if its
-   *     next message uses a number again and is above {@code sent}, so that the caller has not seen
-   *     it. It fails in the same way if that message needs {@link #redeliverOld}. Also fails if a
-   *     partition does not answer; a retry is safe
+   * <ul>
+   *   <li>The message's number is not above {@link StalledPair#received}. A sender that has lost
+   *       commands uses their numbers again, so the message may come from a retry of a lost
+   *       command, or from a timer that has fired again.
+   *   <li>The message is {@linkplain StalledPair#tooOld too old}, or was waiting behind such a
+   *       message when that was dropped.
+   * </ul>
+   *
+   * @param pair only its partition and its keys count
+   * @return fails with an {@link IllegalArgumentException} if the pair is not stalled, or its next
+   *     message is in doubt. Also fails if a partition does not answer; a retry is safe
    */
   public CompletionStage<Done> redeliver(StalledPair pair) {
     return resumePair(pair, 0);
   }
 
   /**
-   * Works like {@link #redeliver}, but also delivers messages that are {@linkplain
-   * StalledPair#tooOld so old} that the target may have received and forgotten them. Check first
-   * that the target lacks the effects of the pair's waiting messages, or it applies them twice.
+   * Works like {@link #redeliver}, but confirms the pair's waiting messages up to {@link
+   * StalledPair#sent}, so that they are delivered although they are in doubt. Check first that the
+   * target lacks the effects of all of them, or it applies them twice.
    *
    * @param pair only its partition, its keys and {@link StalledPair#sent} count
-   * @return completes when the pair goes on, and fails for the other reasons of {@link #redeliver}
+   * @return fails with an {@link IllegalArgumentException} if the pair is not stalled, or a message
+   *     above {@code sent} is in doubt, which the caller has not seen. Also fails if a partition
+   *     does not answer; a retry is safe
    */
   public CompletionStage<Done> redeliverOld(StalledPair pair) {
     return resumePair(pair, pair.sent());

@@ -21,7 +21,8 @@ import org.raftactors.PartitionId;
  *     received}, the target has lost the effects of messages
  * @param received the last message that the target has applied. If it is above {@code sent}, the
  *     sender has lost the commands that sent messages. A restored sender uses those numbers again,
- *     so it may have lost commands even if the numbers look right
+ *     so it may have lost commands even if the numbers look right. After the drop of a message that
+ *     was too old, it includes the messages that were waiting behind it, which may have arrived too
  * @param next the message that is delivered next; above {@code sent} if no such message waits
  * @param command that message's command as text, cut at 2,000 characters; empty if there is none,
  *     its drop has begun, or the pair belongs to an {@code Outbox}. It is also empty if {@code

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -508,7 +509,7 @@ class KeyMessagesTest {
   }
 
   @Test
-  void pairs_areReportedAndRepaired_afterAnUnevenBackup(@TempDir Path scratch) throws IOException {
+  void pairs_areReportedAndRepaired_afterAnUnevenBackup(@TempDir Path scratch) throws Exception {
     start(1);
     for (int i = 0; i < 100; i++) {
       run(A + " put padding" + i + PADDING);
@@ -549,7 +550,12 @@ class KeyMessagesTest {
         .map(StalledPair::command)
         .containsExactly(Optional.of(B + " note new"), Optional.of(A + " note new"));
 
-    pairs.forEach(pair -> cluster.await(operator().redeliver(pair)));
+    String[] redeliver = {"redeliver", "1", "--from", A, "--to", B, "--reused", "--sent", "1"};
+    assertThat(admin(1, redeliver)).contains("message 2 waits");
+    assertThat(admin(1, Arrays.copyOf(redeliver, 6))).contains("message 2 waits");
+    redeliver[8] = "2";
+    admin(0, redeliver);
+    cluster.await(operator().redeliver(pairs.get(1)));
 
     awaitNotes(B, A + ":1 " + A + ":2 " + A + ":new ");
     awaitNotes(A, B + ":1 " + B + ":new ");

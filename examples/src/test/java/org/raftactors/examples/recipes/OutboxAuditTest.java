@@ -104,7 +104,7 @@ class OutboxAuditTest {
             new StalledPair(first, A2, B2, false, 1, 0, 2, 2, Optional.empty()),
             new StalledPair(new PartitionId(2), B, A, false, 1, 1, 0, 2, Optional.empty()));
 
-    pairs.forEach(pair -> cluster.await(operator().redeliver(pair)));
+    pairs.forEach(pair -> cluster.await(operator().redeliverOld(pair)));
     run(new Send(B, A, 7));
     run(new Send(A2, B2, 3));
 

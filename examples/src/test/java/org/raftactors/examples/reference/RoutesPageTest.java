@@ -126,7 +126,7 @@ class RoutesPageTest {
       GET /raft/stalled-pairs | [`audit`] | Lists the `pairs`, each with `partition`, `from`, `to`, `cause` (`refused`, `numbers-differ` or `too-old`), the numbers `sent`, `settled`, `received` and `next`, and the next `command`. The lists `held`, `cycling` and `late` have the same fields, with the causes `held`, `cycle` and `late`. With `audit=true`, it first compares the numbers of all pairs. | 200; 503 if a partition does not answer
       POST /raft/resume-key | `partition`, `key`, `grant-millis` | Resumes a [suspended key](state-machine.md#when-a-command-takes-too-long), and can grant its commands more time. | 200; 409 if the key is not suspended; 504
       POST /raft/hold-pair | `partition`, `from`, `to` | Holds back the messages that the pair sends from now on. | 200; 409 if the pair has never sent a message, or a node runs an earlier release; 504
-      POST /raft/redeliver | `partition`, `from`, `to`, [`reused`] | Lets the pair go on with its next message. If the target has received that number before, or may have forgotten the message, this needs `reused=true`. | 200; 409 if the pair is not stalled, or needs `reused`; 504
+      POST /raft/redeliver | `partition`, `from`, `to`, [`reused`], [`sent`] | Lets the pair go on with its next message. If the target has received that number before, or may have forgotten the message, this needs `reused=true`, which `sent` limits to the messages up to that number. | 200; 409 if the pair is not stalled, or needs `reused`; 504
       POST /raft/drop-message | `partition`, `from`, `to`, `number` | Deletes the next message without delivering it, and lets the pair go on. | 200; 409 if `number` is not the next message of a stalled pair; 504
 
       ## Changing partitions

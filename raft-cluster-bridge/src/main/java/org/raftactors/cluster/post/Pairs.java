@@ -239,9 +239,10 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
   }
 
   /**
-   * Lets a pair go on with its next letter. Gives false if the pair needs no operator.
+   * Lets a pair go on with its next letter. Gives false if the pair needs no operator. Programs,
+   * routes and the command line all pass here, so this is the only check of letters in doubt.
    *
-   * @param confirmed the highest number that is delivered even if the target may have forgotten it
+   * @param confirmed the highest number that is delivered even if the target may have its effect
    */
   CompletionStage<Boolean> redeliver(StalledPair pair, long confirmed) {
     return standing(pair)
@@ -253,21 +254,41 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                 return resume(now.next)
                     .thenCompose(done -> redeliver(pair, confirmed))
                     .thenApply(any -> true);
-              } else if (now.reusesNumber() && now.next.number() > pair.sent()) {
-                throw new IllegalArgumentException(
-                    ("the target has received %d messages, and message %d waits again. It may be a"
-                            + " retry of a lost command, which the target would apply twice. Drop"
-                            + " it with drop-message, or deliver it with redeliver --reused")
-                        .formatted(now.mark.number(), now.next.number()));
-              } else if (isInDoubt(now.mark, now.next) && now.next.number() > confirmed) {
-                throw new IllegalArgumentException(
-                    ("message %d is so old that the target may have received it before a restore or"
-                         + " a recovery, and would then apply it twice. Drop it with drop-message,"
-                         + " or deliver it with redeliver --reused (RaftCluster.redeliverOld)")
-                        .formatted(now.next.number()));
               }
-              return move(now.mark, now.next, () -> redeliver(pair, confirmed));
+              return refuseDoubt(now, confirmed)
+                  .thenCompose(sure -> move(now.mark, now.next, () -> redeliver(pair, confirmed)));
             });
+  }
+
+  /** A repair releases all waiting letters, so each that reuses a number must be confirmed. */
+  private CompletionStage<?> refuseDoubt(Standing now, long confirmed) {
+    if (now.reusesNumber()) {
+      return lastSent(now.next)
+          .thenAccept(
+              sent -> {
+                if (Math.min(sent, now.mark.number()) > confirmed) {
+                  throw inDoubt(
+                      "message %s waits, but the target counts %s messages as received. It may have"
+                          .formatted(
+                              Math.max(now.next.number(), confirmed + 1), now.mark.number()));
+                }
+              });
+    } else if (isInDoubt(now.mark, now.next) && now.next.number() > confirmed) {
+      throw inDoubt("message %s is so old that the target may have".formatted(now.next.number()));
+    }
+    return completedStage(now);
+  }
+
+  private static IllegalArgumentException inDoubt(String beginning) {
+    return new IllegalArgumentException(
+        beginning
+            + " got its effect before a restore or a recovery, and would then apply it twice. List"
+            + " the pair again. Then drop its next message with drop-message, or confirm its"
+            + " waiting messages with redeliver --reused (in Java, dropMessage and redeliverOld)");
+  }
+
+  private CompletionStage<Long> lastSent(Letter pair) {
+    return ask(Kind.NEXT, List.of(beyondAll(pair))).thenApply(unsent -> unsent.get(0).number() - 1);
   }
 
   /**
@@ -325,8 +346,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
    * The later letters may have arrived, too. So they count as reused, and wait for the operator.
    */
   private CompletionStage<Letter> afterDropInDoubt(Letter letter) {
-    return ask(Kind.NEXT, List.of(beyondAll(letter)))
-        .thenApply(unsent -> unsent.get(0).number() - 1)
+    return lastSent(letter)
         .thenApply(
             sent ->
                 sent <= letter.number()

@@ -86,9 +86,11 @@ final class MessageCommands {
       @Option(names = "--from", paramLabel = "KEY", required = true) String from,
       @Option(names = "--to", paramLabel = "KEY", required = true) String to,
       @Option(names = "--reused") boolean reused,
+      @Option(names = "--sent", paramLabel = "N") Optional<Long> sent,
       @Mixin Target.Json target)
       throws InterruptedException {
     String path = "/raft/redeliver" + pair(partition, from, to) + "&reused=" + reused;
+    path += sent.map(number -> "&sent=" + number).orElse("");
     return post(target, path, "The pair goes on.");
   }
 

@@ -24,7 +24,7 @@ record MessageRoutes(RaftCluster cluster) {
 
   Route create() {
     List<String> keys = List.of("partition", "from", "to");
-    List<String> pair = List.of("partition", "from", "to", "reused");
+    List<String> pair = List.of("partition", "from", "to", "reused", "sent");
     List<String> message = List.of("partition", "from", "to", "number");
     List<String> page = List.of("key", "partition", "page");
     List<String> grant = List.of("partition", "key", "grant-millis");
@@ -96,25 +96,30 @@ record MessageRoutes(RaftCluster cluster) {
   }
 
   private CompletionStage<HttpResponse> hold(Parameters given) {
-    return answer(cluster.holdPair(pair(given, 0)).thenApply(done -> true));
+    return answer(cluster.holdPair(pair(given, 0, 0)).thenApply(done -> true));
   }
 
   private CompletionStage<HttpResponse> redeliver(Parameters given) {
-    // Without the parameter "reused", the pair names no sent message, so none is confirmed.
-    return answer(cluster.redeliverOld(pair(given, 0)).thenApply(done -> true));
+    if (given.flag("reused", false)) {
+      long sent = given.has("sent") ? given.number("sent") : Long.MAX_VALUE;
+      return answer(cluster.redeliverOld(pair(given, sent, 0)).thenApply(done -> true));
+    } else if (given.has("sent")) {
+      throw new Parameters.BadException("parameter sent limits reused=true, which is missing");
+    }
+    return answer(cluster.redeliver(pair(given, 0, 0)).thenApply(done -> true));
   }
 
   private CompletionStage<HttpResponse> drop(Parameters given) {
-    return answer(cluster.dropMessage(pair(given, given.number("number"))));
+    return answer(cluster.dropMessage(pair(given, 0, given.number("number"))));
   }
 
-  private static StalledPair pair(Parameters given, long next) {
+  private static StalledPair pair(Parameters given, long sent, long next) {
     return new StalledPair(
         given.partition("partition"),
         given.text("from"),
         given.text("to"),
         true,
-        given.flag("reused", false) ? Long.MAX_VALUE : 0,
+        sent,
         0,
         0,
         next,

@@ -67,22 +67,57 @@ class ForgettingScenariosTest {
     }
   }
 
+  /** Stalls some messages to the key "stock", and makes them too old by a recovery. */
+  private StalledPair tooOldPair(RecordingNode node, String messages) throws IOException {
+    SteeredCluster cluster = node.cluster;
+    refuses = true;
+    node.propose("early", "send " + messages).resultOrThrow();
+    cluster.pass(2);
+    node.propose("late", "send stock look").resultOrThrow();
+    node.machine.kill();
+    new Recovering(cluster.site, List.of(node.machine), cluster.world.random("operator")).recover();
+    cluster.start().pass(10);
+    assertThat(forgotten(node)).isOne();
+    refuses = false;
+    StalledPair pair = stalledPair(node);
+    assertThat(pair.tooOld()).isTrue();
+    return pair;
+  }
+
+  private static StalledPair stalledPair(RecordingNode node) {
+    return node.cluster.ask(node.machine, at -> at.cluster().stalledPairs()).get(0);
+  }
+
+  @Test
+  void laterOldMessages_needAConfirmationToo_afterEachDrop() throws IOException {
+    try (var node = start(1, "1s")) {
+      SteeredCluster cluster = node.cluster;
+      tooOldPair(node, "stock add,stock add,stock add");
+
+      for (int dropped = 1; dropped < 3; dropped++) {
+        StalledPair first = stalledPair(node);
+        boolean isDropped = cluster.ask(node.machine, at -> at.cluster().dropMessage(first));
+        assertThat(isDropped).isTrue();
+        cluster.pass(70);
+        StalledPair later = stalledPair(node);
+        assertThat(later.next()).isEqualTo(dropped + 1);
+        assertThatThrownBy(() -> cluster.ask(node.machine, at -> at.cluster().redeliver(later)))
+            .hasMessageContaining("redeliverOld");
+      }
+      assertThat(node.countOf("stock")).isZero();
+
+      StalledPair last = stalledPair(node);
+      cluster.ask(node.machine, at -> at.cluster().redeliverOld(last));
+      cluster.pass(10);
+      assertThat(node.countOf("stock")).isOne();
+    }
+  }
+
   @Test
   void oldMessage_needsAnExplicitConfirmation_afterARecovery() throws IOException {
     try (var node = start(1, "1s")) {
       SteeredCluster cluster = node.cluster;
-      refuses = true;
-      node.propose("early", "send stock add").resultOrThrow();
-      cluster.pass(2);
-      node.propose("late", "send stock look").resultOrThrow();
-      node.machine.kill();
-      new Recovering(cluster.site, List.of(node.machine), cluster.world.random("operator"))
-          .recover();
-      cluster.start().pass(10);
-      assertThat(forgotten(node)).isOne();
-      refuses = false;
-      StalledPair pair = cluster.ask(node.machine, at -> at.cluster().stalledPairs()).get(0);
-      assertThat(pair.tooOld()).isTrue();
+      StalledPair pair = tooOldPair(node, "stock add");
 
       assertThatThrownBy(() -> cluster.ask(node.machine, at -> at.cluster().redeliver(pair)))
           .hasMessageContaining("redeliverOld");

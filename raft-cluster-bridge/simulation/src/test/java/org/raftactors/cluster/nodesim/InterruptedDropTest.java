@@ -1,6 +1,7 @@
 package org.raftactors.cluster.nodesim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import java.time.Duration;
@@ -90,7 +91,7 @@ class InterruptedDropTest {
     String before = targetAccount();
 
     var drop = after(microsUntilTheDrop, at -> at.cluster().dropMessage(pair));
-    var redelivery = after(-microsUntilTheDrop, at -> at.cluster().redeliver(pair));
+    var redelivery = after(-microsUntilTheDrop, at -> at.cluster().redeliverOld(pair));
     cluster.pass(10);
 
     assertThat(redelivery).isCompleted();
@@ -113,13 +114,41 @@ class InterruptedDropTest {
         .containsExactly(tuple(1L, 2L));
   }
 
-  /** Gives the target the mark of a message that the sender has lost, as a restore can. */
+  @Test
+  void reusedNumbers_areDeliveredOnlyIfAllAreConfirmed() {
+    StalledPair seen = pairWithAReusedNumber(2);
+    String before = targetAccount();
+    assertThatThrownBy(() -> cluster.ask(node, at -> at.cluster().redeliver(seen)))
+        .hasMessageContainingAll("message 1 waits", "redeliverOld");
+    order(Order.Kind.PAY, "unseen", 1);
+
+    assertThatThrownBy(() -> cluster.ask(node, at -> at.cluster().redeliverOld(seen)))
+        .hasMessageContaining("message 2 waits");
+    StalledPair both = stalledPair();
+    assertThat(targetAccount()).isEqualTo(before);
+
+    order(Order.Kind.PAY, "new", 1); // Its number is not in doubt.
+    cluster.ask(node, at -> at.cluster().redeliverOld(both));
+    cluster.pass(5);
+    assertThat(targetAccount()).isNotEqualTo(before);
+    List<StalledPair> left = cluster.ask(node, at -> at.cluster().auditPairs());
+    assertThat(left).isEmpty();
+  }
+
   private StalledPair pairWithAReusedNumber() {
+    return pairWithAReusedNumber(1);
+  }
+
+  /** Gives the target the mark of messages that the sender has lost, as a restore can. */
+  private StalledPair pairWithAReusedNumber(int lost) {
     cluster.start();
     order(Order.Kind.DEPOSIT, "deposit", 1_000);
     Letter none = Letter.none(FROM, TO);
-    Body reset =
-        Body.carrying(Packet.Kind.RESET, List.of(none, none.followedBy(0, new byte[1]).mark()));
+    Letter last = none;
+    while (last.number() < lost) {
+      last = last.followedBy(0, new byte[1]);
+    }
+    Body reset = Body.carrying(Packet.Kind.RESET, List.of(none, last.mark()));
     ReplicaId any = new ReplicaId(1);
     int verdict =
         cluster.ask(

@@ -119,7 +119,7 @@ final class Letters {
     } else {
       for (StalledPair pair : listed) {
         problems.add("the audit lists " + pair);
-        ask(at, () -> cluster.redeliver(pair))
+        ask(at, () -> cluster.redeliverOld(pair))
             .ifPresent(done -> calls.world.count("outbox: repair"));
       }
     }
