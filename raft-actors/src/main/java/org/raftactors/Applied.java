@@ -15,7 +15,33 @@ import java.util.Optional;
  */
 public interface Applied<C, R> {
 
-  /** {@return the position of the log entry, which all commands of that entry share} */
+  /**
+   * Gives an id that no other applied command has, for use as an idempotency key. It is the same on
+   * every replica, at every reading and in every later release, and says nothing about order.
+   *
+   * <p>The id names one application of a command. A command that is proposed twice without a
+   * request id is applied twice, and has two ids. A restore or a recovery changes no id of a
+   * command that it keeps. But if a lost command is applied again, because its caller retries or it
+   * is sent or becomes due again, it gets a new id. <b>So use an id of your business for money</b>,
+   * such as the number of an invoice.
+   *
+   * <p>The id is computed from the command's place in the log and the time of its entry. So the id
+   * of a lost command is used again only if a clock was set back, and an entry gets the position of
+   * the lost entry in the very same millisecond.
+   *
+   * @return a UUID of 36 characters, which is no secret
+   */
+  default String id() {
+    throw new UnsupportedOperationException(getClass().getName() + " does not implement id");
+  }
+
+  /**
+   * Gives the position of the log entry, which <b>all commands of that entry share</b>. It is no
+   * {@linkplain #id id} of this command, and a stream that resumes after it skips the entry's later
+   * commands.
+   *
+   * @return the token of the {@link Committed} that has this command
+   */
   Token token();
 
   /** {@return the value of {@link ApplyContext#timestamp()} for the command} */

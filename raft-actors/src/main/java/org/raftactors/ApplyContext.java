@@ -17,10 +17,11 @@ public interface ApplyContext {
    * The log index. It may fall for a key when a split or merge moves that key to another log, see
    * {@link #generation}.
    *
-   * <p>To order the versions of a key, compare {@link #generation} first and the index second.
+   * <p>The index is no id of a command, because the commands of {@linkplain #commandsInEntry one
+   * entry} share it. To order the versions of a key, compare {@link #generation} first, the index
+   * second, and {@link #placeInEntry} third.
    *
-   * @return from 1, growing, with gaps where the log holds entries of its own; the commands of an
-   *     atomic batch share one
+   * @return from 1, never falling within a log, with gaps where the log holds entries of its own
    */
   long index();
 
@@ -33,7 +34,7 @@ public interface ApplyContext {
 
   /**
    * The generation of the partition's key range. A split or merge moves keys to another log, where
-   * index and term may be lower. The pair of generation and index grows for each key all the same.
+   * index and term may be lower. The pair of generation and index never falls for a key.
    *
    * @return 1 for a partition whose range has never changed
    */
@@ -62,8 +63,7 @@ public interface ApplyContext {
    * have caught up.
    *
    * <p>A partition with one voter has only one clock. If that clock jumps forward and stays there
-   * for 10 s, this time catches up with it in steps. The commands of an atomic batch share their
-   * timestamp.
+   * for 10 s, this time catches up with it in steps. Many commands can have the same timestamp.
    *
    * @return in whole milliseconds
    */
@@ -76,8 +76,8 @@ public interface ApplyContext {
    * they neither repeat nor can be guessed.
    *
    * <p>Otherwise every replica must get the same numbers. Each call then returns a new generator
-   * whose seed is the command's place in the log and in its atomic batch. So call this method only
-   * once in a command, and make no secrets from its numbers.
+   * whose seed is the command's place in the log and in its entry. So call this method only once in
+   * a command, and make no secrets from its numbers.
    *
    * @return a generator for this command
    */
@@ -112,8 +112,9 @@ public interface ApplyContext {
   }
 
   /**
-   * The number of commands in this entry. Those of an atomic batch are applied one after the other,
-   * with no other call between them.
+   * The number of commands in this entry. They are the commands of an atomic batch, or the messages
+   * and scheduled commands of any keys that are delivered together. They are applied one after the
+   * other, with no other call between them.
    *
    * @return 1 for a command that was proposed alone
    */

@@ -6,7 +6,7 @@ import java.util.Optional;
  * An applied command as it stands in the log.
  *
  * @param index of its entry; rises from command to command, with gaps where the log has entries of
- *     its own; the commands of a batch share one
+ *     its own; the commands of a batch share one, as do messages that were delivered together
  * @param term of its entry
  * @param timestampMillis value of {@link ApplyContext#timestamp()} for it, in milliseconds since
  *     1970

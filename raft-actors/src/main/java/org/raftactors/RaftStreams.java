@@ -95,7 +95,8 @@ public final class RaftStreams<C> {
   /**
    * Streams everything behind a position.
    *
-   * @param token of an element, a write or a read, from any replica; its own entry is left out
+   * @param token of an element, a write or a read, from any replica. Its own entry is left out with
+   *     all its commands, so pass an element's token only once you have processed them all
    * @return a source that can be run many times
    */
   public Source<Committed<C>, NotUsed> after(Token token) {

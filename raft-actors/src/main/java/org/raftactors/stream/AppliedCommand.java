@@ -18,6 +18,11 @@ record AppliedCommand<C, R>(FollowedCommand encoded, Codec<C> commands, Codec<R>
     implements Applied<C, R> {
 
   @Override
+  public String id() {
+    return CommandIds.of(encoded.token(), encoded.time(), encoded.place());
+  }
+
+  @Override
   public Token token() {
     return encoded.token();
   }

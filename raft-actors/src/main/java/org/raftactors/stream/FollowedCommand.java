@@ -8,10 +8,19 @@ import org.raftactors.Codec;
 import org.raftactors.Token;
 import org.raftactors.core.hosted.Verdict;
 
-/** One command of a stream, still encoded. Only a reader of outcomes gets a sender and a run. */
+/**
+ * One command of a stream, still encoded. Only a reader of outcomes gets a sender and a run.
+ *
+ * @param place the command's place in its entry, from 0
+ */
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record FollowedCommand(
-    Token token, Instant time, byte[] bytes, Optional<String> sender, Verdict.@Nullable Run run) {
+    Token token,
+    int place,
+    Instant time,
+    byte[] bytes,
+    Optional<String> sender,
+    Verdict.@Nullable Run run) {
 
   public <C> C decode(Codec<C> commands) {
     return commands.decode(bytes, 0, bytes.length);

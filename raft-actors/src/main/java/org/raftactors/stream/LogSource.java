@@ -120,7 +120,7 @@ public final class LogSource<C> extends GraphStage<SourceShape<LogEvent<C>>> {
       var sender = Optional.ofNullable(senders.isEmpty() ? null : senders.get(i));
       var run = runs.isEmpty() ? null : runs.get(i);
       commands.add(
-          decoder.apply(new FollowedCommand(token, time, entry.commands().get(i), sender, run)));
+          decoder.apply(new FollowedCommand(token, i, time, entry.commands().get(i), sender, run)));
     }
     return new Committed<>(token, time, commands, entry.typeNames());
   }

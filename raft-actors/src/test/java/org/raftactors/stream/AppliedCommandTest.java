@@ -2,19 +2,53 @@ package org.raftactors.stream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.raftactors.PlainCodecs.TEXT;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.Applied;
+import org.raftactors.Committed;
 import org.raftactors.Token;
 import org.raftactors.core.hosted.Verdict;
 import org.raftactors.post.Changes;
 
 class AppliedCommandTest {
+
+  private static final Instant TIME = Instant.parse("2026-01-01T00:00:00Z");
+
+  private static String idOf(String token, Instant time, int place) {
+    return new FollowedCommand(Token.parse(token), place, time, new byte[0], Optional.empty(), null)
+        .withOutcome(TEXT, TEXT)
+        .id();
+  }
+
+  @Test
+  void id_staysTheSame_inEveryRelease() {
+    var entry = new Committed<>(Token.parse("3.1.7.1042"), TIME, List.of(1, 2, 3), List.of());
+
+    assertThat(idOf("3.1.7.1042", TIME, 2))
+        .isEqualTo("9b36f3e8-6e4f-8bec-84c6-fb94b652db04")
+        .isEqualTo(entry.idOf(2));
+    assertThatThrownBy(() -> entry.idOf(3)).isInstanceOf(IndexOutOfBoundsException.class);
+  }
+
+  @Test
+  void id_differs_forEachPlaceAndForAPositionThatARestoreUsesAgain() {
+    assertThat(
+            List.of(
+                idOf("3.1.7.1042", TIME, 0),
+                idOf("3.1.7.1042", TIME, 1),
+                idOf("3.1.7.1043", TIME, 0),
+                idOf("3.1.8.1042", TIME, 0),
+                idOf("4.1.7.1042", TIME, 0),
+                idOf("3.1.7.1042", TIME.plusMillis(1), 0)))
+        .doesNotHaveDuplicates();
+  }
 
   @Test
   void changes_showOnlyRows_whenTheRecordHasEveryKind() {
@@ -30,7 +64,7 @@ class AppliedCommandTest {
 
     Applied<String, String> applied =
         new FollowedCommand(
-                Token.parse("1.1.1.1"), Instant.EPOCH, unreadable, Optional.empty(), run)
+                Token.parse("1.1.1.1"), 0, Instant.EPOCH, unreadable, Optional.empty(), run)
             .withOutcome(TEXT, TEXT);
 
     assertThat(applied.changes())

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Applied;
 import org.raftactors.Codecs;
@@ -18,6 +18,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.cluster.projection.Target;
 import org.raftactors.stream.FollowedCommand;
+import org.raftactors.stream.WatchedCommands;
 
 /** Connects a runner, which knows only bytes and offsets, to the application's types. */
 record ProjectionTarget<C, E, Q, R, T>(
@@ -89,41 +90,63 @@ record ProjectionTarget<C, E, Q, R, T>(
   }
 
   @Override
-  public Commit handle(List<Committed<FollowedCommand>> entries, Consumer<String> failedKey) {
+  public Commit handle(List<Committed<FollowedCommand>> entries, Consumer<List<String>> suspects) {
     if (entries.isEmpty()) {
       return commitOf(transaction -> {});
+    } else if (entries.size() == 1) {
+      return commitOf(within -> handleAlone(within, entries.get(0), suspects));
     }
     return commitOf(
-        within -> {
-          try {
-            handler.handle(within, entries.stream().map(this::decoded).toList());
-          } catch (Exception e) {
-            if (entries.size() == 1) {
-              entries.get(0).commands().stream()
-                  .flatMap(this::keysOf)
-                  .findFirst()
-                  .ifPresent(failedKey);
-            }
-            throw e;
-          }
-        });
+        within ->
+            handler.handle(
+                within, entries.stream().map(each -> entryWith(decoded(each), each)).toList()));
+  }
+
+  /** After a failure, the runner hands over single entries, so only these need to be watched. */
+  private void handleAlone(
+      T within, Committed<FollowedCommand> entry, Consumer<List<String>> suspects)
+      throws Exception {
+    WatchedCommands<E> commands = new WatchedCommands<>(decoded(entry));
+    try {
+      handler.handle(within, List.of(entryWith(commands, entry)));
+    } catch (Throwable e) {
+      OptionalInt place = commands.current();
+      List<FollowedCommand> all = entry.commands();
+      List<Optional<String>> keys =
+          (place.isPresent() ? List.of(all.get(place.getAsInt())) : all)
+              .stream().map(this::keyOf).distinct().toList();
+      // If a suspect has no known key, the other keys would be blamed in its place.
+      if (keys.stream().allMatch(Optional::isPresent)) {
+        suspects.accept(keys.stream().map(Optional::orElseThrow).toList());
+      }
+      throw e;
+    }
   }
 
   /** The changed rows name the key even of a command that this build cannot decode. */
-  private Stream<String> keysOf(FollowedCommand command) {
+  private Optional<String> keyOf(FollowedCommand command) {
     Codecs<C, Q, R> codecs = client.plain().codecs();
     Applied<C, R> applied = command.withOutcome(codecs.command(), codecs.result());
-    return applied.hasOutcome() && !applied.changes().isEmpty()
-        ? applied.changes().stream().map(Applied.Change::key)
-        : codecs.keyOfCommand(applied.command()).stream();
+    Optional<String> changed =
+        applied.hasOutcome()
+            ? applied.changes().stream().map(Applied.Change::key).findFirst()
+            : Optional.empty();
+    try {
+      return codecs.keyOfCommand(applied.command()).or(() -> changed);
+    } catch (Exception unreadable) { // Codecs written in Scala throw checked exceptions, too.
+      return changed;
+    }
   }
 
   private Commit commitOf(OffsetStore.Work<T> work) {
     return (expected, next) -> store.commit(name, expected, next, work);
   }
 
-  private Committed<E> decoded(Committed<FollowedCommand> entry) {
-    List<E> commands = entry.commands().stream().map(decoder).toList();
+  private List<E> decoded(Committed<FollowedCommand> entry) {
+    return entry.commands().stream().map(decoder).toList();
+  }
+
+  private Committed<E> entryWith(List<E> commands, Committed<FollowedCommand> entry) {
     return new Committed<>(entry.token(), entry.timestamp(), commands, entry.typeNames());
   }
 

@@ -54,6 +54,8 @@ import org.raftactors.stream.FollowedCommand;
  * <p><b>Health.</b> Every runner reports its delay to the metric {@code
  * raft_projection_delay_seconds} and to {@code explain}, also from a client without a replica.
  * After a failure, it handles single entries at first, so that it stops at the entry that fails.
+ * The finding names the key of the command that the handler was going through. If the handler has
+ * collected the commands of the entry first, it names the keys of all of them.
  *
  * <p><b>Other clusters.</b> The offset has a fingerprint of its cluster. A restore or a recovery of
  * that cluster counts as a gap. In any other cluster, the runner changes nothing, and ends with an
@@ -102,6 +104,8 @@ public final class RaftProjection<C, Q, R, T> {
   public interface Handler<T, C> {
     /**
      * Handles a batch of log entries. The offset is stored only after this method has returned.
+     * Each entry can have the commands of many keys, so tell commands apart by {@link Applied#id}
+     * or {@link Committed#idOf}, and never by a token.
      *
      * @param transaction the transaction in which the offset is stored
      * @param entries at least one entry, from any partitions, in the order in which to handle them

@@ -42,10 +42,10 @@ record RowTarget<T>(
   }
 
   @Override
-  public Commit copy(RowPage page, Consumer<String> failedKey) {
+  public Commit copy(RowPage page, Consumer<List<String>> suspects) {
     return commitOf(
         within -> {
-          run(within, page.rows().stream().map(this::put).toList(), failedKey);
+          run(within, page.rows().stream().map(this::put).toList(), suspects);
           if (page.next().length == 0) {
             handler.copied(within);
           }
@@ -53,22 +53,19 @@ record RowTarget<T>(
   }
 
   @Override
-  public Commit handle(List<Committed<FollowedCommand>> entries, Consumer<String> failedKey) {
-    return change(entries, new byte[0], failedKey);
+  public Commit handle(List<Committed<FollowedCommand>> entries, Consumer<List<String>> suspects) {
+    return change(entries, new byte[0], suspects);
   }
 
   @Override
   public Commit change(
-      List<Committed<FollowedCommand>> entries, byte[] cursor, Consumer<String> failedKey) {
+      List<Committed<FollowedCommand>> entries, byte[] cursor, Consumer<List<String>> suspects) {
     List<FollowedCommand> commands =
         entries.stream().flatMap(each -> each.commands().stream()).toList();
     return commitOf(
         within -> {
           for (FollowedCommand command : commands) {
-            run(
-                within,
-                stepsOf(Objects.requireNonNull(command.run()).changes(), cursor),
-                failedKey);
+            run(within, stepsOf(Objects.requireNonNull(command.run()).changes(), cursor), suspects);
           }
         });
   }
@@ -122,12 +119,13 @@ record RowTarget<T>(
     return new Step<>(row.key(), within -> handler.put(within, new KeyedRow(row)));
   }
 
-  private void run(T within, List<Step<T>> steps, Consumer<String> failedKey) throws Exception {
+  private void run(T within, List<Step<T>> steps, Consumer<List<String>> suspects)
+      throws Exception {
     for (Step<T> step : steps) {
       try {
         step.work().run(within);
-      } catch (Exception e) {
-        failedKey.accept(step.key());
+      } catch (Throwable e) {
+        suspects.accept(List.of(step.key()));
         throw e;
       }
     }

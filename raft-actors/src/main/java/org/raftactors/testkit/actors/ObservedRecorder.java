@@ -51,7 +51,8 @@ final class ObservedRecorder<C, Q, R> {
 
   /** Gives a command one generator, as a recording leader does, but one that a seed can repeat. */
   static BatchContext repeatable(BatchContext context) {
-    var random = new SplittableRandom((context.timestamp().toEpochMilli() << 20) + context.index());
+    long ofEntry = (context.timestamp().toEpochMilli() << 20) + context.index();
+    var random = new SplittableRandom(ofEntry ^ ((long) context.placeInEntry() << 48));
     return replacing(BatchContext.class, context, "random", none -> random);
   }
 

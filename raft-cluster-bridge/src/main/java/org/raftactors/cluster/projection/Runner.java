@@ -1,6 +1,7 @@
 package org.raftactors.cluster.projection;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
+import static java.util.stream.Collectors.joining;
 
 import java.time.Duration;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class Runner {
   private static final Logger LOG = LoggerFactory.getLogger(Runner.class);
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final int LONGEST_KEY = 200;
+  private static final int MOST_KEYS = 5;
 
   /**
    * A projection, and what its runner tells the application.
@@ -289,7 +291,8 @@ public final class Runner {
               ? setup.target().handle(entries, this::failedAt)
               : rows.change(entries, offset.cursor(), this::failedAt);
       commit(work, batch.after(), () -> backlog.remove(batch));
-      subject = entries.isEmpty() ? "" : " at entry " + entries.get(0).token().asText();
+      String where = entries.size() == 1 ? " at entry " : " at or after entry ";
+      subject = entries.isEmpty() ? "" : where + entries.get(0).token().asText();
     }
   }
 
@@ -505,10 +508,15 @@ public final class Runner {
   }
 
   /** Runs on the handler's thread. Findings show the key, but the log must not. */
-  private void failedAt(String key) {
-    String shown =
-        LogText.key(key.length() > LONGEST_KEY ? key.substring(0, LONGEST_KEY) + "..." : key);
-    actor.execute(() -> subject += " for the key " + shown);
+  private void failedAt(List<String> keys) {
+    String shown = keys.stream().limit(MOST_KEYS).map(Runner::shown).collect(joining(", "));
+    String more = keys.size() > MOST_KEYS ? " and " + (keys.size() - MOST_KEYS) + " more" : "";
+    String words = keys.size() == 1 ? " for the key " : " for one of the keys ";
+    actor.execute(() -> subject += words + shown + more);
+  }
+
+  private static String shown(String key) {
+    return LogText.key(key.length() > LONGEST_KEY ? key.substring(0, LONGEST_KEY) + "..." : key);
   }
 
   private void failed(Throwable failure, Throwable logged) {

@@ -13,7 +13,8 @@ import org.raftactors.stream.FollowedCommand;
 
 /**
  * The application's handler and offset store, without their types. A commit passes the key at which
- * its handler has failed to {@code failedKey}.
+ * its handler has failed to {@code suspects}, or several keys if it cannot tell which of them that
+ * is.
  */
 public interface Target {
 
@@ -43,18 +44,18 @@ public interface Target {
     Commit clear();
 
     /** Returns the commit that adds the rows of a page. */
-    Commit copy(RowPage page, Consumer<String> failedKey);
+    Commit copy(RowPage page, Consumer<List<String>> suspects);
 
     /** Returns the commit that makes those changes of some entries that begin before a cursor. */
     Commit change(
-        List<Committed<FollowedCommand>> entries, byte[] cursor, Consumer<String> failedKey);
+        List<Committed<FollowedCommand>> entries, byte[] cursor, Consumer<List<String>> suspects);
   }
 
   /** Blocks, and returns the stored offset. */
   String load() throws Exception;
 
   /** Returns the commit that decodes and handles some entries, which may be none. */
-  Commit handle(List<Committed<FollowedCommand>> entries, Consumer<String> failedKey);
+  Commit handle(List<Committed<FollowedCommand>> entries, Consumer<List<String>> suspects);
 
   /** Returns the rebuilder, if the application has given one. */
   Optional<Rebuilder> rebuilder();

@@ -152,7 +152,7 @@ class LaggingMapTest implements ProjectedLogs, Target, Target.Rebuilder {
   }
 
   @Override
-  public Commit handle(List<Committed<FollowedCommand>> entries, Consumer<String> failedKey) {
+  public Commit handle(List<Committed<FollowedCommand>> entries, Consumer<List<String>> suspects) {
     return (expected, next) -> calls.add("handle");
   }
 

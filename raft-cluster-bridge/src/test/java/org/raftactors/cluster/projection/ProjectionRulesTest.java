@@ -30,7 +30,7 @@ class ProjectionRulesTest {
             Instant.EPOCH,
             List.of(
                 new FollowedCommand(
-                    Token.parse(token), Instant.EPOCH, new byte[bytes], Optional.empty(), null)),
+                    Token.parse(token), 0, Instant.EPOCH, new byte[bytes], Optional.empty(), null)),
             List.of(Optional.empty())));
   }
 

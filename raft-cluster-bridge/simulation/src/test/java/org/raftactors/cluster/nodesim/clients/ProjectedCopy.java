@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.clients;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.raftactors.Committed;
@@ -16,6 +17,8 @@ import org.raftactors.cluster.nodesim.money.Bank;
  */
 final class ProjectedCopy extends MovingProjection
     implements RaftProjection.Rebuild<Map<String, String>, String> {
+
+  private final Map<String, String> commandsByIds = new HashMap<>();
 
   ProjectedCopy(Calls calls) {
     super(calls, "projection");
@@ -38,6 +41,7 @@ final class ProjectedCopy extends MovingProjection
 
   private void handle(Map<String, String> copy, List<Committed<String>> entries) {
     for (Committed<String> entry : entries) {
+      judgeIds(entry);
       for (String command : entry.commands()) {
         calls.world.count("projected command");
         if (Bank.has(command)) {
@@ -55,6 +59,17 @@ final class ProjectedCopy extends MovingProjection
               "exactly once",
               "%s makes [%s] of %s, which gave [%s]".formatted(this, value, command, result));
         }
+      }
+    }
+  }
+
+  private void judgeIds(Committed<String> entry) {
+    for (int place = 0; place < entry.commands().size(); place++) {
+      String command = entry.commands().get(place);
+      String earlier = commandsByIds.putIfAbsent(entry.idOf(place), command);
+      if (earlier != null && !earlier.equals(command)) {
+        calls.world.fail(
+            "exactly once", "%s gets one id for %s and %s".formatted(this, earlier, command));
       }
     }
   }
