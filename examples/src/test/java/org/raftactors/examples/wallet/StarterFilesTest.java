@@ -25,6 +25,7 @@ class StarterFilesTest {
     List<String> expected = new ArrayList<>(optionsIn("deploy/jvm.options"));
     expected.addAll(optionsIn("bin/node-options.sh"));
     expected.remove("-XX:+UseTransparentHugePages"); // Only a JVM on Linux starts with it.
+    expected.remove("-Xmx1g"); // It would override the share that a container gives the heap.
 
     assertThat(optionsIn("wallet/jvm.options")).isNotEmpty().isEqualTo(expected);
   }
