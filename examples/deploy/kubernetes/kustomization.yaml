@@ -1,4 +1,4 @@
-# Your application on three pods, each with a node of the journal. src-docs/deploying.md has the
+# The starter project on three pods, each with a node. src-docs/deploying.md has the image, the
 # secrets and the first start. The comments that begin with "Yours" mark what you have to set.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
@@ -8,10 +8,12 @@ resources:
   - statefulset.yaml
   - disruption-budget.yaml
   - network-policy.yaml
-  # For members without a disk:
+  # For members of the journal without a disk:
   # - members.yaml
+# For an application with the journal:
+# patches: [{path: journal.yaml}]
 images:
   # Yours: the image.
   - name: app
-    newName: registry.example/shop
+    newName: registry.example/wallet
     newTag: "1.0"

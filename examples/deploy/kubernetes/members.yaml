@@ -1,4 +1,5 @@
-# Further members of your application, from the same image, but without a node and without a disk.
+# Further members of an application with the journal, from the same image, but without a node and
+# without a disk. They read member.conf of journal.yaml.
 # Set their number with "kubectl scale", or with an autoscaler.
 apiVersion: apps/v1
 kind: Deployment
@@ -25,6 +26,30 @@ spec:
         fsGroup: 10001
         seccompProfile:
           type: RuntimeDefault
+      # Only an IPv6 network needs this container. Remove it if you use IPv4 and your image has no shell.
+      initContainers:
+        - name: address
+          image: app
+          command:
+            - sh
+            - -c
+            - |
+              case "$POD_IP" in *:*) host="[$POD_IP]" ;; *) host="$POD_IP" ;; esac
+              echo "pekko.remote.artery.canonical.hostname = \"$host\"" > /tmp/address.conf
+          env:
+            - name: POD_IP
+              valueFrom:
+                fieldRef: {fieldPath: status.podIP}
+          resources:
+            requests: {cpu: 100m, memory: 64Mi}
+            limits: {memory: 64Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - {name: tmp, mountPath: /tmp}
       containers:
         - name: app
           image: app

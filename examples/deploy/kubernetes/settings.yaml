@@ -1,4 +1,4 @@
-# Each container reads the file with the name of its pod, instead of application.conf.
+# Each container reads the file with the name of its pod, which includes application.conf.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -17,18 +17,19 @@ data:
   app-1.conf: include required("node.conf")
   app-2.conf: include required("node.conf")
 
-  node.conf: |
-    include required(classpath("raft-guest-tls.conf"))
-
-    # A pod on a busy machine starts slowly, and a restarted pod has a new address.
-    pekko {
-      logger-startup-timeout = 60s
-      actor.creation-timeout = 60s
-      remote.artery.bind.bind-timeout = 60s
-      io.dns.inet-address { positive-ttl = never, negative-ttl = never }
-    }
-
+  # The service's own settings, with TLS between the nodes. journal.yaml replaces this file.
+  service.conf: |
+    include required(classpath("raft-node-tls.conf"))
     include required(classpath("application.conf"))
+
+    # application.conf includes raft-node.conf, which has set the transport back to plain TCP.
+    pekko.remote.artery.transport = tls-tcp
+
+    http-host = "0.0.0.0"
+    http-port = 8080
+
+  node.conf: |
+    include required("service.conf")
 
     # The nodes form the Pekko cluster, for which they need a majority. A first seed node would form
     # a second cluster whenever the name server gives the others its old address for a few seconds.
@@ -78,24 +79,5 @@ data:
         "app-0@app-0."${POD_DOMAIN}":2551"
         "app-1@app-1."${POD_DOMAIN}":2551"
         "app-2@app-2."${POD_DOMAIN}":2551"
-      ]
-    }
-
-  # The pods of members.yaml read this file. They share all other settings with the nodes.
-  member.conf: |
-    include required("join.conf")
-    include required(classpath("raft-persistence-client.conf"))
-
-    raft-actors.node.node-id = ""
-    raft-actors.remote.nodes = ${raft-actors.node.initial-nodes}
-
-    pekko.remote.artery.canonical.hostname = ${POD_IP}
-    pekko.cluster {
-      # List the roles of your application here, but never raft-node.
-      roles = []
-      seed-nodes = [
-        "pekko://"${RAFT_SYSTEM}"@app-0."${POD_DOMAIN}":2551"
-        "pekko://"${RAFT_SYSTEM}"@app-1."${POD_DOMAIN}":2551"
-        "pekko://"${RAFT_SYSTEM}"@app-2."${POD_DOMAIN}":2551"
       ]
     }

@@ -63,6 +63,7 @@ spec:
                 fieldRef: {fieldPath: metadata.namespace}
             - {name: POD_DOMAIN, value: app-nodes.$(POD_NAMESPACE).svc.cluster.local}
             # Every start of java reads this. Half of the memory is left to RocksDB, buffers and the JVM.
+            # An image must not set -Xmx, which would override that share.
             # The second line and the next variable repeat examples/deploy/jvm.options and examples/deploy/jvm.env.
             - name: JDK_JAVA_OPTIONS
               value: >-
@@ -71,10 +72,9 @@ spec:
             - {name: MALLOC_ARENA_MAX, value: "2"}
             # RocksDB unpacks its library under a fixed name then, so killed containers leave no copies.
             - {name: ROCKSDB_SHAREDLIB_DIR, value: /tmp}
-            # Yours: the jars in the image. This and the next variables are for commands within the pod.
+            # This and the next variables are for the command line within the pod.
             - {name: CLASSPATH, value: "/app/lib/*"}
-            # Yours: the name of the actor system.
-            - {name: RAFT_SYSTEM, value: shop}
+            - {name: RAFT_ADMIN, value: org.raftactors.admin.cli.AdminTool}
             - {name: RAFT_NODES, value: "https://$(POD_NAME).$(POD_DOMAIN):8558"}
             - {name: RAFT_CA, value: /etc/raft/tls/ca.crt}
             - {name: RAFT_TOKEN_FILE, value: /etc/raft/tokens/admin-token}
@@ -82,7 +82,7 @@ spec:
             - {name: remoting, containerPort: 2551}
             - {name: links, containerPort: 2552}
             - {name: admin, containerPort: 8558}
-            # Yours: the port of the application.
+            # The port of the application, which service.conf sets.
             - {name: http, containerPort: 8080}
           # A node that waits for others, or reads its log, is live: no probe restarts it for that.
           startupProbe:

@@ -47,7 +47,7 @@ class ShippedJvmTest {
     assertThat(Files.readAllLines(Path.of("wallet", file))).containsAll(ShippedJvm.linesOf(file));
   }
 
-  /** The manifests run the user's image, which lacks both files. */
+  /** The manifests can run any image, which may lack both files. */
   @Test
   void manifests_repeatBothFiles_forEveryContainer() throws IOException {
     List<JsonNode> containers = new ArrayList<>();
@@ -57,6 +57,7 @@ class ShippedJvmTest {
         documents.forEachRemaining(each -> each.findPath("containers").forEach(containers::add));
       }
     }
+    containers.removeIf(container -> !container.has("image")); // A patch only adds variables.
     assertThat(containers).isNotEmpty();
     for (JsonNode container : containers) {
       Map<String, String> variables = new HashMap<>();

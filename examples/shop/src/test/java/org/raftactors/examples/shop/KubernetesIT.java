@@ -1,27 +1,20 @@
 package org.raftactors.examples.shop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.raftactors.examples.shop.Namespace.VOLUME;
+import static org.raftactors.examples.shop.Shell.PATIENCE;
+import static org.raftactors.examples.shop.Shell.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -33,132 +26,107 @@ import org.raftactors.testkit.ports.FreePorts;
 
 /**
  * Follows the manual's steps for Kubernetes, with local processes in place of the containers,
- * through a recovery and a restore. It needs Linux, {@code curl} and OpenSSL 3.
+ * through a recovery and a restore. It runs the starter project, and the shop as an application
+ * with the journal. It needs Linux, {@code curl}, OpenSSL 3 and {@code kubectl}, but no cluster.
  */
 @Tag("release")
 @Tag("processes")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "each pod needs a loopback address of its own")
 class KubernetesIT {
 
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final String VOLUME = "/var/lib/raft";
-  private static final String BACKUPS =
-      "raft-actors.periodic-backups { directory = \"CLUSTER/backups\", every = 2s, keep = 1000 }";
-  private static final String SECRETS =
-      """
-      set -e
-      key='-newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 2' id=URI:urn:raft-actors:node
-      openssl req -x509 $key -subj /CN=CA -addext keyUsage=critical,keyCertSign,cRLSign -keyout ca.key -out ca.crt
-      printf '[ca]\\ndefault_ca=raft\\n[raft]\\ndatabase=index.txt\\ndefault_md=sha256\\ncertificate=ca.crt\\nprivate_key=ca.key\\n' >ca.cnf
-      touch index.txt
-      openssl ca -config ca.cnf -gencrl -crldays 2 -out ca.crl
-      openssl req -x509 -CA ca.crt -CAkey ca.key $key -subj /CN=app -keyout tls.key -out tls.crt \\
-        -addext basicConstraints=critical,CA:FALSE -addext extendedKeyUsage=serverAuth,clientAuth \\
-        -addext "subjectAltName=DNS:*.DOMAIN,$id:app-0,$id:app-1,$id:app-2,$id:app-1-g2,$id:app-2-g2"
-      mkdir member
-      openssl req -x509 -CA ca.crt -CAkey ca.key $key -subj /CN=member -keyout member/tls.key -out member/tls.crt \\
-        -addext basicConstraints=critical,CA:FALSE -addext extendedKeyUsage=serverAuth,clientAuth \\
-        -addext "subjectAltName=DNS:app.shop.svc,$id:member"
-      openssl rand -hex 32 >admin-token
-      echo "admin $(cat admin-token)" >tokens
-      """
-          .replace("DOMAIN", Pod.DOMAIN);
+  private static final String OFTEN = "raft-actors.periodic-backups { every = 2s, keep = 1000 }";
 
-  /** Runs the commands of a pod for real, and only reports a deletion. */
-  private static final String KUBECTL =
-      """
-      #!/bin/sh
-      case "$1" in
-        get) echo 3 ;;
-        exec) pod="${2#pod/}"; shift 3; exec "./$pod/exec" "$@" ;;
-        delete) echo "deleted $2" ;;
-      esac
-      """;
-
-  private record Ended(int status, String output) {}
-
-  @TempDir private Path directory = Path.of("");
-  private final List<Pod> pods = new ArrayList<>();
-  private final Map<String, Map<String, String>> objects = new HashMap<>();
-  private final Map<String, String> settings = new HashMap<>();
-  private final List<Process> running = new ArrayList<>();
-  private int shopPort;
+  private final Shell shell;
+  private final List<Namespace> created = new ArrayList<>();
+  private final int shopPort = FreePorts.findBlock(3);
 
   @RegisterExtension
   final TestExecutionExceptionHandler report =
       (context, failure) -> {
-        throw LastWarnings.addedTo(failure, pods.stream().map(KubernetesIT::logOf));
+        throw LastWarnings.addedTo(
+            failure, created.stream().flatMap(each -> each.pods().stream()).map(Namespace::logOf));
       };
 
-  @BeforeEach
-  void createObjects() throws Exception {
-    int replicas = Pod.manifest("statefulset").at("/spec/replicas").asInt();
-    IntStream.range(0, replicas).forEach(i -> pods.add(new Pod(directory, i, 0)));
-    publishNames();
-    assertThat(
-            Files.writeString(directory.resolve("kubectl"), KUBECTL).toFile().setExecutable(true))
-        .isTrue();
-    succeed("sh", "-c", SECRETS);
-    objects.put("app-tls", files("tls.crt", "tls.key", "ca.crt", "ca.crl"));
-    objects.put("app-member-tls", files("member/tls.crt", "member/tls.key", "ca.crt", "ca.crl"));
-    objects.put("app-tokens", files("tokens", "admin-token"));
-    objects.put(Pod.manifest("settings").at("/metadata/name").asText(), settings);
-    Files.createDirectory(directory.resolve("backups"));
-    resetSettings();
-    shopPort = FreePorts.findBlock(3);
+  KubernetesIT(@TempDir Path directory) {
+    shell = new Shell(directory);
   }
 
   @AfterEach
   void killAll() throws InterruptedException {
-    for (Process process : running) {
-      process.destroyForcibly().waitFor();
+    for (Namespace namespace : created) {
+      namespace.killAll();
     }
-    running.clear();
   }
 
   @Test
-  void manifests_agreeOnPortsAndLabels() throws IOException {
-    JsonNode ports = Pod.container().get("ports");
-    assertThat(ports.findValuesAsText("name"))
-        .containsAll(Pod.manifest("services").findValuesAsText("targetPort"))
-        .containsAll(Pod.manifest("network-policy").findValuesAsText("port"));
-    assertThat(settings.get("node.conf"))
-        .contains("replication-link.port = " + portOf("links"), ":" + portOf("remoting"));
-    JsonNode labels = Pod.manifest("statefulset").at("/spec/template/metadata/labels");
-    assertThat(Pod.manifest("services").at("/spec/selector")).isEqualTo(labels);
-    assertThat(Pod.manifest("disruption-budget").at("/spec/selector/matchLabels"))
-        .isEqualTo(labels);
-    JsonNode ofMembers = Pod.manifest("members").at("/spec/template/metadata/labels");
-    JsonNode guarded = Pod.manifest("network-policy").at("/spec/podSelector/matchExpressions/0");
-    String key = guarded.get("key").asText();
-    assertThat(guarded.get("values")).containsExactly(labels.get(key), ofMembers.get(key));
-    assertThat(Pod.manifest("network-policy").findValue("app-member"))
-        .isEqualTo(ofMembers.get("app-member"));
+  void starter_isOperatedRestoredAndRecovered_fromItsOwnImage() throws Exception {
+    Namespace wallet =
+        namespace(Manifests.ofTheStarter(shell), Image.ofTheStarter(shell), pod -> Map.of());
+    wallet.nameDirectory("log-archive", "log");
+    wallet.nameDirectory("periodic-backups", "backups");
+    wallet.startFirst();
+    Pod first = wallet.pod(0);
+    assertThat(
+            shell.succeed(
+                wallet.entryPoint(
+                    first, "-XX:+PrintCommandLineFlags", "-Xlog:class+load", "--dry-run")))
+        .contains("-XX:MaxHeapSize=" + (512 << 20))
+        .contains("WalletService source: shared objects file (top)");
+    shell.deposit(wallet.server("http", first, "http"), 100, 100);
+    assertThat(wallet.ask(first, "/metrics")).contains("raft_");
+    await(() -> assertThat(shell.backupsIn("backups")).isNotEmpty());
+
+    assertThat(wallet.stop(wallet.pod(1))).isIn(0, 143);
+    wallet.start(wallet.replace(1));
+    wallet.publishNames();
+    shell.deposit(wallet.server("http", wallet.pod(1), "http"), 20, 120);
+    wallet.admin(first, "log-archive", "point");
+
+    loseAllVolumes(wallet);
+    wallet.nameDirectory("log-archive", "log");
+    wallet.nameDirectory("periodic-backups", "backups-2");
+    Files.createDirectory(shell.directory().resolve("restore"));
+    String point = "CLUSTER/restore/point.backup";
+    wallet.offline(
+        first, "log-archive", "restore", "--from", "CLUSTER/log", "--at", "latest", "--out", point);
+    restore(wallet, point);
+    shell.deposit(wallet.server("http", first, "http"), 3, 123);
+    // This also waits until the first pod has caught up, which is the one that survives below.
+    assertThat(wallet.script("rolling-restart", 10 * PATIENCE.toSeconds()).output())
+        .containsSubsequence("deleted pod/app-2", "deleted pod/app-1", "deleted pod/app-0");
+
+    wallet.nameDirectory("periodic-backups", "backups-3");
+    recoverFromTheFirstPod(wallet);
+    shell.deposit(wallet.server("http", wallet.pod(2), "http"), 4, 127);
+    assertThat(shell.directory().resolve("image/app/data")).doesNotExist();
   }
 
   @Test
   void shop_isOperatedRecoveredAndRestored_withOnlyItsOwnJars() throws Exception {
-    settings.merge("node.conf", BACKUPS, String::concat);
-    startFirst();
+    Namespace shop = shop();
+    shop.nameDirectory("periodic-backups", "backups");
+    shop.addSetting(OFTEN);
+    shop.startFirst();
     addToCart("fig", "{\"fig\": 1}");
-    List<String> before = backups();
-    assertThat(admin(pods.get(1), "events", "Cart|alice")).contains("\"fig\"");
-    assertThat(curl(adminUrl(pods.get(0), "/metrics"))).contains("unauthorized");
-    assertThat(curl("-H", token(), adminUrl(pods.get(0), "/metrics"))).contains("raft_journal_");
+    int before = shell.backupsIn("backups").size();
+    assertThat(shop.admin(shop.pod(1), "events", "Cart|alice")).contains("\"fig\"");
+    assertThat(shell.curl(shop.server("https", shop.pod(0), "admin") + "/metrics"))
+        .contains("unauthorized");
+    assertThat(shop.ask(shop.pod(0), "/metrics")).contains("raft_journal_");
     // Each node may have begun a backup before the write.
-    await(() -> assertThat(backups()).hasSizeGreaterThan(before.size() + pods.size()));
+    await(() -> assertThat(shell.backupsIn("backups")).hasSizeGreaterThan(before + 3));
 
-    Process second = running.get(1);
-    restartTheFirstPodBeforeItsNameMoves();
+    restartTheFirstPodBeforeItsNameMoves(shop);
 
-    second.destroyForcibly().waitFor();
-    assertThat(rollingRestart(1))
+    shop.kill(shop.pod(1));
+    assertThat(shop.script("rolling-restart", 1))
         .matches(ended -> ended.status() == 1 && !ended.output().contains("deleted"))
         .matches(ended -> ended.output().contains("app-2 is to stop"));
 
-    recoverFromTheFirstPod();
+    shop.resetSettings();
+    recoverFromTheFirstPod(shop);
     addToCart("pear", "{\"fig\": 1, \"pear\": 1}");
-    assertThat(rollingRestart(10 * PATIENCE.toSeconds()).output())
+    assertThat(shop.script("rolling-restart", 10 * PATIENCE.toSeconds()).output())
         .containsSubsequence(
             "without app-2-g2",
             "deleted pod/app-2",
@@ -167,255 +135,125 @@ class KubernetesIT {
             "without app-0",
             "deleted pod/app-0");
 
-    killAll();
-    for (Pod pod : pods) {
-      succeed("rm", "-r", pod.mounted(VOLUME));
-    }
-    resetSettings();
-    assertThat(start(pods.get(0)).waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
-    assertThat(running.remove(0).exitValue()).as("on an empty volume").isEqualTo(78);
-    String newest = Collections.max(backups()).replaceFirst("\\.ok$", "");
-    for (Pod pod : pods) {
-      admin(pod, "restore", "--from", newest, "--data-dir", pod.mounted(VOLUME));
-    }
-    startFirst();
+    loseAllVolumes(shop);
+    List<String> backups = shell.backupsIn("backups");
+    restore(shop, "CLUSTER/backups/" + Path.of(backups.get(backups.size() - 1)).getFileName());
     addToCart("plum", "{\"fig\": 1, \"plum\": 1}");
 
     // A cold start needs only a majority, whichever pod is missing.
-    killAll();
-    pods.replaceAll(Pod::successor);
-    publishNames();
-    start(pods.get(1));
-    start(pods.get(2));
-    String cart = "http://127.0.0.1:" + (shopPort + 1) + "/carts/alice";
-    await(() -> assertThat(curl(cart)).contains("plum"));
+    shop.replaceAll();
+    shop.start(shop.pod(1));
+    shop.start(shop.pod(2));
+    await(() -> assertThat(shell.curl(cart(1))).contains("plum"));
   }
 
   @Test
   void memberWithoutADisk_servesAndThenEndsWith75_whenTheNodesRestartWithoutIt() throws Exception {
-    settings.replaceAll((name, text) -> text.replaceAll(".*@app-[12].*", ""));
-    objects.put("app-first-start", Map.of("RAFT_BOOTSTRAP", "on"));
+    Namespace shop = shop();
+    shop.editSettings(text -> text.replaceAll(".*@app-[12].*", ""));
+    shop.allowFirstStart();
     // Without a resolver, only the journal can end the member.
-    settings.merge("node.conf", "pekko.cluster.downing-provider-class = \"\"", String::concat);
-    Pod member = new Pod(directory, 4, 0); // It gets the shop's port of the absent second pod.
-    pods.add(member);
-    Process node = start(pods.get(0));
-    Process client = start(member);
+    shop.addSetting("pekko.cluster.downing-provider-class = \"\"");
+    Pod member = shop.addMember(4); // It gets the shop's port of the absent second pod.
+    shop.start(shop.pod(0));
+    Process client = shop.start(member);
     for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
-      awaitProbe(probe, List.of(member));
+      shop.awaitProbe(probe, List.of(member));
     }
     addToCart("fig", "{\"fig\": 1}");
-    String cart = "http://127.0.0.1:" + (shopPort + 1) + "/carts/alice";
-    await(() -> assertThat(curl(cart)).contains("fig"));
-    assertThat(curl("-H", token(), adminUrl(member, "/metrics"))).contains("raft_journal_");
+    await(() -> assertThat(shell.curl(cart(1))).contains("fig"));
+    assertThat(shop.ask(member, "/metrics")).contains("raft_journal_");
 
-    node.destroy();
-    node.waitFor();
-    start(pods.get(0));
+    shop.stop(shop.pod(0));
+    shop.start(shop.pod(0));
 
     assertThat(client.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(client.exitValue()).isEqualTo(75);
-    assertThat(logOf(member))
+    assertThat(Namespace.logOf(member))
         .content()
         .contains("left this client behind")
         .doesNotContain("has the role raft-node");
   }
 
+  private Namespace shop() throws Exception {
+    return namespace(
+        Manifests.ofTheJournal(shell),
+        Image.ofTheShop(shell),
+        pod ->
+            Map.of(
+                "SHOP_DATA",
+                pod.mounted("/tmp"),
+                "SHOP_HTTP_PORT",
+                String.valueOf(shopPort + pod.ordinal() % 3)));
+  }
+
+  private Namespace namespace(
+      Manifests manifests, Image image, Function<Pod, Map<String, String>> variables)
+      throws Exception {
+    Namespace namespace = new Namespace(shell, manifests, image, variables);
+    created.add(namespace);
+    return namespace;
+  }
+
   /** The others answer to the old address for longer than Pekko's first seed node would wait. */
-  private void restartTheFirstPodBeforeItsNameMoves() throws Exception {
-    running.get(0).destroy();
-    running.get(0).waitFor();
-    Pod first = pods.get(0).successor();
-    pods.set(0, first);
-    start(first);
-    awaitProbe("startupProbe", List.of(first));
+  private static void restartTheFirstPodBeforeItsNameMoves(Namespace namespace) throws Exception {
+    namespace.stop(namespace.pod(0));
+    Pod first = namespace.replace(0);
+    namespace.start(first);
+    namespace.awaitProbe("startupProbe", List.of(first));
     Awaitility.await()
         .during(Duration.ofSeconds(8))
         .atMost(PATIENCE)
         .pollInterval(Duration.ofSeconds(1))
-        .until(() -> probe("livenessProbe", first).endsWith("200"));
-    publishNames();
-    awaitProbe("readinessProbe", pods);
-    for (Pod pod : pods) {
+        .until(() -> namespace.probe("livenessProbe", first).endsWith("200"));
+    namespace.publishNames();
+    namespace.awaitProbe("readinessProbe", namespace.pods());
+    for (Pod pod : namespace.pods()) {
       await(
           () ->
-              assertThat(curl("-H", token(), adminUrl(pod, "/cluster/members")))
+              assertThat(namespace.ask(pod, "/cluster/members"))
                   .containsPattern("(?i)(\"up\".*){3}"));
     }
   }
 
-  private String token() throws IOException {
-    return "Authorization: Bearer " + Files.readString(directory.resolve("admin-token")).strip();
-  }
-
-  private void publishNames() throws IOException {
-    StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
-    pods.forEach(
-        pod -> hosts.append("%s %s.%s\n".formatted(pod.address(), pod.name(), Pod.DOMAIN)));
-    Path next = Files.writeString(directory.resolve("hosts.new"), hosts);
-    Files.move(next, directory.resolve("hosts"), StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  private void recoverFromTheFirstPod() throws Exception {
-    killAll();
-    pods.replaceAll(Pod::successor);
-    publishNames();
-    resetSettings();
-    Pod first = pods.get(0);
-    admin(first, "recover", "--data-dir", first.mounted(VOLUME), "--lost", "app-1,app-2");
-    for (Pod lost : pods.subList(1, 3)) {
-      succeed("rm", "-r", lost.mounted(VOLUME));
-      settings.put(
-          lost.name() + ".conf",
-          """
-          include required("join.conf")
-          raft-actors.node { node-id = POD-g2, replaces = POD }
-          """
-              .replace("POD", lost.name()));
-      settings.compute(
-          "join.conf",
-          (name, text) ->
-              Objects.requireNonNull(text).replace(lost.name() + "@", lost.name() + "-g2@"));
+  private static void recoverFromTheFirstPod(Namespace namespace) throws Exception {
+    namespace.replaceAll();
+    namespace.offline(namespace.pod(0), "recover", "--data-dir", VOLUME, "--lost", "app-1,app-2");
+    for (Pod lost : namespace.pods().subList(1, 3)) {
+      namespace.deleteVolume(lost);
+      namespace.giveNewNodeId(lost);
     }
-    for (Pod pod : pods) {
-      start(pod);
+    for (Pod pod : namespace.pods()) {
+      namespace.start(pod);
     }
-    awaitProbe("readinessProbe", pods);
+    namespace.awaitProbe("readinessProbe", namespace.pods());
   }
 
-  private void resetSettings() throws IOException {
-    for (Map.Entry<String, JsonNode> file : Pod.manifest("settings").get("data").properties()) {
-      settings.put(file.getKey(), file.getValue().asText());
+  private static void loseAllVolumes(Namespace namespace) throws Exception {
+    namespace.killAll();
+    for (Pod pod : namespace.pods()) {
+      namespace.deleteVolume(pod);
     }
+    namespace.resetSettings();
+    Process refused = namespace.start(namespace.pod(0));
+    assertThat(refused.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(refused.exitValue()).as("on an empty volume").isEqualTo(78);
   }
 
-  private void startFirst() throws Exception {
-    objects.put("app-first-start", Map.of("RAFT_BOOTSTRAP", "on"));
-    start(pods.get(0));
-    awaitProbe("startupProbe", pods.subList(0, 1));
-    awaitProbe("livenessProbe", pods.subList(0, 1));
-    assertThat(probe("readinessProbe", pods.get(0))).as("while it waits").endsWith("503");
-    start(pods.get(1));
-    start(pods.get(2));
-    awaitProbe("readinessProbe", pods);
-    objects.remove("app-first-start");
-  }
-
-  private Process start(Pod pod) throws IOException {
-    String port = String.valueOf(shopPort + pod.ordinal() % 3);
-    pod.create(objects, Map.of("SHOP_DATA", pod.mounted("/tmp"), "SHOP_HTTP_PORT", port));
-    File log = logOf(pod).toFile();
-    Process process =
-        new ProcessBuilder(pod.launcher().toString(), "java", Shop.class.getName())
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
-            .start();
-    running.add(process);
-    return process;
-  }
-
-  private static Path logOf(Pod pod) {
-    return Path.of("target", "kubernetes-" + pod.name() + ".log");
-  }
-
-  private void awaitProbe(String kind, List<Pod> probed) {
-    for (Pod pod : probed) {
-      await(() -> assertThat(probe(kind, pod)).endsWith("200"));
+  private static void restore(Namespace namespace, String backup) throws Exception {
+    for (Pod pod : namespace.pods()) {
+      namespace.offline(pod, "restore", "--from", backup, "--data-dir", VOLUME);
     }
+    namespace.startFirst();
   }
 
-  /** Like the kubelet, it asks the pod's address, and does not check the certificate. */
-  private String probe(String kind, Pod pod) throws Exception {
-    JsonNode get = pod.ownContainer().get(kind).get("httpGet");
-    String url =
-        "%s://%s:%s%s"
-            .formatted(
-                get.get("scheme").asText(),
-                pod.address(),
-                portOf(get.get("port").asText()),
-                get.get("path").asText());
-    return curl("--write-out", "%{http_code}", url);
-  }
-
-  private static String adminUrl(Pod pod, String path) throws IOException {
-    return "https://" + pod.address() + ":" + portOf("admin") + path;
-  }
-
-  private static int portOf(String name) throws IOException {
-    for (JsonNode port : Pod.container().get("ports")) {
-      if (port.get("name").asText().equals(name)) {
-        return port.get("containerPort").asInt();
-      }
-    }
-    throw new AssertionError("the container has no port " + name);
+  private String cart(int ordinal) {
+    return "http://127.0.0.1:" + (shopPort + ordinal) + "/carts/alice";
   }
 
   private void addToCart(String item, String expected) throws Exception {
-    String cart = "http://127.0.0.1:" + shopPort + "/carts/alice";
-    await(() -> assertThat(curl(cart)).startsWith("{"));
-    curl("-X", "POST", cart + "/items/" + item);
-    await(() -> assertThat(curl(cart).strip()).isEqualTo(expected));
-  }
-
-  private String admin(Pod pod, String... arguments) throws Exception {
-    Stream<String> program =
-        Stream.of(pod.launcher().toString(), "java", "org.raftactors.journal.JournalAdmin");
-    return succeed(Stream.concat(program, Stream.of(arguments)).toArray(String[]::new));
-  }
-
-  private Ended rollingRestart(long seconds) throws Exception {
-    String script = Pod.MANIFESTS.resolve("rolling-restart").toString();
-    return run(
-        "env",
-        "PATH=" + directory + ":" + System.getenv("PATH"),
-        "WAIT_SECONDS=" + seconds,
-        script);
-  }
-
-  private String curl(String... arguments) throws Exception {
-    Stream<String> program =
-        Stream.of("curl", "--silent", "--insecure", "--noproxy", "*", "--max-time", "60");
-    return run(Stream.concat(program, Stream.of(arguments)).toArray(String[]::new)).output();
-  }
-
-  private String succeed(String... command) throws Exception {
-    Ended ended = run(command);
-    assertThat(ended.status()).as(ended.output()).isZero();
-    return ended.output();
-  }
-
-  private Ended run(String... command) throws Exception {
-    Path output = directory.resolve("output");
-    Process process =
-        new ProcessBuilder(command)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    int status = process.waitFor();
-    return new Ended(status, Files.readString(output));
-  }
-
-  private List<String> backups() throws IOException {
-    try (Stream<Path> files = Files.list(directory.resolve("backups"))) {
-      return files.map(Path::toString).filter(name -> name.endsWith(".ok")).toList();
-    }
-  }
-
-  private Map<String, String> files(String... names) throws IOException {
-    Map<String, String> contents = new HashMap<>();
-    for (String name : names) {
-      contents.put(
-          Path.of(name).getFileName().toString(), Files.readString(directory.resolve(name)));
-    }
-    return contents;
-  }
-
-  private static void await(ThrowingRunnable assertion) {
-    Awaitility.await()
-        .atMost(PATIENCE)
-        .pollInterval(Duration.ofMillis(500))
-        .pollInSameThread()
-        .untilAsserted(assertion);
+    await(() -> assertThat(shell.curl(cart(0))).startsWith("{"));
+    shell.curl("-X", "POST", cart(0) + "/items/" + item);
+    await(() -> assertThat(shell.curl(cart(0)).strip()).isEqualTo(expected));
   }
 }

@@ -1,0 +1,58 @@
+package org.raftactors.examples.wallet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.examples.process.Programs;
+import org.raftactors.fixtures.Installed;
+
+/** Checks the starter's image and unit without a node. KubernetesIT and SystemdIT run them. */
+class StarterDeploymentTest {
+
+  private static final String JAVA = System.getProperty("java.home") + "/bin/java";
+
+  @Test
+  void heap_growsWithTheMemoryOfTheContainer() throws Exception {
+    Programs.Result result =
+        Programs.run(
+            JAVA,
+            "-XX:MaxRAM=8g",
+            "-XX:MaxRAMPercentage=50",
+            "@wallet/jvm.options",
+            "-XX:+PrintCommandLineFlags",
+            "-version");
+
+    assertThat(result.output()).contains("-XX:MaxHeapSize=" + (4L << 30));
+  }
+
+  @Test
+  void image_hasTheEnvironmentOfEveryNode() throws IOException {
+    List<String> variables =
+        Files.readAllLines(Path.of("wallet/jvm.env")).stream()
+            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+            .map(line -> "ENV " + line)
+            .toList();
+
+    assertThat(variables).isNotEmpty().isSubsetOf(Files.readAllLines(Path.of("wallet/Dockerfile")));
+  }
+
+  @Test
+  void unit_passesTheCheckOfSystemd(@TempDir Path directory) throws Exception {
+    Installed.program("systemd-analyze");
+    String text = Files.readString(Path.of("deploy/systemd/wallet.service"));
+    Path unit =
+        Files.writeString(
+            directory.resolve("wallet.service"),
+            text.replace("ExecStart=java", "ExecStart=" + JAVA).replace("#ReadWrite", "ReadWrite"));
+
+    Programs.Result result = Programs.run("systemd-analyze", "verify", unit.toString());
+
+    assertThat(result.output()).doesNotContain("wallet"); // An unknown key is only a warning.
+    assertThat(result.status()).as(result.output()).isZero();
+  }
+}
