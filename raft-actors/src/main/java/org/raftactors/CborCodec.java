@@ -9,9 +9,13 @@ import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.CodecException;
+import org.raftactors.codec.bounded.BoundedCbor;
+import org.raftactors.codec.bounded.CborDepth;
+import org.raftactors.codec.bounded.LargeStack;
 import org.raftactors.codec.cbor.CborErasedTypes;
 import org.raftactors.codec.cbor.CborLanguage;
 import org.raftactors.codec.cbor.CborMappers;
@@ -326,12 +330,25 @@ public final class CborCodec<T> implements Codec<T> {
 
   @Override
   public byte[] encode(T value) {
+    return encodeWithin(value, Integer.MAX_VALUE, CborDepth.MOST);
+  }
+
+  /**
+   * Encodes, but stops as soon as the value exceeds a limit.
+   *
+   * @param value the value to encode
+   * @param maxBytes the most bytes, without those of the version
+   * @param maxDepth the most levels of nested objects and collections
+   * @return fresh bytes
+   */
+  @InternalApi
+  public byte[] encodeWithin(T value, int maxBytes, int maxDepth) {
     if (value == null) {
       throw new IllegalArgumentException("null is no " + type.getName());
     }
-    byte[] bytes = write(value);
+    byte[] bytes = write(value, maxBytes, maxDepth);
     if (readsBack()) {
-      checkReadBack(value, bytes);
+      LargeStack.FOR_NEW_VALUES.run(CborDepth.isDeep(bytes), () -> checkReadBack(value, bytes));
     }
     return bytes;
   }
@@ -366,20 +383,25 @@ public final class CborCodec<T> implements Codec<T> {
     return "cannot write " + value.getClass().getName() + " as CBOR: ";
   }
 
-  private byte[] write(T value) {
-    try {
-      byte[] bytes = writer.writeValueAsBytes(value);
-      return migration == null ? bytes : CborVersion.mark(bytes, migration.currentVersion());
-    } catch (JsonProcessingException e) {
-      throw new CodecException(
-          cannotWrite(value) + CborRemedies.advice(e, language),
-          cannotWrite(value) + CborRemedies.of(e, language).orElseGet(e::getOriginalMessage),
-          e);
-    }
+  private byte[] write(T value, int maxBytes, int maxDepth) {
+    byte[] bytes = BoundedCbor.write(writer, value, maxBytes, maxDepth, e -> unwritable(value, e));
+    return migration == null ? bytes : CborVersion.mark(bytes, migration.currentVersion());
+  }
+
+  private CodecException unwritable(T value, JsonProcessingException e) {
+    return new CodecException(
+        cannotWrite(value) + CborRemedies.advice(e, language),
+        cannotWrite(value) + CborRemedies.of(e, language).orElseGet(e::getOriginalMessage),
+        e);
   }
 
   @Override
   public T decode(byte[] bytes, int offset, int length) {
+    return LargeStack.FOR_STORED_VALUES.call(
+        CborDepth.isDeep(bytes, offset, length), () -> decodeOnThisStack(bytes, offset, length));
+  }
+
+  private T decodeOnThisStack(byte[] bytes, int offset, int length) {
     boolean succeeded = false;
     try {
       int version = CborVersion.of(bytes, offset, length);

@@ -17,6 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.codec.bounded.CodecCalls;
 
 /**
  * A sorted map for a large state, which can be frozen for a {@link SnapshotView} without being
@@ -303,7 +304,7 @@ public final class FrozenMap<K, V> {
     if (bytes.length < length) {
       throw new EOFException("the snapshot of a FrozenMap ends within an entry");
     }
-    return codec.decode(bytes, 0, length);
+    return CodecCalls.decode(codec, bytes, 0, length);
   }
 
   private static int readSize(DataInputStream data) throws IOException {

@@ -1,6 +1,7 @@
 package org.raftactors;
 
 import java.util.Optional;
+import org.raftactors.codec.bounded.CodecCalls;
 
 /**
  * An applied command as it stands in the log.
@@ -38,6 +39,6 @@ public record LoggedCommand(
    * @throws RuntimeException from the codec, for bytes that are not its own
    */
   public <C> C decoded(Codec<C> codec) {
-    return codec.decode(command, 0, command.length);
+    return CodecCalls.decode(codec, command);
   }
 }

@@ -1,6 +1,7 @@
 package org.raftactors;
 
 import org.apache.pekko.actor.typed.ActorRef;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.membership.Fence;
 
@@ -60,7 +61,7 @@ public record Read(
    */
   public static <Q, R> Read of(
       Codec<Q> codec, Q query, ReadLevel level, ActorRef<? super ReadResult<R>> replyTo) {
-    return new Read(Payload.of(codec.encode(query)), level, false, replyTo);
+    return new Read(Payload.of(CodecCalls.encode(codec, query)), level, false, replyTo);
   }
 
   /**

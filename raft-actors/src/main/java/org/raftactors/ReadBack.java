@@ -1,7 +1,11 @@
 package org.raftactors;
 
+import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.codec.KeyedCodec;
 import org.raftactors.codec.ValueCheck;
+import org.raftactors.codec.bounded.CborDepth;
+import org.raftactors.codec.bounded.CodecCalls;
+import org.raftactors.codec.bounded.LargeStack;
 import org.raftactors.codec.cbor.CborComparison;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
@@ -18,8 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class ReadBack {
 
   private static final Logger LOG = LoggerFactory.getLogger(ReadBack.class);
-
-  private static final int SHOWN = 300;
 
   /** Classes are compared until a value was found to differ. */
   private static final ClassValue<Comparability> COMPARABLE =
@@ -43,25 +45,34 @@ public final class ReadBack {
    * @param command the command
    * @param <C> commands
    * @return the bytes
-   * @throws IllegalArgumentException if the codec cannot write it, or not read what it has written
+   * @throws IllegalArgumentException if the codec cannot write it, or not read what it has written,
+   *     or if the command exceeds both 16 MiB and a tenth of the heap
    */
   public static <C> byte[] encode(Codec<C> codec, C command) {
-    if (command == null) {
-      throw new IllegalArgumentException("null is no command");
-    }
-    byte[] bytes = codec.encode(command);
+    return ValueCheck.WARN.encodeCommand(codec, command);
+  }
+
+  /**
+   * Reads a command back that is encoded already.
+   *
+   * @param codec of commands
+   * @param command the command
+   * @param bytes its encoding
+   * @param <C> commands
+   */
+  @InternalApi
+  public static <C> void check(Codec<C> codec, C command, byte[] bytes) {
     if (KeyedCodec.withoutKeys(codec) instanceof CborCodec<C> cbor) {
       if (!cbor.readsBack()) {
         ValueCheck.WARN.verify(cbor, command, bytes);
       }
-      return bytes;
+      return;
     }
     C read = decode(codec, command, bytes);
     Comparability comparable = COMPARABLE.get(command.getClass());
     if (comparable.yes) {
       compare(codec, command, bytes, read, comparable);
     }
-    return bytes;
   }
 
   private static <C> void compare(
@@ -94,7 +105,13 @@ public final class ReadBack {
    * @throws IllegalArgumentException if what is read back is missing or another command
    */
   public static <C> byte[] encodeExactly(Codec<C> codec, C command) {
-    byte[] bytes = codec.encode(command);
+    byte[] bytes = CodecCalls.encode(codec, command);
+    boolean isDeep = ValueCheck.covers(codec) && CborDepth.isDeep(bytes);
+    LargeStack.FOR_NEW_VALUES.run(isDeep, () -> requireSame(codec, command, bytes));
+    return bytes;
+  }
+
+  private static <C> void requireSame(Codec<C> codec, C command, byte[] bytes) {
     C read = decode(codec, command, bytes);
     if (KeyedCodec.withoutKeys(codec) instanceof CborCodec) {
       String change = CborComparison.findChange(command, read, doubt -> {});
@@ -104,7 +121,6 @@ public final class ReadBack {
     } else if (!command.equals(read) && isAnother(codec, command, bytes, read)) {
       throw new IllegalArgumentException(difference(command, read));
     }
-    return bytes;
   }
 
   /**
@@ -116,12 +132,12 @@ public final class ReadBack {
 
   private static String difference(Object command, Object read) {
     return "a command of %s would arrive as another one: %s as %s. Its codec should write all that equals() compares"
-        .formatted(command.getClass().getName(), text(command), text(read));
+        .formatted(command.getClass().getName(), CodecCalls.show(command), CodecCalls.show(read));
   }
 
   private static <C> C decode(Codec<C> codec, C command, byte[] bytes) {
     try {
-      return codec.decode(bytes, 0, bytes.length);
+      return CodecCalls.decodeNew(codec, bytes, 0, bytes.length);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       throw new IllegalArgumentException(
@@ -129,10 +145,5 @@ public final class ReadBack {
               .formatted(command.getClass().getName(), bytes.length, e.getMessage()),
           e);
     }
-  }
-
-  private static String text(Object value) {
-    String text = value.toString();
-    return text.length() <= SHOWN ? text : text.substring(0, SHOWN) + "...";
   }
 }

@@ -136,6 +136,13 @@ public final class RejectCause {
           RejectReason.TOO_LARGE,
           "The query exceeds raft-actors.partition.max-entry-bytes.");
 
+  /** The command's key exceeds raft-actors.codecs.max-key-bytes. */
+  public static final RejectCause KEY_TOO_LONG =
+      lasting(
+          "key-too-long",
+          RejectReason.TOO_LARGE,
+          "The command's key exceeds raft-actors.codecs.max-key-bytes.");
+
   /** The answer to the query is too large to be sent to another node. */
   public static final RejectCause ANSWER_TOO_LARGE =
       lasting(

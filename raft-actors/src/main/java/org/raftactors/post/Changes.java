@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects what the commands of one entry change. A change names a key and a row, and never an
@@ -40,11 +41,17 @@ public final class Changes {
     private static final long serialVersionUID = 1L;
 
     public OutcomeTooLargeException() {
+      this(null);
+    }
+
+    /** The cause names the one value that is too large by itself. */
+    public OutcomeTooLargeException(@Nullable Throwable cause) {
       super(
           "a recorded request may make at most 100,000 changes, which take at most 4 MiB together"
               + " with its results, and 16 MiB together with the request. Their keys may take 16"
               + " MiB, counted once for each row, and twice for each other change. Split the work"
-              + " into several requests");
+              + " into several requests",
+          cause);
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import org.raftactors.Applied;
 import org.raftactors.Codec;
 import org.raftactors.Token;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.hosted.Verdict;
 import org.raftactors.post.Changes;
 import org.raftactors.post.Changes.Kind;
@@ -49,7 +50,7 @@ record AppliedCommand<C, R>(FollowedCommand encoded, Codec<C> commands, Codec<R>
 
   @Override
   public Optional<R> result() {
-    return Optional.ofNullable(run().result()).map(bytes -> results.decode(bytes, 0, bytes.length));
+    return Optional.ofNullable(run().result()).map(bytes -> CodecCalls.decode(results, bytes));
   }
 
   @Override
@@ -72,7 +73,7 @@ record AppliedCommand<C, R>(FollowedCommand encoded, Codec<C> commands, Codec<R>
         run().changes(),
         (kind, key, to, command) -> {
           if (kind == Kind.SEND) {
-            messages.add(Map.entry(text(to), commands.decode(command, 0, command.length)));
+            messages.add(Map.entry(text(to), CodecCalls.decode(commands, command)));
           }
         });
     return messages;
@@ -111,7 +112,7 @@ record AppliedCommand<C, R>(FollowedCommand encoded, Codec<C> commands, Codec<R>
     @Override
     public <T> Optional<T> value(Codec<T> codec) {
       return kind == Kind.PUT
-          ? Optional.ofNullable(codec.decode(second, 0, second.length))
+          ? Optional.ofNullable(CodecCalls.decode(codec, second))
           : Optional.empty();
     }
 

@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.Applied;
 import org.raftactors.Codec;
 import org.raftactors.Token;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.hosted.Verdict;
 
 /**
@@ -23,7 +24,7 @@ public record FollowedCommand(
     Verdict.@Nullable Run run) {
 
   public <C> C decode(Codec<C> commands) {
-    return commands.decode(bytes, 0, bytes.length);
+    return CodecCalls.decode(commands, bytes);
   }
 
   public <C, R> Applied<C, R> withOutcome(Codec<C> commands, Codec<R> results) {

@@ -2,6 +2,7 @@ package org.raftactors.cluster;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -19,12 +20,14 @@ import org.raftactors.UnknownReason;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.client.RequestKeys;
+import org.raftactors.cluster.client.RequestLimits;
 import org.raftactors.cluster.client.ResultDecoding;
 import org.raftactors.cluster.client.once.HostedEnd;
 import org.raftactors.cluster.client.once.HostedGate;
 import org.raftactors.cluster.client.once.HostedScope;
 import org.raftactors.cluster.client.once.HostedSender;
 import org.raftactors.codec.ValueCheck;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -138,21 +141,27 @@ final class HostedRequests<C, R> {
 
   CompletionStage<ProposalResult<R>> propose(
       HostedSender session, String key, C command, Duration within) {
-    return plain(session, key, body(key, command), within, end -> outcome(end, this::result));
+    return withBody(
+        key, command, body -> plain(session, key, body, within, end -> outcome(end, this::result)));
   }
 
   CompletionStage<ProposalResult<R>> propose(String key, C command, RequestId id, Duration within) {
-    return once(key, body(key, command), id, within, end -> outcome(end, this::result));
+    return withBody(
+        key, command, body -> once(key, body, id, within, end -> outcome(end, this::result)));
   }
 
   CompletionStage<ProposalResult<List<R>>> proposeAll(
       HostedSender session, String key, List<? extends C> commands, Duration within) {
-    return plain(session, key, batch(key, commands), within, end -> outcome(end, this::results));
+    return withBatch(
+        key,
+        commands,
+        body -> plain(session, key, body, within, end -> outcome(end, this::results)));
   }
 
   CompletionStage<ProposalResult<List<R>>> proposeAll(
       String key, List<? extends C> commands, RequestId id, Duration within) {
-    return once(key, batch(key, commands), id, within, end -> outcome(end, this::results));
+    return withBatch(
+        key, commands, body -> once(key, body, id, within, end -> outcome(end, this::results)));
   }
 
   CompletionStage<ProposalResult<R>> proposeTyped(String key, C command, Duration within) {
@@ -165,15 +174,22 @@ final class HostedRequests<C, R> {
    */
   CompletionStage<ProposalResult<R>> proposeInFlow(
       String key, C command, @Nullable RequestId id, Duration within) {
-    Body body = body(key, command);
-    return id == null
-        ? plain(inOrder, key, body, within, this::outcomeInFlow)
-        : once(key, body, id, within, this::outcomeInFlow);
+    return withBody(
+        key,
+        command,
+        body ->
+            id == null
+                ? plain(inOrder, key, body, within, this::outcomeInFlow)
+                : once(key, body, id, within, this::outcomeInFlow));
   }
 
   /** Returns an id that can be {@linkplain #renew renewed}, which happens without the command. */
   RequestId renewable(String key, C command, RequestId id) {
-    return id.awaitsCommands() ? id.boundTo(body(key, command)) : id;
+    try {
+      return id.awaitsCommands() ? id.boundTo(Body.of(encoded(key, command, 0))) : id;
+    } catch (RequestLimits.Exceeded e) {
+      return id; // Its command will be rejected for the same reason.
+    }
   }
 
   /** Lets the time to live of an id begin anew. That applies nothing, and needs no room. */
@@ -226,7 +242,11 @@ final class HostedRequests<C, R> {
       throw new IllegalArgumentException(
           "time to live " + timeToLive + " must be from 1 ms to 365 days");
     }
-    Body body = body(key, command);
+    return withBody(key, command, body -> prepareEncoded(key, body, timeToLive, within));
+  }
+
+  private CompletionStage<ProposalResult<Ticket>> prepareEncoded(
+      String key, Body body, Duration timeToLive, Duration within) {
     Id id =
         new Id(
             clock.next(engine.process().currentTimeMillis()),
@@ -273,7 +293,11 @@ final class HostedRequests<C, R> {
       throw new IllegalArgumentException("due time " + due + " must not be after " + LATEST_TIMER);
     }
     long millis = due.isBefore(Instant.EPOCH) ? 0 : due.plusNanos(999_999).toEpochMilli();
-    Body body = body(key, command);
+    return withBody(key, command, body -> setEncodedTimer(key, name, millis, body, within));
+  }
+
+  private CompletionStage<ProposalResult<Done>> setEncodedTimer(
+      String key, String name, long millis, Body body, Duration within) {
     Id timer = RequestId.hash(name);
     Id request = randomId();
     long keep = keepMillis(within);
@@ -361,18 +385,44 @@ final class HostedRequests<C, R> {
             decoder);
   }
 
-  private Body body(String key, C command) {
-    return Body.of(encoded(key, command));
+  /** Encodes a command for a request, unless its key or its size rejects it. */
+  private <T> CompletionStage<ProposalResult<T>> withBody(
+      String key, C command, Function<Body, CompletionStage<ProposalResult<T>>> request) {
+    try {
+      return request.apply(Body.of(encoded(key, command, 0)));
+    } catch (RequestLimits.Exceeded e) {
+      return engine.rejectWrite(scope.partition(), key, e);
+    }
   }
 
-  private Body batch(String key, List<? extends C> commands) {
-    return Body.listOf(commands.stream().map(command -> encoded(key, command)).toList());
+  /** The same for a batch, whose encoding ends at the first command that does not fit. */
+  private <T> CompletionStage<ProposalResult<T>> withBatch(
+      String key,
+      List<? extends C> commands,
+      Function<Body, CompletionStage<ProposalResult<T>>> request) {
+    List<Command> all = new ArrayList<>(commands.size());
+    int bytes = 0;
+    try {
+      scope.keys().forEach(each -> RequestLimits.checkKey(check.get(), each));
+      for (C command : commands) {
+        Command next = encoded(key, command, bytes);
+        bytes += next.length();
+        all.add(next);
+      }
+    } catch (RequestLimits.Exceeded e) {
+      return engine.rejectWrite(scope.partition(), key, e);
+    }
+    return request.apply(Body.listOf(all));
   }
 
-  private Command encoded(String key, C command) {
-    RequestKeys.checkCommand(codecs, command, key, scope.keys());
+  private Command encoded(String key, C command, int bytesBefore) {
+    RequestKeys.checkCommand(codecs, command, Objects.requireNonNull(key, "key"), scope.keys());
+    ValueCheck values = check.get();
+    RequestLimits.checkKey(values, key);
     String type = typeOf.apply(command);
-    byte[] bytes = check.get().encodeCommand(codecs.command(), command);
+    byte[] bytes =
+        RequestLimits.encodeCommand(
+            values, codecs.command(), command, bytesBefore, engine.maxRequestBytes());
     host.check(command, bytes);
     return Command.of(type, bytes);
   }
@@ -406,6 +456,6 @@ final class HostedRequests<C, R> {
   }
 
   private R decoded(byte[] bytes) {
-    return codecs.result().decode(bytes, 0, bytes.length);
+    return CodecCalls.decode(codecs.result(), bytes);
   }
 }

@@ -19,6 +19,7 @@ import org.raftactors.cluster.client.ApplicationRoutes;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.ClientHost;
 import org.raftactors.cluster.client.RequestKeys;
+import org.raftactors.cluster.client.RequestLimits;
 import org.raftactors.cluster.client.ResultDecoding;
 import org.raftactors.cluster.projection.ClientLogs;
 import org.raftactors.cluster.system.MappedPartition;
@@ -96,7 +97,8 @@ final class PlainRequests<C, Q, R> {
   }
 
   PlainRequests<C, Q, R> internal() {
-    return new PlainRequests<>(host, engine.internal(), codecs, check, named, warnsOfRetries);
+    Supplier<ValueCheck> passingOn = () -> check.get().withDefaultLimits();
+    return new PlainRequests<>(host, engine.internal(), codecs, passingOn, named, warnsOfRetries);
   }
 
   RequestKeys<C, Q> keys() {
@@ -116,7 +118,16 @@ final class PlainRequests<C, Q, R> {
     if (refusal.isPresent()) {
       return CompletableFuture.completedFuture(refusal.get());
     }
-    byte[] bytes = check.get().encodeCommand(codecs.command(), command);
+    byte[] bytes;
+    try {
+      ValueCheck values = check.get();
+      RequestLimits.checkKey(values, key);
+      bytes =
+          RequestLimits.encodeCommand(
+              values, codecs.command(), command, 0, engine.maxRequestBytes());
+    } catch (RequestLimits.Exceeded e) {
+      return counting.rejectWrite(named == null ? null : named.id(), key, e);
+    }
     host.check(command, bytes);
     Duration deadline = RaftClient.checked(within);
     if (named != null) {
@@ -146,10 +157,14 @@ final class PlainRequests<C, Q, R> {
       return read(named, query, level, within);
     }
     KeySpace space = host.keys();
-    byte[] bytes = encoded(query);
-    return engineFor(query)
-        .read(
-            space, space.position(key), bytes, level, RaftClient.checked(within), results::decoded);
+    long position = space.position(key);
+    try {
+      return engineFor(query)
+          .read(
+              space, position, encoded(query), level, RaftClient.checked(within), results::decoded);
+    } catch (RequestLimits.Exceeded e) {
+      return engineFor(query).rejectRead(engine.ownerOf(position), e, results::decoded);
+    }
   }
 
   CompletionStage<ReadResult<R>> read(
@@ -161,13 +176,18 @@ final class PlainRequests<C, Q, R> {
 
   private CompletionStage<ReadResult<R>> read(
       MappedPartition partition, Q query, ReadLevel level, Duration within) {
-    return engine.read(
-        partition, encoded(query), level, RaftClient.checked(within), results::decoded);
+    try {
+      return engine.read(
+          partition, encoded(query), level, RaftClient.checked(within), results::decoded);
+    } catch (RequestLimits.Exceeded e) {
+      return engine.rejectRead(partition.id(), e, results::decoded);
+    }
   }
 
   /** A service that passes on its callers' bytes must not let them read the messages of keys. */
   private byte[] encoded(Q query) {
-    byte[] bytes = codecs.query().encode(query);
+    byte[] bytes =
+        RequestLimits.encodeQuery(check.get(), codecs.query(), query, engine.maxRequestBytes());
     if (Packet.isQuery(bytes, 0, bytes.length)) {
       throw new IllegalArgumentException(
           "the query begins with 16 bytes that the library reserves");

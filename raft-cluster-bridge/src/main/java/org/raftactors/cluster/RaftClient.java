@@ -125,7 +125,8 @@ public final class RaftClient<C, Q, R> {
   RaftClient(
       ClientHost host, ClientEngine engine, Codecs<C, Q, R> codecs, BooleanSupplier mayRecord) {
     ValueCheck configured = ValueCheck.of(engine.system());
-    Supplier<ValueCheck> check = () -> mayRecord.getAsBoolean() ? configured : ValueCheck.WARN;
+    ValueCheck warning = configured.withRefusals(false);
+    Supplier<ValueCheck> check = () -> mayRecord.getAsBoolean() ? configured : warning;
     this.host = host;
     this.system = engine.system();
     this.plain = new PlainRequests<>(host, engine, codecs, check);

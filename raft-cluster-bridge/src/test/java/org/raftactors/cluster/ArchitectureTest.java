@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.ClassicActorSystemProvider;
 import org.raftactors.codec.CodecException;
 import org.raftactors.codec.ValueCheck;
+import org.raftactors.codec.bounded.CodecCalls;
+import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.persistence.rocksdb.ReadOnlyStore;
 import org.raftactors.persistence.rocksdb.RocksDbCleanup;
 import org.raftactors.persistence.rocksdb.RocksDbStores;
@@ -47,7 +49,10 @@ class ArchitectureTest {
                   .and(
                       DescribedPredicate.not(
                           JavaClass.Predicates.belongToAnyOf(
-                              ValueCheck.class, CodecException.class))));
+                              ValueCheck.class,
+                              CodecException.class,
+                              CodecCalls.class,
+                              ValueTooLargeException.class))));
 
   @ArchTest
   static final ArchRule theStoreIsObtainedThroughTheEnvironment =

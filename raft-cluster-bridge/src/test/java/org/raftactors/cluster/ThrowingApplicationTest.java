@@ -125,13 +125,24 @@ class ThrowingApplicationTest {
     assertThatThrownBy(() -> done(client.propose("a", "a")))
         .isInstanceOf(IllegalArgumentException.class)
         .cause()
-        .isSameAs(thrown);
+        .satisfies(cause -> assertStandsFor(thrown, cause));
     CompletableFuture<Throwable> failure = new CompletableFuture<>();
     node.streams(APPLICATION)
         .after(token)
         .to(Sink.onComplete(end -> failure.complete(end.failed().get())))
         .run(cluster.get("n1").system());
-    assertThat(done(failure)).isSameAs(thrown);
+    assertStandsFor(thrown, done(failure));
+  }
+
+  /** A codec's overflow arrives as an exception, because Pekko would end the JVM for the error. */
+  private static void assertStandsFor(Throwable thrown, Throwable seen) {
+    if (thrown instanceof StackOverflowError) {
+      assertThat(seen)
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining("StackOverflowError");
+    } else {
+      assertThat(seen).isSameAs(thrown);
+    }
   }
 
   @ParameterizedTest

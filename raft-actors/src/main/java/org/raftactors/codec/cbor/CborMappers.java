@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.raftactors.CborCodec;
+import org.raftactors.codec.bounded.BoundedCbor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -112,6 +113,7 @@ public final class CborMappers {
     mapper.setSerializerFactory(
         mapper
             .getSerializerFactory()
+            .withSerializerModifier(new BoundedCbor.KeysOfMaps())
             .withSerializerModifier(new CborProperties(mapper, lossy))
             .withSerializerModifier(new CborOrder()));
     return mapper;

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.codec.bounded.CborDepth;
+import org.raftactors.codec.bounded.LargeStack;
 
 /**
  * Commands and results for readers of a trace: text as it is, CBOR as JSON, and all else in
@@ -28,7 +30,9 @@ final class ReadableBytes {
       printable &= b >= ' ' && b < 127;
     }
     if (!printable) {
-      String json = json(bytes);
+      String json =
+          LargeStack.FOR_STORED_VALUES.<@Nullable String>call(
+              CborDepth.isDeep(bytes), () -> json(bytes));
       if (json != null) {
         return json.length() <= SHOWN_CHARACTERS
             ? json

@@ -48,6 +48,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.Payload;
+import org.raftactors.core.post.Packet;
 import org.raftactors.memory.HeapUse;
 import org.raftactors.memory.MemoryPlan;
 import org.raftactors.monitoring.KeyTraffic;
@@ -398,7 +399,9 @@ public final class ClientEngine {
   private <T> CompletionStage<T> read(
       PartitionId owner, PendingRead read, Function<ReadResult<byte[]>, T> decoder) {
     int bytes = read.query.length();
-    Rejection refusal = admit(owner, bytes, RejectCause.QUERY_TOO_LARGE);
+    // The library's own queries continue after a stored key, which may be as long as a command.
+    boolean isOwn = Packet.isQuery(read.query.bytes(), read.query.offset(), bytes);
+    Rejection refusal = admit(owner, bytes, isOwn ? null : RejectCause.QUERY_TOO_LARGE);
     if (refusal != null) {
       return CompletableFuture.completedFuture(
           decoded(owner, refusal.asReadResult(), AT_ONCE, decoder));
@@ -417,6 +420,33 @@ public final class ClientEngine {
       reads.forEach(ClientEngine::abandon);
     }
     return answer.thenApply(Function.identity()); // A caller's cancel must not skip the release.
+  }
+
+  /** Returns the size of the largest command or query that a partition accepts. */
+  public int maxRequestBytes() {
+    return environment.maxRequestBytes();
+  }
+
+  /**
+   * Logs and counts the rejection of a write that was not encoded.
+   *
+   * @param partition null if the key selects the partition
+   */
+  public <T> CompletionStage<ProposalResult<T>> rejectWrite(
+      @Nullable PartitionId partition, String key, RequestLimits.Exceeded limit) {
+    KeySpace present = new KeySpace(environment.routes().map().initialPartitions());
+    PartitionId owner = partition != null ? partition : ownerOf(present.position(key));
+    log(owner, limit.rejection);
+    return CompletableFuture.completedFuture(
+        ResultDecoding.withoutResult(counted(owner, limit.rejection, AT_ONCE)));
+  }
+
+  /** Logs and counts the rejection of a read that was not encoded. */
+  public <T> CompletionStage<T> rejectRead(
+      PartitionId owner, RequestLimits.Exceeded limit, Function<ReadResult<byte[]>, T> decoder) {
+    log(owner, limit.rejection);
+    return CompletableFuture.completedFuture(
+        decoded(owner, limit.rejection.asReadResult(), AT_ONCE, decoder));
   }
 
   /**
@@ -469,15 +499,15 @@ public final class ClientEngine {
    * Admits a request, which must be released later.
    *
    * @param owner the partition whose share it counts for, also if its key moves meanwhile
-   * @param tooLarge the cause if it is too large
+   * @param tooLarge the cause if it is too large; null if it may exceed the largest command
    * @return null if it is admitted, and its rejection otherwise
    */
-  private @Nullable Rejection admit(PartitionId owner, int bytes, RejectCause tooLarge) {
+  private @Nullable Rejection admit(PartitionId owner, int bytes, @Nullable RejectCause tooLarge) {
     Rejection refusal = null;
     if (origin.closed) {
       refusal = Rejections.of(origin.closedFor);
-    } else if (bytes > environment.maxRequestBytes()) {
-      refusal = Rejections.tooLarge(tooLarge, bytes, environment.maxRequestBytes());
+    } else if (tooLarge != null && bytes > environment.maxRequestBytes()) {
+      refusal = Rejections.tooLarge(tooLarge, bytes + " bytes", environment.maxRequestBytes());
     } else if (environment.large().exceedsFrame(bytes)) {
       refusal = environment.routes().refusalOfParts().map(Rejections::of).orElse(null);
     }

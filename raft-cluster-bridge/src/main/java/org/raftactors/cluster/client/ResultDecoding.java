@@ -3,6 +3,7 @@ package org.raftactors.cluster.client;
 import org.raftactors.Codec;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadResult;
+import org.raftactors.codec.bounded.CodecCalls;
 
 /** Decodes the results within outcomes. */
 public final class ResultDecoding<R> {
@@ -35,7 +36,6 @@ public final class ResultDecoding<R> {
   }
 
   private R decoded(byte[] bytes) {
-
-    return codec.decode(bytes, 0, bytes.length);
+    return CodecCalls.decode(codec, bytes);
   }
 }

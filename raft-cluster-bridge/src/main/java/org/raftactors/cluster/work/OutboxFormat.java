@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.raftactors.Codec;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.post.Packet;
 
 /**
@@ -44,7 +45,7 @@ final class OutboxFormat {
     }
 
     <T> T decode(Codec<T> codec) {
-      return codec.decode(array, 0, array.length);
+      return CodecCalls.decode(codec, array);
     }
 
     @Override

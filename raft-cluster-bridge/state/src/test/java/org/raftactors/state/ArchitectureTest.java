@@ -21,6 +21,8 @@ import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.actor.machine.applying.WriteBehind;
 import org.raftactors.codec.CodecException;
 import org.raftactors.codec.ValueCheck;
+import org.raftactors.codec.bounded.CodecCalls;
+import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.core.invariant.InvariantViolation;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.EndedIds;
@@ -54,6 +56,7 @@ class ArchitectureTest {
   private static final Set<String> HOOKS =
       Set.of(
           BatchContext.class.getName(),
+          CodecCalls.class.getName(),
           CodecException.class.getName(),
           FailureCode.class.getName(),
           FailureCode.Carrier.class.getName(),
@@ -68,6 +71,7 @@ class ArchitectureTest {
           StepBound.class.getName(),
           StuckReplicas.class.getName(),
           ValueCheck.class.getName(),
+          ValueTooLargeException.class.getName(),
           WriteBehind.class.getName());
 
   @ArchTest

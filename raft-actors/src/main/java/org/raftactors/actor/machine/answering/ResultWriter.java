@@ -5,6 +5,8 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Codec;
+import org.raftactors.codec.bounded.CodecCalls;
+import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.ReturnedNull;
 import org.raftactors.remoting.LargeMessages;
@@ -13,8 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Encodes results for those who asked for bytes. One that does not fit a message is refused if the
- * answer goes to another node, where it would never arrive. On this node it is answered, and the
- * first one of each kind is logged with what another node would get.
+ * answer goes to another node, where it would never arrive. On this node it is answered unless it
+ * endangers the heap, and the first one of each kind is logged with what another node would get.
  *
  * @param <R> results
  */
@@ -39,10 +41,11 @@ final class ResultWriter<R> {
 
     private static final long serialVersionUID = 1L;
 
-    private TooLarge(int bytes, long most) {
+    private TooLarge(String size, long most, boolean isLocal) {
       super(
-          "its result has %d bytes, and at most %d reach another node: return less"
-              .formatted(bytes, most));
+          "its result has %s, and at most %s %s: return less"
+              .formatted(
+                  size, most, isLocal ? "are encoded with this heap" : "reach another node"));
     }
   }
 
@@ -50,6 +53,7 @@ final class ResultWriter<R> {
 
   private final Codec<R> codec;
   private final String label;
+  private final boolean hasRemoting;
   private final long most;
   private final Set<Kind> logged = EnumSet.noneOf(Kind.class);
 
@@ -61,10 +65,9 @@ final class ResultWriter<R> {
   ResultWriter(Codec<R> codec, ActorSystem<?> system, String label) {
     this.codec = codec;
     this.label = label;
+    this.hasRemoting = system.address().hasGlobalScope();
     this.most =
-        system.address().hasGlobalScope()
-            ? LargeMessages.get(system).maxResultBytes()
-            : Long.MAX_VALUE;
+        hasRemoting ? LargeMessages.get(system).maxResultBytes() : CodecCalls.MAX_LOCAL_BYTES;
   }
 
   /**
@@ -76,19 +79,15 @@ final class ResultWriter<R> {
    * @throws RuntimeException if the codec refuses it, as most do with null
    */
   byte[] encode(R result, Kind kind, ActorRef<?> replyTo) {
-    byte[] bytes = bytesOf(result, kind);
-    if (bytes.length > most) {
-      TooLarge tooLarge = new TooLarge(bytes.length, most);
-      if (replyTo.path().address().hasGlobalScope()) {
-        throw tooLarge;
-      }
-      if (logged.add(kind)) {
-        logger.warn(
-            "{} answers on its own node only: {}. On another node, {}",
-            label,
-            tooLarge.getMessage(),
-            kind.consequence);
-      }
+    boolean isLocal = !replyTo.path().address().hasGlobalScope();
+    long room = isLocal ? Math.max(most, CodecCalls.MAX_LOCAL_BYTES) : most;
+    byte[] bytes = bytesOf(result, kind, room, isLocal || !hasRemoting);
+    if (bytes.length > most && logged.add(kind)) {
+      logger.warn(
+          "{} answers on its own node only: {}. On another node, {}",
+          label,
+          new TooLarge(bytes.length + " bytes", most, false).getMessage(),
+          kind.consequence);
     }
     return bytes;
   }
@@ -101,17 +100,15 @@ final class ResultWriter<R> {
    * @throws RuntimeException if the codec refuses it
    */
   byte[] encodeToKeep(R result, long bytesBefore) {
-    byte[] bytes = bytesOf(result, Kind.COMMAND);
-    if (bytes.length > most - bytesBefore) {
-      throw new TooLarge(bytes.length, most - bytesBefore);
-    }
-    return bytes;
+    return bytesOf(result, Kind.COMMAND, most - bytesBefore, !hasRemoting);
   }
 
-  private byte[] bytesOf(R result, Kind kind) {
+  private byte[] bytesOf(R result, Kind kind, long room, boolean isLocal) {
     byte[] bytes;
     try {
-      bytes = codec.encode(result);
+      bytes = CodecCalls.encode(codec, result, (int) Math.min(room, Integer.MAX_VALUE));
+    } catch (ValueTooLargeException e) {
+      throw new TooLarge(e.size(), room, isLocal);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       if (result == null) {
@@ -134,6 +131,6 @@ final class ResultWriter<R> {
   }
 
   R decode(byte[] bytes) {
-    return codec.decode(bytes, 0, bytes.length);
+    return CodecCalls.decode(codec, bytes);
   }
 }

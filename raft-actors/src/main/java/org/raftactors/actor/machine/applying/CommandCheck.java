@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
 import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
@@ -100,7 +101,8 @@ public final class CommandCheck {
   public boolean readsDeferred(Body body, String consequence) {
     try {
       for (Command command : body.commands()) {
-        Objects.requireNonNull(codec.decode(command.bytes(), command.offset(), command.length()));
+        Objects.requireNonNull(
+            CodecCalls.decode(codec, command.bytes(), command.offset(), command.length()));
       }
       return true;
     } catch (Throwable e) {
@@ -157,7 +159,7 @@ public final class CommandCheck {
 
   private @Nullable Object decode(byte[] bytes, int offset, int length, Object from) {
     try {
-      Object decoded = codec.decode(bytes, offset, length);
+      Object decoded = CodecCalls.decodeNew(codec, bytes, offset, length);
       if (decoded != null) {
         return decoded;
       }

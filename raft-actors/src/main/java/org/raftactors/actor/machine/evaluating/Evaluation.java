@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
+import org.raftactors.Codec;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.RejectCause;
 import org.raftactors.actor.machine.ReplicaClock;
@@ -20,6 +21,8 @@ import org.raftactors.actor.machine.applying.EntryContext;
 import org.raftactors.actor.machine.applying.HostedApplier;
 import org.raftactors.codec.CodecException;
 import org.raftactors.codec.PayloadLimit;
+import org.raftactors.codec.ValueCheck;
+import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.core.Round;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
@@ -319,11 +322,35 @@ public final class Evaluation<C, R> {
                 : context.of(body, place),
             request.entry,
             command);
-    byte[] encoded = result == null && !hasCaller ? null : applier.encode(result, 0, request.entry);
+    byte[] encoded = null;
     if (result != null && post.recorder().records()) {
-      applier.values.verify(applier.codecs.result(), result, encoded);
+      encoded = encodeChecked(result, request.entry);
+    } else if (result != null || hasCaller) {
+      encoded = applier.encode(result, 0, request.entry);
     }
     return new Verdict.Run(encoded, changes.endCommand());
+  }
+
+  /** A failure of the application's own codec only loses the result. Anything else is thrown. */
+  private byte @Nullable [] encodeChecked(R result, LogEntry entry) {
+    Codec<R> codec = applier.codecs.result();
+    byte[] bytes;
+    try {
+      bytes = applier.values.encode(codec, result, Changes.MAX_BYTES);
+    } catch (ValueTooLargeException e) {
+      throw new Changes.OutcomeTooLargeException(e);
+    } catch (Throwable e) {
+      ApplicationFailures.rethrowIfFatal(e);
+      if (ValueCheck.covers(codec)) {
+        throw e;
+      }
+      bytes = null;
+    }
+    if (bytes == null) {
+      return applier.encode(result, 0, entry); // This fails again, and logs why.
+    }
+    applier.values.verify(codec, result, bytes);
+    return bytes;
   }
 
   /** Throws if the command's key is suspended. */

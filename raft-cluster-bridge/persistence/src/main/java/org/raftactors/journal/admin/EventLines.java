@@ -86,7 +86,8 @@ final class EventLines {
     try {
       addValue.run();
       return line;
-    } catch (Exception | LinkageError e) { // Code written in Scala throws checked exceptions, too.
+    } catch (Exception | LinkageError | StackOverflowError e) {
+      // Code written in Scala throws checked exceptions, too, and a deep value overflows the stack.
       failures++;
       return withBytes(line.put("error", e.toString()), Bodies.serialized(body));
     }

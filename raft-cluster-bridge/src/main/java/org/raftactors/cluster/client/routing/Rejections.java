@@ -50,10 +50,10 @@ public final class Rejections {
   }
 
   /** Rejects a command or query for its size. */
-  public static Rejected<byte[]> tooLarge(RejectCause cause, int bytes, int maxBytes) {
+  public static Rejected<byte[]> tooLarge(RejectCause cause, String size, int maxBytes) {
     String detail =
-        "The request has %d bytes, but raft-actors.partition.max-entry-bytes allows %d."
-            .formatted(bytes, maxBytes);
+        "The request has %s, but raft-actors.partition.max-entry-bytes allows %s."
+            .formatted(size, maxBytes);
     return Rejected.of(cause, detail, Optional.empty(), Duration.ZERO);
   }
 

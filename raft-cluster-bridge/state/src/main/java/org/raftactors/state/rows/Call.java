@@ -9,9 +9,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.ApplyContext;
+import org.raftactors.Codec;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeySpace;
+import org.raftactors.codec.CodecException;
 import org.raftactors.codec.ValueCheck;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.post.Changes;
 import org.raftactors.post.Declined;
@@ -48,6 +52,9 @@ final class Call implements DiskState {
 
   /** Null with {@code factory}, whose replays must accept whatever was committed. */
   private @Nullable ValueCheck check;
+
+  /** Null unless the call runs on a draft. */
+  private @Nullable ApplyContext context;
 
   private boolean touchedKey;
   private long lastPosition;
@@ -154,9 +161,42 @@ final class Call implements DiskState {
     return touchedSecondPosition && !askedForKeys;
   }
 
-  void recordIn(Changes record, @Nullable ValueCheck values) {
+  void recordIn(Changes record, @Nullable ValueCheck values, ApplyContext ofCommand) {
     changes = record;
     check = values;
+    context = ofCommand;
+  }
+
+  /** Encodes a row or message. Settings count only where one leader decides for all replicas. */
+  <T> byte[] encode(Codec<T> codec, T value, int maxBytes) {
+    return check == null
+        ? CodecCalls.encode(codec, value, maxBytes)
+        : check.encode(codec, value, maxBytes);
+  }
+
+  /** Fails a recorded command that writes to a key which is too long and has no rows yet. */
+  void checkOwnKey(String key) {
+    String excess = excessOfKey(key);
+    if (excess != null && !new LetterRows(this).hasAny(Section.ROWS, key)) {
+      throw fail(new CodecException("the key that the command changes " + excess));
+    }
+  }
+
+  /** The keys of an arriving message pass, so that a lowered limit stalls no message or reply. */
+  private @Nullable String excessOfKey(String key) {
+    String excess = check == null ? null : check.excessOfKey(key);
+    boolean isOfMessage =
+        excess != null
+            && context != null
+            && (context.target().filter(key::equals).isPresent()
+                || context.sender().filter(key::equals).isPresent());
+    return isOfMessage ? null : excess;
+  }
+
+  /** Returns the exception, after which the command fails even if it catches that. */
+  RuntimeException fail(RuntimeException reason) {
+    refusal = Objects.requireNonNullElse(refusal, reason);
+    return reason;
   }
 
   /** Checks what a recorded command writes. A failure fails the command, even if it is caught. */
@@ -204,6 +244,11 @@ final class Call implements DiskState {
 
   void send(String from, String to, Object command) {
     writes();
+    checkOwnKey(from);
+    String excess = to.equals(from) ? null : excessOfKey(to);
+    if (excess != null) {
+      throw fail(new CodecException("the target key of a message " + excess));
+    }
     try {
       sender.send(from, to, command);
     } catch (Declined e) {

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.CborCodec;
 import org.raftactors.Codec;
 import org.raftactors.PlainCodecs;
+import org.raftactors.codec.bounded.CodecCalls;
+import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.core.post.Letter;
 import org.raftactors.post.Changes;
 import org.raftactors.state.Row;
@@ -37,7 +39,7 @@ final class KeyRows implements Rows {
     byte[] value = call.access.<byte @Nullable []>get(() -> call.reader.get(address));
     return value == null
         ? Optional.empty()
-        : Optional.ofNullable(codec.decode(unshared(codec, value), 0, value.length));
+        : Optional.ofNullable(CodecCalls.decode(codec, unshared(codec, value)));
   }
 
   @Override
@@ -45,11 +47,21 @@ final class KeyRows implements Rows {
     Overlay writes = call.writes();
     checkSize("key of a row", prefix.length - Layout.KEY, MAX_KEY_BYTES);
     checkSize("name of a row", name.length, MAX_NAME_BYTES);
-    byte[] encoded = unshared(codec, codec.encode(value));
-    checkSize("value of a row", encoded.length, MAX_VALUE_BYTES);
+    call.checkOwnKey(key);
+    byte[] encoded = unshared(codec, encode(codec, value));
     call.verify(check -> check.verify(codec, value, encoded));
     call.note(Changes.Kind.PUT, key, name, encoded);
     writes.put(Layout.join(prefix, name), encoded);
+  }
+
+  private <T> byte[] encode(Codec<T> codec, T value) {
+    try {
+      return call.encode(codec, value, call.isOnDraft() ? Changes.MAX_BYTES : MAX_VALUE_BYTES);
+    } catch (ValueTooLargeException e) {
+      throw call.isOnDraft()
+          ? call.fail(new Changes.OutcomeTooLargeException(e))
+          : tooLarge("value of a row", e.size(), MAX_VALUE_BYTES);
+    }
   }
 
   /** An application's codec may wrap its array in a mutable value, such as a ByteBuffer. */
@@ -63,9 +75,13 @@ final class KeyRows implements Rows {
 
   private static void checkSize(String part, long bytes, int most) {
     if (bytes > most) {
-      throw new IllegalArgumentException(
-          "the " + part + " has " + bytes + " bytes: it must have at most " + most);
+      throw tooLarge(part, bytes + " bytes", most);
     }
+  }
+
+  private static IllegalArgumentException tooLarge(String part, String size, int most) {
+    return new IllegalArgumentException(
+        "the " + part + " has " + size + ": it must have at most " + most);
   }
 
   @Override
@@ -99,6 +115,7 @@ final class KeyRows implements Rows {
   @Override
   public void schedule(String name, Instant time, Object command) {
     long earliest = call.earliestSchedule();
+    call.checkOwnKey(key);
     byte[] named = Text.encode(Objects.requireNonNull(name, "name"));
     long millis = ScheduledRows.millisOf(Objects.requireNonNull(time, "time"));
     byte[] body = call.post.encodeScheduled(call, key, Objects.requireNonNull(command, "command"));
@@ -152,7 +169,7 @@ final class KeyRows implements Rows {
 
     @Override
     public <T> T value(Codec<T> codec) {
-      return codec.decode(unshared(codec, encoded), 0, encoded.length);
+      return CodecCalls.decode(codec, unshared(codec, encoded));
     }
 
     @Override

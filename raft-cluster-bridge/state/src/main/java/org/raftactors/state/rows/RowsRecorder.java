@@ -144,7 +144,7 @@ final class RowsRecorder<C> implements Recorder {
               context::owns,
               changed);
       RowsPost post = rows.post();
-      call.recordIn(changes, check);
+      call.recordIn(changes, check, context);
       call.scheduleFrom(records ? () -> earliestSchedule(context) : OptionalLong::empty);
       call.sendBy(
           (from, to, message) ->

@@ -13,6 +13,7 @@ import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.StorageFailure;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
@@ -54,7 +55,7 @@ public record RuleCheck<C, Q, R>(
       return application.apply(state);
     } catch (RuntimeException | AssertionError e) {
       if (judgesExceptions && (e instanceof AssertionError || isOfRows(e))) {
-        throw new Mistake(state.request + " throws " + e, e);
+        throw new Mistake(CodecCalls.show(state.request) + " throws " + e, e);
       }
       throw e;
     } finally {
@@ -90,7 +91,7 @@ public record RuleCheck<C, Q, R>(
             ("%s has the key \"%s\", but touches the second key \"%s\", which can be in another"
                     + " partition. Touch only the request's key, and change another key with"
                     + " Rows.send")
-                .formatted(request, own, refused),
+                .formatted(CodecCalls.show(request), own, refused),
             new KeyNotOwnedException(refused));
       }
     }
