@@ -1,6 +1,7 @@
 package org.raftactors.cluster;
 
 import org.raftactors.Codec;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.post.RowPage;
 import org.raftactors.post.Wtf8;
 
@@ -13,6 +14,22 @@ public final class KeyedRow {
 
   KeyedRow(RowPage.Row row) {
     this.row = row;
+  }
+
+  /**
+   * Turns any key into a text that an SQL database can store and index. Different keys give
+   * different texts, and the result for a key never changes. Use it for every key that a read model
+   * writes, deletes or looks up.
+   *
+   * <p>An ordinary key is returned unchanged. U+0000, U+0001 and half of a surrogate pair are
+   * replaced by escapes that begin with U+0001. If the text would exceed 1,024 bytes of UTF-8, its
+   * end is replaced by an escape with the SHA-256 of the whole key.
+   *
+   * @param key any text
+   * @return at most 1,024 bytes of UTF-8, without U+0000
+   */
+  public static String storableKey(String key) {
+    return StorableKeys.of(key);
   }
 
   /** {@return the key that the row belongs to} */
@@ -50,6 +67,6 @@ public final class KeyedRow {
    * @return the value
    */
   public <V> V value(Codec<V> codec) {
-    return codec.decode(row.value(), 0, row.value().length);
+    return CodecCalls.decode(codec, row.value());
   }
 }

@@ -38,13 +38,13 @@ public final class OrderTable implements RaftProjection.RowHandler<Connection> {
     run(
         sql,
         "INSERT INTO orders VALUES (?, ?) ON CONFLICT (id) DO UPDATE SET status = excluded.status",
-        row.key(),
+        KeyedRow.storableKey(row.key()),
         row.value(Order.class).status().name());
   }
 
   @Override
   public void delete(Connection sql, String key, byte[] name) throws SQLException {
-    run(sql, "DELETE FROM orders WHERE id = ?", key);
+    run(sql, "DELETE FROM orders WHERE id = ?", KeyedRow.storableKey(key));
   }
 
   /** A range is cut to the names with the prefix, so it has the row only if it begins there. */

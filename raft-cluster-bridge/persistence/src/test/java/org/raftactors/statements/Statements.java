@@ -16,17 +16,20 @@ final class Statements implements RaftProjection.RowHandler<Connection> {
     String upsert =
         "INSERT INTO statements VALUES (?, ?, ?, ?, ?) ON CONFLICT (account, name) DO UPDATE"
             + " SET number = EXCLUDED.number, cents = EXCLUDED.cents, balance = EXCLUDED.balance";
-    run(sql, upsert, row.key(), row.nameBytes(), line.number(), line.cents(), line.balance());
+    String account = KeyedRow.storableKey(row.key());
+    run(sql, upsert, account, row.nameBytes(), line.number(), line.cents(), line.balance());
   }
 
   @Override
   public void delete(Connection sql, String key, byte[] name) throws SQLException {
-    run(sql, "DELETE FROM statements WHERE account = ? AND name = ?", key, name);
+    String delete = "DELETE FROM statements WHERE account = ? AND name = ?";
+    run(sql, delete, KeyedRow.storableKey(key), name);
   }
 
   @Override
   public void deleteRange(Connection sql, String key, byte[] from, byte[] to) throws SQLException {
-    run(sql, "DELETE FROM statements WHERE account = ? AND name >= ? AND name < ?", key, from, to);
+    String delete = "DELETE FROM statements WHERE account = ? AND name >= ? AND name < ?";
+    run(sql, delete, KeyedRow.storableKey(key), from, to);
   }
 
   @Override
@@ -37,15 +40,10 @@ final class Statements implements RaftProjection.RowHandler<Connection> {
   private static void run(Connection sql, String text, Object... values) throws SQLException {
     try (PreparedStatement statement = sql.prepareStatement(text)) {
       for (int i = 0; i < values.length; i++) {
-        statement.setObject(i + 1, values[i] instanceof String it ? storable(it) : values[i]);
+        statement.setObject(i + 1, values[i]);
       }
       statement.executeUpdate();
     }
-  }
-
-  /** PostgreSQL refuses U+0000 in a text. This escape keeps different keys different. */
-  private static String storable(String text) {
-    return text.replace("\1", "\1\1").replace("\0", "\1\2");
   }
 }
 // #recipe

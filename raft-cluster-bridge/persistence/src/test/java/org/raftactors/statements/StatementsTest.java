@@ -60,7 +60,7 @@ import org.raftactors.statements.Ledger.Lines;
 class StatementsTest {
   private static final List<String> ACCOUNTS = List.of("a", "b", "c", "d", "e", "f", "g", "h");
   private static final List<Integer> NODES = List.of(1, 2, 3);
-  private static final String TABLES =
+  static final String TABLES =
       """
       CREATE TABLE offsets (projection VARCHAR(100) PRIMARY KEY, progress TEXT NOT NULL);
       CREATE TABLE statements (account TEXT, name BYTEA, number BIGINT NOT NULL, cents BIGINT NOT NULL,
