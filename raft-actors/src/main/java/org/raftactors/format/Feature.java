@@ -81,11 +81,7 @@ public enum Feature {
       6, 6, "The replicated journal is used in a cluster that a restore or a recovery has made."),
 
   /** The command that founds the cluster's map names a level. */
-  FOUNDING_LEVEL(
-      7,
-      6,
-      "An empty cluster is created, and all its initial nodes read this level. An operator runs"
-          + " `raft-admin raise-level 7`."),
+  FOUNDING_LEVEL(7, 6),
 
   /** A leader suspends the key of a command that runs for too long. */
   SUSPENDED_KEYS(7, 6),
@@ -100,8 +96,8 @@ public enum Feature {
   UNLISTED_FAILURES(7, 6),
   ;
 
-  /** The highest format level that this release reads. */
-  public static final int NEWEST_LEVEL = 7;
+  /** The highest format level that this release reads. All its new formats share this level. */
+  public static final int NEWEST_LEVEL = 8;
 
   /** No use of a feature raises the level beyond this, so that an upgrade keeps its way back. */
   public static final int LAST_AUTOMATIC_LEVEL = 6;

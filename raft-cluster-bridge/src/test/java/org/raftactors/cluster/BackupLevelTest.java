@@ -2,6 +2,7 @@ package org.raftactors.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
@@ -58,14 +59,35 @@ class BackupLevelTest {
       var first =
           old.up("old", "raft-actors.node { begin-at-newest-level = on, hello-interval = 1s }");
       done(first.started());
-      assertThat(versionOf(first.node().backup(LONG), "first")).isEqualTo(6);
+      assertThat(versionOf(first.node().backup(LONG), "first")).isEqualTo(7);
     }
     try (RealCluster restored = new RealCluster(directory, "new")) {
       Restore.restore(directory.resolve("first"), directory.resolve("new"));
       var node = restored.up("new").node();
       restored.awaitReady();
-      assertThat(node.cluster().level()).isEqualTo(7);
+      assertThat(node.cluster().level()).isEqualTo(8);
     }
+  }
+
+  @Test
+  void backup_suitsRelease060_untilTheOperatorRaisesTheLevelToEight() throws IOException {
+    try (RealCluster old = new RealCluster(directory, "old")) {
+      var node = old.up("old").node();
+      old.awaitReady();
+      raise(node, 7);
+      assertThat(versionOf(node.backup(LONG), "before")).isEqualTo(6);
+
+      InputStream begun = node.backup(LONG);
+      raise(node, 8);
+      assertThatThrownBy(() -> versionOf(begun, "during"))
+          .hasMessageContaining("level has risen from 7 to 8");
+      assertThat(versionOf(node.backup(LONG), "after")).isEqualTo(7);
+    }
+  }
+
+  private static void raise(RaftNode node, int level) {
+    assertThat(done(node.cluster().raiseLevel(level))).isEqualTo(new ClusterChange.Accepted());
+    await().atMost(LONG).until(() -> node.cluster().level() == level);
   }
 
   private int versionOf(InputStream backup, String name) throws IOException {

@@ -162,7 +162,7 @@ class ForgottenPairsTest {
     awaitCount(orders.get(9), "");
     eventually(() -> assertThat(admin(0, "rows", orders.get(0))).contains("holds only the marks"));
     assertThat(cluster.await(cluster.node(node).cluster().explain()).summary())
-        .contains("raise-level 7");
+        .contains("raise-level 8");
 
     admin(0, "raise-level", "7");
 

@@ -27,7 +27,19 @@ class FormatLevelsPageTest {
         .allMatch(each -> each.peerLevel() <= Feature.NEWEST_PEER_LEVEL);
   }
 
+  @Test
+  void features_raiseNoLevelThatOnlyAnOperatorMayRaise() {
+    assertThat(Feature.values())
+        .filteredOn(each -> !each.isIn(Feature.LAST_AUTOMATIC_LEVEL))
+        .extracting(Feature::raisedBy)
+        .containsOnly("");
+  }
+
   private static String eventsOf(int level) {
+    if (level > Feature.LAST_AUTOMATIC_LEVEL) {
+      return "An empty cluster is created, and this is the highest level that all its initial nodes"
+          + " read. An operator runs `raft-admin raise-level %s`.".formatted(level);
+    }
     String events =
         Stream.of(Feature.values())
             .filter(each -> each.level() == level && !each.raisedBy().isEmpty())

@@ -64,6 +64,26 @@ class NewestLevelTest {
     }
   }
 
+  @Test
+  void clusterAtTheLevelOfRelease060_staysThere_untilTheOperatorRaisesIt() {
+    try (var cluster = new SteeredCluster(3, Map.of()).start()) {
+      cluster.pass(5);
+      assertThat(raise(cluster, 7)).isEqualTo(new ClusterChange.Accepted());
+      cluster.site.machines().forEach(Machine::kill);
+      cluster.site.machines().forEach(machine -> machine.settings().putAll(DEFAULT));
+      cluster.start();
+      assertThat(cluster.node(1).process().state().releases().gate().askFor(NEWEST)).isFalse();
+      cluster.pass(60);
+      assertThat(levels(cluster.site)).containsOnly(7);
+      assertThat(cluster.explain().summary()).contains("format level 7", "raise-level " + NEWEST);
+
+      assertThat(raise(cluster, NEWEST)).isEqualTo(new ClusterChange.Accepted());
+
+      cluster.pass(5);
+      assertThat(levels(cluster.site)).containsOnly(NEWEST);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void restoredCluster_keepsTheLevelOfItsBackup(boolean wasSplit) throws IOException {

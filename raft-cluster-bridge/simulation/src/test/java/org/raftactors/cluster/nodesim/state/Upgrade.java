@@ -21,12 +21,15 @@ public enum Upgrade implements Action {
     } else if (serving.isEmpty()) {
       return false;
     } else {
-      var unused =
-          Calls.send(
-              on.oneOf(serving),
-              "raise-level " + Feature.NEWEST_LEVEL,
-              cluster -> cluster.raiseLevel(Feature.NEWEST_LEVEL));
+      Machine asked = on.oneOf(serving);
+      int level = levelAfter(asked.process().node().cluster().level());
+      var unused = Calls.send(asked, "raise-level " + level, cluster -> cluster.raiseLevel(level));
     }
     return true;
+  }
+
+  /** One level at a time, so that storms also meet a cluster that an earlier release has made. */
+  private static int levelAfter(int present) {
+    return Math.min(Math.max(present, Feature.LAST_AUTOMATIC_LEVEL) + 1, Feature.NEWEST_LEVEL);
   }
 }

@@ -53,8 +53,8 @@ record FigureStops(Visit visit, Writes writes, Roles roles) {
     int level = at.node().cluster().level();
     visit.expectEqual("the cluster's level", level, at.state().map().level());
     var settings = NodeConfiguration.with(visit.site().shape().settings());
-    if (level == Feature.NEWEST_LEVEL
-        && (settings.getBoolean(NodeConfiguration.NEWEST_LEVEL) || roles.sets(Levels.RAISED))) {
+    if ((level == Feature.NEWEST_LEVEL && settings.getBoolean(NodeConfiguration.NEWEST_LEVEL))
+        || (level > Feature.LAST_AUTOMATIC_LEVEL && roles.sets(Levels.RAISED))) {
       return; // The cluster has begun at that level, or its operator has asked for it.
     }
     visit.expect(
