@@ -35,21 +35,29 @@ enum EarlierRelease {
   FOURTH("64026246", 5),
 
   /** Release 0.5.0. */
-  FIFTH("f7988e6d", 6);
+  FIFTH("f7988e6d", 6),
 
-  private static final List<String> MODULES =
+  /** Release 0.6.0. */
+  SIXTH("71d54452", 7);
+
+  /** A service that records needs only these modules. */
+  private static final List<String> CORE =
       List.of(
           "raft-actors",
           "raft-persistence-rocksdb",
           "raft-cluster-bridge/state",
-          "raft-cluster-bridge",
+          "raft-cluster-bridge");
+
+  private static final List<String> FURTHER =
+      List.of(
           "raft-cluster-bridge/admin",
           "raft-cluster-bridge/metrics",
-          "raft-cluster-bridge/persistence");
+          "raft-cluster-bridge/persistence",
+          "examples");
   private static final Pattern NOT_OF_A_NODE =
       Pattern.compile(
           "/(testkit|benchmark|chaos|simulation|embedding|examples/process|demo|recipes)/"
-              + "|/ThrowAwayCa|/DiskSimulation");
+              + "|/ThrowAwayCa|/DiskSimulation|/MachineTestKit");
 
   /** {@link SwitchOverIT} runs this recipe as the release has taught it. */
   private static final String LEDGER = "recipes/Ledger.java";
@@ -89,17 +97,38 @@ enum EarlierRelease {
   }
 
   /** Returns its {@code kv-node}. A history without the release counts as a missing program. */
-  synchronized Path script() throws IOException, InterruptedException {
+  Path script() throws IOException, InterruptedException {
+    buildOnce(CORE);
+    buildOnce(FURTHER);
+    return root().resolve("examples/bin/kv-node");
+  }
+
+  private synchronized void buildOnce(List<String> modules)
+      throws IOException, InterruptedException {
     // Tests in other JVMs may need the same release. Closing the channel releases the lock.
     Path lock = root().resolveSibling("release-" + commit + ".lock");
     try (FileChannel channel =
         FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       var unused = channel.lock();
-      return buildOnce();
+      unpackOnce();
+      for (String module : modules) {
+        Path jar = jarOf(module);
+        if (Files.exists(root().resolve(module)) && !Files.exists(jar)) {
+          Path draft = root().resolve("draft.jar");
+          build(module, draft);
+          Files.move(draft, jar);
+        }
+      }
     }
   }
 
-  private Path buildOnce() throws IOException, InterruptedException {
+  private Path jarOf(String module) {
+    return module.equals("examples")
+        ? examples()
+        : lib().resolve(module.replace('/', '-') + "-" + commit + ".jar");
+  }
+
+  private void unpackOnce() throws IOException, InterruptedException {
     Path built = root().resolve("built-against");
     List<Path> libraries = libraries();
     if (!Files.exists(built) || !Files.readString(built).equals(libraries.toString())) {
@@ -107,15 +136,14 @@ enum EarlierRelease {
       for (Path library : libraries) {
         Files.createSymbolicLink(lib().resolve(library.getFileName()), library);
       }
-      for (String module : MODULES) {
-        if (Files.exists(root().resolve(module))) {
-          build(module, lib().resolve(module.replace('/', '-') + "-" + commit + ".jar"));
-        }
-      }
-      build("examples", examples());
       Files.writeString(built, libraries.toString());
     }
-    return root().resolve("examples/bin/kv-node");
+  }
+
+  /** Returns a class path for a service that records, and builds no other module. */
+  String coreClassPath() throws IOException, InterruptedException {
+    buildOnce(CORE);
+    return lib() + "/*";
   }
 
   /** Returns the class path of its modules and their libraries. */
@@ -168,6 +196,7 @@ enum EarlierRelease {
         Stream.of(
             "-parameters",
             "-proc:none",
+            "-nowarn",
             "-XDstringConcat=inline",
             "-encoding",
             "UTF-8",

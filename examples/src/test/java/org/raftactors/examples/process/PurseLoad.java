@@ -27,7 +27,7 @@ final class PurseLoad implements AutoCloseable {
 
   PurseLoad(List<NodeProcess> members) {
     this.members = members;
-    var unused = thread.scheduleWithFixedDelay(this::payNext, 0, 150, TimeUnit.MILLISECONDS);
+    var unused = thread.scheduleWithFixedDelay(this::payNext, 0, 50, TimeUnit.MILLISECONDS);
   }
 
   private void payNext() {

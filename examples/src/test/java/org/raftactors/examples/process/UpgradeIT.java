@@ -39,16 +39,15 @@ import org.raftactors.examples.released.Released;
 import org.raftactors.testkit.ports.FreePorts;
 
 /**
- * Clusters of 0.1.0 and 0.5.0 are upgraded under load, as the manual says, and nodes go back. With
- * {@code -Dupgrade.orders=all}, so are clusters of the releases in between, with every kind of
- * state, and each node is upgraded and taken back beside every combination of releases on the other
- * two.
+ * Clusters of 0.1.0, 0.5.0 and 0.6.0 are upgraded under load, as the manual says, and nodes go
+ * back. With {@code -Dupgrade.orders=all}, so are clusters of the releases in between, with every
+ * kind of state, and each node is upgraded and taken back beside every combination of releases on
+ * the other two.
  */
-@Tag("long")
 class UpgradeIT {
 
   private static final Path NEW = Path.of("bin", "kv-node");
-  private static final int NEW_LEVEL = 7;
+  private static final int NEW_LEVEL = 8;
   static final boolean ALL_ORDERS = "all".equals(System.getProperty("upgrade.orders"));
 
   /** A node goes back before the last upgrade, because the level may rise after that. */
@@ -64,18 +63,24 @@ class UpgradeIT {
   private int adds;
   private boolean forgetsResults;
 
+  @Tag("release")
+  @Tag("upgrades")
   @Test
   @DisplayName("L-10: nodes of the first release work beside new ones")
   void cluster_losesNoWrite_whileItsNodesChangeTheirRelease() throws Exception {
     upgradeFrom(EarlierRelease.FIRST);
   }
 
+  @Tag("release")
+  @Tag("upgrades")
   @Test
   @EnabledIfSystemProperty(named = "upgrade.orders", matches = "all")
   void clusterOfTheSecondRelease_losesNoWriteAndNoRequestId_whileItIsUpgraded() throws Exception {
     upgradeFrom(EarlierRelease.SECOND);
   }
 
+  @Tag("release")
+  @Tag("upgrades")
   @ParameterizedTest
   @MethodSource("kinds")
   @EnabledIfSystemProperty(named = "upgrade.orders", matches = "all")
@@ -91,11 +96,13 @@ class UpgradeIT {
   }
 
   static Stream<Arguments> recentClusters() {
-    return Stream.of(EarlierRelease.FOURTH, EarlierRelease.FIFTH)
-        .filter(release -> ALL_ORDERS || release == EarlierRelease.FIFTH)
+    return Stream.of(EarlierRelease.FOURTH, EarlierRelease.FIFTH, EarlierRelease.SIXTH)
+        .filter(release -> ALL_ORDERS || release != EarlierRelease.FOURTH)
         .flatMap(release -> kinds().stream().map(kind -> Arguments.of(release, kind)));
   }
 
+  @Tag("release")
+  @Tag("upgrades")
   @ParameterizedTest
   @MethodSource("recentClusters")
   void recentCluster_keepsItsClientAndItsArchive_whileItIsUpgraded(
@@ -117,11 +124,13 @@ class UpgradeIT {
         assertThat(ask(client, "/raise/" + NEW_LEVEL)).isEqualTo("false");
         step(number, release, load);
       }
+      // Release 0.6.0 begins at its own level. In the others, the archive has raised the level.
+      int level = release == EarlierRelease.SIXTH ? 7 : 5;
       awaiting("the hint at the new level")
           .untilAsserted(
               () ->
                   assertThat(cluster.client.get(cluster.node(1), "/cluster/explain").body())
-                      .contains("is at format level 5", "raise-level " + NEW_LEVEL));
+                      .contains("is at format level " + level, "raise-level " + NEW_LEVEL));
       awaiting("the new level").untilAsserted(() -> admin(0, "raise-level", "" + NEW_LEVEL));
       awaiting("the new level in the table")
           .untilAsserted(
@@ -137,6 +146,8 @@ class UpgradeIT {
     assertThat(check.status()).as(check.output()).isZero();
   }
 
+  @Tag("release")
+  @Tag("upgrades")
   @ParameterizedTest
   @MethodSource("recentClusters")
   @EnabledIfSystemProperty(named = "upgrade.orders", matches = "all")
@@ -182,10 +193,13 @@ class UpgradeIT {
 
   static List<EarlierRelease> journals() {
     return ALL_ORDERS
-        ? List.of(EarlierRelease.THIRD, EarlierRelease.FOURTH, EarlierRelease.FIFTH)
-        : List.of(EarlierRelease.FIFTH);
+        ? List.of(
+            EarlierRelease.THIRD, EarlierRelease.FOURTH, EarlierRelease.FIFTH, EarlierRelease.SIXTH)
+        : List.of(EarlierRelease.FIFTH, EarlierRelease.SIXTH);
   }
 
+  @Tag("release")
+  @Tag("upgrades")
   @ParameterizedTest
   @MethodSource("journals")
   void journal_losesNoEvent_whileItIsUpgraded(EarlierRelease release) throws Exception {
@@ -219,11 +233,23 @@ class UpgradeIT {
     }
   }
 
-  /** The projection runs on n1, so each release continues from an offset of the other release. */
+  @Tag("long")
   @Test
   void recordingService_losesNothing_whileAllItsNodesAreUpgradedAndGoBack() throws Exception {
-    Path old =
-        script("old", "target/test-classes:" + EarlierRelease.FIFTH.classPath(), PurseNode.class);
+    upgradeARecordingServiceAndGoBack(EarlierRelease.SIXTH);
+  }
+
+  @Tag("release")
+  @Tag("upgrades")
+  @Test
+  void serviceOfTheFifthRelease_losesNothing_whileAllItsNodesAreUpgradedAndGoBack()
+      throws Exception {
+    upgradeARecordingServiceAndGoBack(EarlierRelease.FIFTH);
+  }
+
+  /** The projection runs on n1, so each release continues from an offset of the other release. */
+  private void upgradeARecordingServiceAndGoBack(EarlierRelease release) throws Exception {
+    Path old = script("old", "target/test-classes:" + release.coreClassPath(), PurseNode.class);
     Path current = script("current", System.getProperty("java.class.path"), PurseNode.class);
     List<NodeProcess> members = Stream.of(1, 2, 3).map(this::member).toList();
     for (NodeProcess member : members) {
@@ -242,7 +268,7 @@ class UpgradeIT {
           cluster.awaitReady(member);
           load.awaitProgress();
         }
-        assertThat(ask(members.get(0), "/level")).isEqualTo("6");
+        assertThat(ask(members.get(0), "/level")).isEqualTo("" + release.level());
       }
       paid = load.stop();
     }
@@ -254,6 +280,8 @@ class UpgradeIT {
                     .containsExactly(paid, 3 * paid));
   }
 
+  @Tag("release")
+  @Tag("upgrades")
   @Test
   void newStore_isRefusedByTheThirdRelease_untilItsLogIsMovedIntoRocksDb() throws Exception {
     Path old = EarlierRelease.THIRD.script();
@@ -319,6 +347,8 @@ class UpgradeIT {
     return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
   }
 
+  @Tag("release")
+  @Tag("upgrades")
   @Test
   void namedApplication_isCreatedOnlyAfterTheLastOlderNodeIsUpgraded() throws Exception {
     NodeProcess old = cluster.node(1);
