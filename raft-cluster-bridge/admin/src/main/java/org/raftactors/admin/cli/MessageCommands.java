@@ -51,10 +51,15 @@ final class MessageCommands {
                   name ->
                       name.matches("from|to")
                           ? Columns.key(pair.path(name).asText())
-                          : LogText.escape(pair.path(name).asText("-")))
+                          : LogText.escape(cell(pair, name).asText("-")))
               .toList());
     }
     return Columns.aligned(rows, 4, 7);
+  }
+
+  private static JsonNode cell(JsonNode pair, String column) {
+    boolean isUnreadable = column.equals("command") && pair.hasNonNull("storedCommand");
+    return pair.path(isUnreadable ? "storedCommand" : column);
   }
 
   @Command(name = "resume-key")

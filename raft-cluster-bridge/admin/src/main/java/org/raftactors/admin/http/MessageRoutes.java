@@ -82,7 +82,8 @@ record MessageRoutes(RaftCluster cluster) {
           .put("settled", each.settled())
           .put("received", each.received())
           .put("next", each.next())
-          .put("command", each.command().orElse(null));
+          .put("command", each.command().orElse(null))
+          .put("storedCommand", each.command().flatMap(UnreadableCommand::shown).orElse(null));
     }
     return report;
   }
