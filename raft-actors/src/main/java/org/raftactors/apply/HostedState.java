@@ -12,6 +12,7 @@ import org.raftactors.KeySpace;
 import org.raftactors.PartitionId;
 import org.raftactors.RejectCause;
 import org.raftactors.SnapshotView;
+import org.raftactors.core.hosted.DeferredCommands;
 import org.raftactors.core.hosted.EntryRefused;
 import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.Forecast;
@@ -467,6 +468,14 @@ public final class HostedState {
    */
   public void setAside(HostedEntry.Fire timer) {
     table.setAside(timer);
+  }
+
+  public boolean hasDeferred() {
+    return table.hasDeferred();
+  }
+
+  public @Nullable DeferredCommands deferredFrom(byte[] place, boolean inclusive) {
+    return table.deferredFrom(place, inclusive);
   }
 
   /** {@return the part that other threads may see, as of now} */

@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.process.ProcessEnvironment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,6 +61,7 @@ public final class BackupArchive {
   private final BackupStore store;
   private final int keep;
   private final Path workDirectory;
+  private volatile @Nullable Exception deletionFailure;
 
   /**
    * Touches nothing yet.
@@ -234,6 +237,7 @@ public final class BackupArchive {
       store.delete(name + MARK);
       store.delete(name.toString());
     } catch (IOException | RuntimeException e) {
+      deletionFailure = e;
       logger.warn(
           "The backup {} in {} cannot be deleted, which is tried again after the next one: {}",
           name,
@@ -242,7 +246,16 @@ public final class BackupArchive {
     }
   }
 
+  /**
+   * {@return the reason why backups that should have gone after the last backup are still there}
+   */
+  @InternalApi
+  public Optional<Exception> deletionFailure() {
+    return Optional.ofNullable(deletionFailure);
+  }
+
   private void prune(BackupName good) {
+    deletionFailure = null;
     Predicate<BackupName> isOlder =
         name -> name.clusterId().equals(good.clusterId()) && name.compareTo(good) < 0;
     try {
@@ -255,6 +268,7 @@ public final class BackupArchive {
         }
       }
     } catch (IOException e) {
+      deletionFailure = e;
       logger.warn(
           "Old backups in {} cannot be deleted, which is tried again after the next one: {}",
           store,

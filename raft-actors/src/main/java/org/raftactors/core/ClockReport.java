@@ -7,6 +7,7 @@ import org.raftactors.core.membership.ReplicaId;
 /**
  * The distance between clocks, as a leader sees it.
  *
+ * @param logMillis the time that an entry would get now, unless the log is behind the clocks
  * @param logAheadMillis by how much the time of the log is later than the clocks; less than 0 if it
  *     follows them
  * @param furthest the member whose wall clock differs most from what a majority says; null if none
@@ -15,4 +16,8 @@ import org.raftactors.core.membership.ReplicaId;
  */
 @InternalApi
 public record ClockReport(
-    long logAheadMillis, @Nullable ReplicaId furthest, long clockAheadMillis) {}
+    long logMillis, long logAheadMillis, @Nullable ReplicaId furthest, long clockAheadMillis) {
+
+  /** Time that is ahead of the clocks loses one part of so many. */
+  public static final long SLOWER = 10;
+}

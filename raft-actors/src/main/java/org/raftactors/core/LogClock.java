@@ -26,8 +26,7 @@ final class LogClock {
   /** So far from what a majority says, a leader's clock is still taken as it is. */
   private static final long TOLERANCE_MILLIS = 1_000;
 
-  /** Time that is ahead of the clocks loses one part of so many. */
-  private static final long SLOWER = 10;
+  private static final long SLOWER = ClockReport.SLOWER;
 
   /** So many times as fast, at most, a log follows a clock that nobody confirms. */
   private static final long FASTER = 1_000;
@@ -195,6 +194,9 @@ final class LogClock {
         }
       }
     }
-    return new ClockReport(millis - wanted(majority, now), furthest, ahead);
+    // Only a write lets the time go on, so an idle leader must add the time since then.
+    long elapsed = Math.max(0, now - at) / MILLI;
+    long present = millis + elapsed - elapsed / SLOWER;
+    return new ClockReport(present, present - wanted(majority, now), furthest, ahead);
   }
 }

@@ -10,6 +10,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.settings.SettingsReader;
 import org.slf4j.LoggerFactory;
@@ -41,13 +42,11 @@ public final class MemoryPlan implements Extension {
           if (plan.mistake != null) {
             LoggerFactory.getLogger(MemoryPlan.class).error("{}", plan.mistake.getMessage());
           } else if (plan.planned() > Math.min(heap, plan.memory)) {
-            LoggerFactory.getLogger(MemoryPlan.class)
-                .warn(
-                    "the library may fill {} MiB of a heap of {} MiB: check raft-actors.heap.memory"
-                        + " and {}",
-                    plan.planned() >> 20,
-                    heap >> 20,
-                    OVERDRAFT);
+            LastingProblems.get(system)
+                .doubtSetting(
+                    LoggerFactory.getLogger(MemoryPlan.class),
+                    "the library may fill %s MiB of a heap of %s MiB: check raft-actors.heap.memory and %s"
+                        .formatted(plan.planned() >> 20, heap >> 20, OVERDRAFT));
           }
           return plan;
         }

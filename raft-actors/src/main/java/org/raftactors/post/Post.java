@@ -86,6 +86,9 @@ public interface Post {
 
   Schedule timetable();
 
+  /** Returns the scheduled commands and the waiting letters. */
+  StoredCommands stored();
+
   /** Notes an entry that nobody could retry. Its commands may send however many letters wait. */
   void withoutCaller(long index);
 

@@ -17,6 +17,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.Stages;
@@ -211,6 +212,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     this.requests = new SnapshotRequests(shell);
     this.pause = BackOff.of(settings.restartBackoffMin(), settings.restartBackoffMax());
     onChanged(); // a taker that is restarted has forgotten
+    LastingProblems.get(context.getSystem()).watch(work, work::problems);
   }
 
   /**
@@ -363,7 +365,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
     }
     state = State.WRITING;
     getContext().pipeToSelf(work.write(taken.header(), view), Written::new);
-    var unused = work.standsStill(); // begins to look
+    work.beginWatch();
     timers.startTimerWithFixedDelay(Watch.INSTANCE, TimerLimit.cut(settings.snapshots().timeout()));
     return this;
   }
@@ -416,6 +418,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
 
   private Behavior<Command> onWritten(Written written) {
     timers.cancel(Watch.INSTANCE);
+    work.writeEnded();
     SnapshotWork.Written done = written.done();
     if (done == null) {
       return onFailure(Stages.cause(written.failure()));
@@ -495,6 +498,7 @@ public final class SnapshotTaker extends AbstractBehavior<SnapshotTaker.Command>
 
   private Behavior<Command> onStop() {
     work.stop();
+    LastingProblems.get(getContext().getSystem()).end(work);
     releasePermit();
     Taken taken = late;
     if (taken != null) {

@@ -2,6 +2,8 @@ package org.raftactors.snapshot;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.monitoring.LastingProblems.Kind;
+import org.raftactors.monitoring.LastingProblems.Problem;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +49,12 @@ final class SnapshotWork {
   private final AtomicLong chunks = new AtomicLong();
 
   private long chunksSeen = -1;
+
+  /** The count at which a write was seen to stand still, or -1. */
+  private volatile long hangsAt = -1;
+
   private volatile boolean stopped;
+  private volatile @Nullable Throwable pruningFailure;
 
   SnapshotWork(Snapshots snapshots, Executor blocking, String label, int keep) {
     this.snapshots = snapshots;
@@ -84,6 +93,7 @@ final class SnapshotWork {
     long now = chunks.get();
     boolean same = now == chunksSeen;
     chunksSeen = now;
+    hangsAt = same ? now : -1;
     return same;
   }
 
@@ -116,11 +126,42 @@ final class SnapshotWork {
             for (String name : snapshots.prune(keep, appliedIndex)) {
               logger.debug("{} deleted snapshot {}", label, name);
             }
+            pruningFailure = null;
           } catch (IOException | RuntimeException e) {
             // They are deleted the next time.
+            pruningFailure = e;
             repeated.warn("{} could not delete old snapshots", label, e);
           }
         });
+  }
+
+  /** Begins to look at a write that has just begun. */
+  void beginWatch() {
+    chunksSeen = chunks.get();
+  }
+
+  /** Notes that no write is under way. */
+  void writeEnded() {
+    hangsAt = -1;
+  }
+
+  /** Returns the problems of this work for {@code explain}. For any thread. */
+  List<Problem> problems() {
+    List<Problem> all = new ArrayList<>(0);
+    Throwable failure = pruningFailure;
+    if (failure != null) {
+      all.add(Problem.ofCleanup("old snapshots of " + label, failure, "after the next snapshot"));
+    }
+    if (hangsAt == chunks.get()) {
+      all.add(
+          Problem.of(
+              Kind.SNAPSHOTS_FAIL,
+              "has stopped making progress with a snapshot of %s, so its log grows"
+                  .formatted(label),
+              "The view of the state machine or the disk hangs, and a thread dump shows which. If"
+                  + " this lasts, restart the node."));
+    }
+    return all;
   }
 
   /** A write that is under way ends soon, and closes its view. */

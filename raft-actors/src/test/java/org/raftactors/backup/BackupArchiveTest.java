@@ -162,8 +162,14 @@ class BackupArchiveTest {
     archive(2).add(backup("c", 1));
     BackupName held = archive(2).add(backup("c", 2));
     store.refuses = call -> call.startsWith("delete " + held);
-    BackupName newest = archive(1).add(backup("c", 3));
+    BackupArchive archive = archive(1);
+    BackupName newest = archive.add(backup("c", 3));
     assertThat(BackupArchive.list(store)).containsExactly(newest, held);
+    assertThat(archive.deletionFailure()).isPresent();
+
+    store.refuses = call -> false;
+    archive.add(backup("c", 4));
+    assertThat(archive.deletionFailure()).isEmpty();
   }
 
   @Test

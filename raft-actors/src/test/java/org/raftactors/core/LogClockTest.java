@@ -161,7 +161,7 @@ class LogClockTest {
     Cluster cluster = new Cluster(ZERO + 10 * YEAR, 0, 0, -HOUR);
     cluster.after(0);
     assertThat(cluster.clock.report(cluster.voters, 0))
-        .isEqualTo(new ClockReport(10 * YEAR, new ReplicaId(3), -HOUR));
+        .isEqualTo(new ClockReport(ZERO + 10 * YEAR, 10 * YEAR, new ReplicaId(3), -HOUR));
   }
 
   @Test

@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -34,6 +36,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.SnapshotResult;
 import org.raftactors.SnapshotView;
 import org.raftactors.core.log.LogPosition;
+import org.raftactors.monitoring.LastingProblems;
 
 class SnapshotTakerTest {
 
@@ -426,6 +429,29 @@ class SnapshotTakerTest {
     kit.stop(other);
     assertThat(savedEvent().snapshot().position().index()).isEqualTo(20);
     kit.stop(hanging);
+  }
+
+  @Test
+  void hungView_isALastingProblem_untilItsSnapshotIsWritten() {
+    ActorRef<SnapshotTaker.Command> taker =
+        taker("raft-actors.partition { snapshot-resend-after = 10ms, snapshot-timeout = 50ms }");
+    LastingProblems problems = LastingProblems.get(kit.system());
+    CompletableFuture<Boolean> released = new CompletableFuture<>();
+    taker.tell(SnapshotTaker.Take.INSTANCE);
+    answer(new SnapshotTaker.Taken(Fixtures.header(10), new OfferedView(out -> released.join())));
+
+    Awaitility.await()
+        .atMost(CEILING)
+        .untilAsserted(
+            () ->
+                assertThat(problems.list(Optional.empty()))
+                    .extracting(LastingProblems.Problem::kind)
+                    .containsExactly("SNAPSHOTS_FAIL"));
+    released.complete(true);
+    savedEvent();
+
+    assertThat(problems.list(Optional.empty())).isEmpty();
+    kit.stop(taker);
   }
 
   @Test

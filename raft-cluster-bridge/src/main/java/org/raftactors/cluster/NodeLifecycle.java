@@ -76,6 +76,7 @@ import org.raftactors.cluster.storage.RoomWait;
 import org.raftactors.cluster.storage.StorageSettings;
 import org.raftactors.cluster.storage.StoreOpening;
 import org.raftactors.cluster.system.MappedReplica;
+import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.process.ProcessEnvironment;
@@ -514,15 +515,13 @@ final class NodeLifecycle {
     Set<String> late = phasesBefore(terminate, config);
     late.removeAll(phasesBefore(LAST_PHASE, config));
     if (!late.equals(Set.of(LAST_PHASE))) {
-      LOG.warn(
-          "{}{} depends on {}, but {} should come last. Let it depend on that phase, and add your"
-              + " own phases to {}.depends-on. Otherwise the node stops with its actor system, and"
-              + " does not wait for the last writes of other members that stop at the same time",
-          PHASES,
-          terminate,
-          config.getStringList(PHASES + terminate + ".depends-on"),
-          LAST_PHASE,
-          LAST_PHASE);
+      String text =
+          "%s depends on %s, but %s should come last. Let it depend on that phase, and add your"
+              + " own phases to %s.depends-on. Otherwise the node stops with its actor system, and"
+              + " does not wait for the last writes of other members that stop at the same time";
+      List<String> before = config.getStringList(PHASES + terminate + ".depends-on");
+      LastingProblems.get(system)
+          .doubtSetting(LOG, text.formatted(PHASES + terminate, before, LAST_PHASE, LAST_PHASE));
       return;
     }
     LastWrites writes = LastWrites.announce(system, this::otherWriters);

@@ -4,11 +4,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.raftactors.PartitionId;
 import org.raftactors.RaftPartition;
 import org.raftactors.actor.machine.ReplicaBlueprint;
 import org.raftactors.actor.machine.ShellMessage;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.LastingProblems;
+import org.raftactors.monitoring.LastingProblems.Problem;
 import org.raftactors.monitoring.ReplicaMonitor;
 
 /**
@@ -24,12 +27,16 @@ public final class LogDeletion {
   /** An event, and the last index of the log after it. */
   private record End(long sequenceNumber, long index) {}
 
+  private record Undeleted(PartitionId partition) {}
+
   /** So many saved states are worth a deletion, even if no event can go. */
   private static final int MOST_OLD_STATES = 16;
 
   private final ReplicaMonitor monitor;
   private final ActorContext<RaftPartition.Command> context;
   private final ReplicaBlueprint<?, ?, ?> blueprint;
+  private final LastingProblems problems;
+  private final Undeleted undeleted;
   private long deletedTo;
   private boolean deleting;
   private long dueTo;
@@ -46,6 +53,9 @@ public final class LogDeletion {
     this.monitor = monitor;
     this.context = context;
     this.blueprint = blueprint;
+    this.problems = LastingProblems.get(context.getSystem());
+    this.undeleted = new Undeleted(blueprint.spec().partition());
+    problems.end(undeleted); // The problem of an earlier incarnation returns if it still holds.
   }
 
   /** Notes the last durable event. */
@@ -132,9 +142,14 @@ public final class LogDeletion {
         monitor.node().count(Counter.COMPACTIONS);
       }
       deletedTo = deleted.to();
+      problems.end(undeleted);
       deleteWhatIsDue(); // On a full disk, no later state may be saved.
     } else {
       monitor.node().count(Counter.COMPACTIONS_FAILED);
+      PartitionId id = undeleted.partition();
+      problems.show(
+          undeleted,
+          Problem.ofCleanup("old log entries of " + id, failure, "after the next snapshot").in(id));
       monitor
           .failures()
           .warn(

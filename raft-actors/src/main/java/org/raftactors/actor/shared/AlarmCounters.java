@@ -4,9 +4,13 @@ import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.raftactors.PartitionId;
 import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.actor.machine.ReplicaClock;
 import org.raftactors.core.ClockReport;
 import org.raftactors.core.RaftCore;
+import org.raftactors.monitoring.LastingProblems;
+import org.raftactors.monitoring.Monitor;
 
 /** The alarms of an actor system. Counted by replicas, read by anyone. */
 public final class AlarmCounters implements Extension {
@@ -14,16 +18,23 @@ public final class AlarmCounters implements Extension {
   private static final class Id extends ExtensionId<AlarmCounters> {
     @Override
     public AlarmCounters createExtension(ActorSystem<?> system) {
-      return new AlarmCounters();
+      return new AlarmCounters(system);
     }
   }
+
+  private record LogTime(PartitionId partition) {}
 
   private static final Id ID = new Id();
 
   private final LongAdder stateDifferences = new LongAdder();
   private final ClockAlarms clocks = new ClockAlarms();
+  private final LastingProblems problems;
+  private final Monitor monitor;
 
-  private AlarmCounters() {}
+  private AlarmCounters(ActorSystem<?> system) {
+    this.problems = LastingProblems.get(system);
+    this.monitor = Monitor.get(system);
+  }
 
   /**
    * Those of an actor system.
@@ -44,6 +55,15 @@ public final class AlarmCounters implements Extension {
     ClockReport report = core.clocks();
     if (report != null) {
       clocks.look(replica::label, report, now);
+    }
+    PartitionId id = replica.spec().partition();
+    if (report != null && report.logAheadMillis() >= LogTimeWatch.LIMIT_MILLIS) {
+      ReplicaClock clock = replica.environment().clock();
+      problems.watch(
+          new LogTime(id),
+          new LogTimeWatch(id, report, clock.nanos(), clock, () -> monitor.leads(id))::problems);
+    } else {
+      problems.end(new LogTime(id));
     }
   }
 

@@ -355,6 +355,16 @@ public final class HostedTable {
     }
   }
 
+  /** {@return true if a timer is pending or a ticket is open} */
+  public boolean hasDeferred() {
+    return state != null && state.timers.pending.size() + state.tickets.open.size() > 0;
+  }
+
+  /** Finds the first pending timer or open ticket from a place on; null if there is none. */
+  public @Nullable DeferredCommands deferredFrom(byte[] place, boolean inclusive) {
+    return state == null ? null : DeferredCommands.from(state, place, inclusive);
+  }
+
   /** {@return the number of pending timers that were set aside} */
   public int timersAside() {
     return state == null ? 0 : state.timers.pending.sizeAside();

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Deferred commands, by key and in the order in which they are due. */
@@ -85,6 +86,16 @@ final class Schedule {
 
   @Nullable Deferred first() {
     return byDue.isEmpty() ? null : byDue.first();
+  }
+
+  /** Returns the first row from a row on, or the first of all, even if it was set aside. */
+  @Nullable Deferred firstFrom(@Nullable Deferred from, boolean inclusive) {
+    return Stream.of(byDue, aside)
+        .map(rows -> from == null ? rows : rows.tailSet(from, inclusive))
+        .filter(rows -> !rows.isEmpty())
+        .map(rows -> rows.first())
+        .min(byDue.comparator())
+        .orElse(null);
   }
 
   Iterable<Deferred> inOrder() {

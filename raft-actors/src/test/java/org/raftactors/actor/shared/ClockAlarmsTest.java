@@ -9,9 +9,9 @@ import org.raftactors.core.membership.ReplicaId;
 
 class ClockAlarmsTest {
 
-  private static final ClockReport WRONG = new ClockReport(0, new ReplicaId(2), -3_600_000);
-  private static final ClockReport AHEAD = new ClockReport(3_600_000, null, 0);
-  private static final ClockReport FINE = new ClockReport(900, new ReplicaId(2), 59_000);
+  private static final ClockReport WRONG = new ClockReport(0, 0, new ReplicaId(2), -3_600_000);
+  private static final ClockReport AHEAD = new ClockReport(0, 3_600_000, null, 0);
+  private static final ClockReport FINE = new ClockReport(0, 900, new ReplicaId(2), 59_000);
 
   private final ClockAlarms alarms = new ClockAlarms();
 

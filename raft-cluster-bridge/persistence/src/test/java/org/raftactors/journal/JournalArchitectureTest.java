@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.format.Feature;
+import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.pekko.Versions;
 
@@ -74,8 +75,8 @@ class JournalArchitectureTest {
   }
 
   /**
-   * A {@link StepBound}, a {@link Feature}, {@link LogText} and the check of {@link Versions} give
-   * no access to a module.
+   * A {@link StepBound}, a {@link Feature}, {@link LogText}, {@link LastingProblems} and the check
+   * of {@link Versions} give no access to a module.
    */
   private static boolean isInternal(JavaClass used) {
     JavaClass type = used.getBaseComponentType();
@@ -86,6 +87,7 @@ class JournalArchitectureTest {
         && !type.isEquivalentTo(Feature.class)
         && !type.isEquivalentTo(LogText.class)
         && !type.isEquivalentTo(Versions.class)
+        && !type.getName().startsWith(LastingProblems.class.getName())
         && (type.isAnnotatedWith(InternalApi.class)
             || !(Api.FILES.contains(file + ".java") || Api.FILES.contains(folder + "/*.java")));
   }

@@ -7,18 +7,23 @@ import static org.raftactors.journal.testing.JournalNodes.await;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.Certificates;
+import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.cluster.RaftNode;
 import org.raftactors.journal.connection.Connection;
@@ -175,6 +181,17 @@ class OneProcessTest {
               Cluster.get(second).manager().tell(join);
               return join;
             });
+
+    Supplier<List<Finding>> findings =
+        () -> await(RaftNode.get(first).cluster().explain()).findings();
+    Predicate<Finding> isSecond = each -> each.code().equals("second-journal");
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(3))
+        .until(() -> findings.get().stream().anyMatch(isSecond));
+    Cluster.get(first).manager().tell(new Down(second.address()));
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(3))
+        .until(() -> findings.get().stream().noneMatch(isSecond));
   }
 
   private ActorSystem<Void> startNode(String settings) {

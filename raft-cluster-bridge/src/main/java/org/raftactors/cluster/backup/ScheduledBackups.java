@@ -9,6 +9,8 @@ import org.raftactors.backup.PeriodicBackups;
 import org.raftactors.cluster.environment.NodeEnvironment;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.state.SystemLeadership;
+import org.raftactors.monitoring.LastingProblems;
+import org.raftactors.monitoring.LastingProblems.Problem;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
@@ -75,6 +77,15 @@ public final class ScheduledBackups {
                         state.clusterId(),
                         () -> SystemLeadership.bySample(system)));
     Monitor.get(system).watchBackups(running::overdue, running::lastingFailure);
+    LastingProblems.get(system)
+        .watch(
+            archive,
+            () ->
+                archive.deletionFailure().stream()
+                    .map(
+                        failure ->
+                            Problem.ofCleanup("old backups", failure, "after its next backup"))
+                    .toList());
     var unused = state.stopped().thenRun(running::close);
     unused = Stages.plain(system.getWhenTerminated()).thenRun(running::close).toCompletableFuture();
   }

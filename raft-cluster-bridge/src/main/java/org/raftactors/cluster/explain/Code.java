@@ -34,6 +34,8 @@ enum Code {
    * address.
    */
   NODE_UNREACHABLE,
+  /** The node cannot resolve the host name of a node, so it opens no new connection to it. */
+  HOST_UNRESOLVED,
   /** Two nodes are running, but do not hear each other. */
   NETWORK_CUT,
   /** Messages between two nodes are lost in one direction. */
@@ -98,6 +100,20 @@ enum Code {
    * loses its messages.
    */
   OUTBOX_ON_DISK,
+  /**
+   * A member of the Pekko cluster has the role {@code raft-node}, but is not a node of this
+   * replicated journal. It probably keeps a second journal.
+   */
+  SECOND_JOURNAL,
+  /**
+   * The node's build cannot decode scheduled commands, messages, timers or tickets that wait in its
+   * replicas. The finding names one of them and the cause.
+   */
+  WAITING_COMMANDS_UNREADABLE,
+  /**
+   * The node is still decoding the commands that wait in its replicas, and has found no failure.
+   */
+  WAITING_COMMANDS_UNCHECKED,
   /**
    * The numbers of some pairs of keys do not fit. A restore, a recovery or a changed state machine
    * has lost messages, or the commands that sent them.
@@ -171,7 +187,8 @@ enum Code {
   IDS_EXPIRE_EARLY,
   /**
    * A setting of the node is probably a slip: a very short retention, a tiny reserve, a missing
-   * unit, an unknown name, or a place for backups that overlaps with another place.
+   * unit, an unknown name, a place for backups that overlaps with another place, or a value that
+   * does not fit other settings.
    */
   SETTING_DOUBTFUL,
   /** A replica has stopped and does not restart by itself. The finding gives the cause. */
@@ -195,8 +212,16 @@ enum Code {
   STATE_MISSING,
   /** Timers that are due stay pending, because their commands are unreadable or have failed. */
   TIMERS_UNREADABLE,
-  /** A replica's last attempt to take a snapshot has failed. The finding gives the cause. */
+  /**
+   * A replica's last attempt to take a snapshot has failed, or has stopped making progress. The
+   * finding gives the cause.
+   */
   SNAPSHOTS_FAIL,
+  /**
+   * The node's last attempt to delete old log entries, snapshots, backups or the data of a former
+   * replica has failed, so they still take up room.
+   */
+  CLEANUP_FAILS,
   /**
    * The partition has no leader, because too few voters can vote. The finding gives the reason for
    * each voter.
@@ -280,6 +305,11 @@ enum Code {
    */
   TWO_PEKKO_CLUSTERS,
   /**
+   * An ended process stays in the Pekko cluster, which therefore cannot change its membership.
+   * Partitions serve as usual.
+   */
+  PEKKO_MEMBER_STUCK,
+  /**
    * The nodes form a Pekko cluster of their own, although the settings suggest that the application
    * forms a Pekko cluster, too.
    */
@@ -301,12 +331,19 @@ enum Code {
   /** The node's clock differs from the clocks of the other nodes by 5 s or more. */
   CLOCK_OFFSET,
   /**
+   * The log time of a partition is ahead of the clocks by 5 s or more, because a clock has been
+   * wrong. The finding says when the clocks will have caught up.
+   */
+  LOG_TIME_AHEAD,
+  /**
    * The node listens without TLS on an address other than loopback, and its settings do not
    * explicitly allow that.
    */
   PLAIN_TEXT,
   /** The node runs an older release, and reports only the roles and indexes of its replicas. */
   OLDER_RELEASE,
+  /** A node of a later release reports a problem for which the asked node has no code. */
+  OF_LATER_RELEASE,
   /** The node that was asked does not have the newest cluster map. */
   STALE_MAP;
 

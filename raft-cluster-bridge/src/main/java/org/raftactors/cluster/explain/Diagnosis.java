@@ -61,6 +61,7 @@ public final class Diagnosis {
         new HostRules(survey, node, findings).apply();
         new MembershipRules(survey, node, system, only.isEmpty(), findings).apply();
         new DrainRules(survey, node, counted, findings).apply();
+        new LastingRules(node.id(), only, findings).apply(survey.facts(node.id()));
         new TableRules(node.id(), findings).apply(survey.facts(node.id()));
         survey.facts(node.id()).messages().ifPresent(new MessageRules(node.id(), findings)::apply);
       }

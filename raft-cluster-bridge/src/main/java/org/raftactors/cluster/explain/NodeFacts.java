@@ -6,6 +6,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.disk.NodeCondition;
+import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.ProjectionDelays;
 import org.raftactors.monitoring.WriteAlarms;
 import org.raftactors.post.Forwarding;
@@ -33,6 +34,7 @@ import org.raftactors.post.Forwarding;
  * @param backupFailure empty unless its periodic backups keep failing; release 0.3.0 leaves it out
  * @param service empty from releases before 0.5.0, and in a look at the system partition alone
  * @param projections those of the node and of its clients; empty from releases before 0.6.0
+ * @param lasting empty from release 0.6.0 and earlier
  */
 public record NodeFacts(
     NodeId node,
@@ -53,7 +55,8 @@ public record NodeFacts(
     Optional<Archive> archive,
     Optional<String> backupFailure,
     Optional<ServiceFacts> service,
-    Optional<List<ProjectionDelays.Report>> projections) {
+    Optional<List<ProjectionDelays.Report>> projections,
+    Optional<List<LastingProblems.Problem>> lasting) {
 
   /**
    * The log archive as the node sees it. Each text is the reason for an alarm, or is empty.
@@ -351,6 +354,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -369,6 +373,7 @@ public record NodeFacts(
         Optional.empty(),
         Optional.empty(),
         belonging,
+        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -16,12 +17,16 @@ import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.raftactors.cluster.pekko.ConnectionReset;
 import org.raftactors.cluster.settings.RosterNode;
+import org.raftactors.monitoring.LastingProblems;
+import org.raftactors.monitoring.LastingProblems.Kind;
+import org.raftactors.monitoring.LastingProblems.Problem;
 import org.slf4j.Logger;
 
 /**
@@ -48,13 +53,27 @@ public final class NameWatch extends AbstractBehavior<NameWatch.Command> {
   private final Executor blocking;
   private final Map<String, Set<String>> known = new HashMap<>();
   private final Set<String> underWay = new HashSet<>();
-  private final Set<String> unresolved = new HashSet<>();
+  private final Set<String> unresolved = ConcurrentHashMap.newKeySet();
 
   private NameWatch(ActorContext<Command> context, Supplier<List<RosterNode>> nodes) {
     super(context);
     context.setLoggerName(NameWatch.class);
     this.nodes = nodes;
     this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    LastingProblems.get(context.getSystem()).watch(this, this::problems);
+  }
+
+  private List<Problem> problems() {
+    return unresolved.stream()
+        .map(
+            host ->
+                Problem.of(
+                    Kind.HOST_UNRESOLVED,
+                    "cannot resolve the host %s, so it opens no new connection to it"
+                        .formatted(host),
+                    "Check the name server, and the spelling of the name. The name of a pod or a"
+                        + " container may resolve only while it runs."))
+        .toList();
   }
 
   /** The behavior, for whichever nodes there are at each moment. */
@@ -71,7 +90,13 @@ public final class NameWatch extends AbstractBehavior<NameWatch.Command> {
     return newReceiveBuilder()
         .onMessage(Tick.class, tick -> onTick())
         .onMessage(Resolved.class, this::onResolved)
+        .onSignal(PostStop.class, stop -> onStop())
         .build();
+  }
+
+  private Behavior<Command> onStop() {
+    LastingProblems.get(getContext().getSystem()).end(this);
+    return this;
   }
 
   private Behavior<Command> onTick() {

@@ -117,6 +117,16 @@ public final class PekkoCluster {
     return true;
   }
 
+  /**
+   * Tells whether a member is listed behind another at its address, so that it cannot be removed.
+   */
+  public boolean isShielded(UniqueAddress member) {
+    return StreamSupport.stream(cluster.members().spliterator(), false)
+        .filter(each -> each.address().equals(member.address()))
+        .skip(1)
+        .anyMatch(each -> each.uniqueAddress().equals(member));
+  }
+
   /** This node's address. */
   public Address self() {
     return cluster.selfMember().address();

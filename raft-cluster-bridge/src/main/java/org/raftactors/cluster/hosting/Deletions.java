@@ -21,6 +21,8 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.LastingProblems;
+import org.raftactors.monitoring.LastingProblems.Problem;
 import org.raftactors.util.BackOff;
 
 /**
@@ -132,6 +134,7 @@ final class Deletions {
     StoredReplica replica = ended.replica();
     if (ended.failure() == null) {
       failures.remove(replica);
+      LastingProblems.get(context.getSystem()).end(replica);
       context
           .getLog()
           .info(
@@ -139,6 +142,9 @@ final class Deletions {
       return true;
     }
     String reason = String.valueOf(ended.failure());
+    String data = "the data of its former replica of p" + replica.partition();
+    LastingProblems.get(context.getSystem())
+        .show(replica, Problem.ofCleanup(data, ended.failure(), "by itself"));
     Failure last = failures.get(replica);
     BackOff backOff = last == null ? BackOff.of(1, LONGEST_PAUSE) : last.backOff().doubled();
     failures.put(replica, new Failure(reason, backOff, now + backOff.pause()));

@@ -38,6 +38,9 @@ import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
 import org.raftactors.cluster.system.Whereabouts;
 import org.raftactors.core.Role;
+import org.raftactors.monitoring.LastingProblems;
+import org.raftactors.monitoring.LastingProblems.Kind;
+import org.raftactors.monitoring.LastingProblems.Problem;
 import org.raftactors.monitoring.Monitor;
 import org.slf4j.event.Level;
 
@@ -198,6 +201,7 @@ final class ClusterJoiner {
   private void remove(UniqueAddress member) {
     if (!cluster.remove(member) && !member.equals(unremovable)) {
       unremovable = member;
+      LastingProblems.get(context.getSystem()).watch(this, () -> stuck(member));
       context
           .getLog()
           .warn(
@@ -207,6 +211,20 @@ final class ClusterJoiner {
                   + " time",
               PekkoCluster.text(member));
     }
+  }
+
+  /** For any thread. */
+  private List<Problem> stuck(UniqueAddress member) {
+    return cluster.isShielded(member)
+        ? List.of(
+            Problem.of(
+                Kind.PEKKO_MEMBER_STUCK,
+                "cannot remove the ended process %s from the Pekko cluster, because Pekko would down the running process at that address instead"
+                    .formatted(PekkoCluster.text(member)),
+                "Partitions serve as usual, but Pekko cannot change its membership. If your"
+                    + " application needs that, stop all nodes at the same time, and start them"
+                    + " again."))
+        : List.of();
   }
 
   /**

@@ -3,6 +3,7 @@ package org.raftactors.cluster.node;
 import com.typesafe.config.Config;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -14,6 +15,7 @@ import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.Roster;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.storage.StorageSettings;
+import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.security.Security;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,39 +39,34 @@ public final class Preconditions {
     checkProvider(system);
     checkAddress(system, settings);
     DiscoverySettings.check(system.settings().config());
-    checkCompression(system.settings().config());
-    checkStoreQueue(system.settings().config());
+    Consumer<String> doubts = text -> LastingProblems.get(system).doubtSetting(LOG, text);
+    checkCompression(system.settings().config(), doubts);
+    checkStoreQueue(system.settings().config(), doubts);
     HostCluster.checkRole(system.settings().config());
     HostCluster.warnings(system.settings().config()).forEach(LOG::warn);
     String bind = system.settings().config().getString("pekko.remote.artery.bind.hostname");
     checkEncryption(system, bind.isEmpty() ? system.address().getHost().orElse("") : bind);
     String unreachable = LoopbackCheck.problem(bind, settings, InetAddress::getByName);
     if (!unreachable.isEmpty()) {
-      LOG.warn("{}", unreachable); // no refusal: something on this machine may pass connections on
+      doubts.accept(unreachable); // no refusal: something on this machine may pass connections on
     }
     List<String> missed = MissedSettings.in(system.settings().config());
     if (!missed.isEmpty()) {
-      LOG.warn(
-          "{} do not hold for the partitions of this node: the configuration was resolved before"
+      String text =
+          "%s do not hold for the partitions of this node: the configuration was resolved before"
               + " they were set. Give it to ConfigFactory.load(...) instead of putting it before"
-              + " what that returns, or set them under {} and {}, too",
-          missed,
-          NodePlugins.JOURNAL,
-          NodePlugins.SNAPSHOT);
+              + " what that returns, or set them under %s and %s, too";
+      doubts.accept(text.formatted(missed, NodePlugins.JOURNAL, NodePlugins.SNAPSHOT));
     }
   }
 
   /** No refusal: a small queue works as long as the commands are small. */
-  private static void checkStoreQueue(Config config) {
+  private static void checkStoreQueue(Config config, Consumer<String> doubts) {
     String queue = StorageSettings.storePath(config) + ".max-queued-bytes";
     if (config.hasPath(queue) && config.getBytes(queue) < 2 * config.getBytes(MAX_ENTRY)) {
-      LOG.warn(
-          "{} = {} should be at least twice {} = {}: a single entry that exceeds it restarts its"
-              + " replica",
-          queue,
-          config.getString(queue),
-          MAX_ENTRY,
-          config.getString(MAX_ENTRY));
+      doubts.accept(
+          "%s = %s should be at least twice %s = %s: a single entry that exceeds it restarts its replica"
+              .formatted(queue, config.getString(queue), MAX_ENTRY, config.getString(MAX_ENTRY)));
     }
   }
 
@@ -129,14 +126,12 @@ public final class Preconditions {
   }
 
   /** Messages to fixed paths would be lost for good, once some came before the actors did. */
-  private static void checkCompression(Config config) {
+  private static void checkCompression(Config config, Consumer<String> doubts) {
     String manifests = config.getString(MANIFESTS);
     if (!manifests.equals("off") && !manifests.equals("0")) {
-      LOG.warn(
-          "{} = {} should be off: after a restart, remoting may drop messages or read them as"
-              + " another type",
-          MANIFESTS,
-          manifests);
+      doubts.accept(
+          "%s = %s should be off: after a restart, remoting may drop messages or read them as another type"
+              .formatted(MANIFESTS, manifests));
     }
     String max = config.getString(COMPRESSION);
     if (!max.equals("off") && !max.equals("0")) {

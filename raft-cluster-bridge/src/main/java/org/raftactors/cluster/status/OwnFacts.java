@@ -46,6 +46,7 @@ import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.Vitals;
 import org.raftactors.core.hosted.TableUsage;
 import org.raftactors.monitoring.FailureCode;
+import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.NodeEvent;
 import org.raftactors.monitoring.ProjectionDelays;
@@ -133,7 +134,8 @@ record OwnFacts(
                     ArchiveWatch.get(system).facts(),
                     Monitor.get(system).backupFailure(),
                     service,
-                    Optional.of(ProjectionDelays.get(system).all())));
+                    Optional.of(ProjectionDelays.get(system).all()),
+                    Optional.of(LastingProblems.get(system).list(only))));
   }
 
   private NodeFacts.Formation formation() {

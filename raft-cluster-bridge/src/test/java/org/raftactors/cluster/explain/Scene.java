@@ -18,6 +18,7 @@ import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.MachineCondition;
 import org.raftactors.core.Role;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.Setbacks;
 
 /**
@@ -61,6 +62,7 @@ final class Scene {
     Optional<NodeFacts.StateStore> stateStore = Optional.empty();
     NodeFacts.Tls tls = NodeFacts.Tls.NONE;
     long clockAheadMillis;
+    Optional<List<LastingProblems.Problem>> lasting = Optional.empty();
     Optional<NodeFacts.Tables> tables = Optional.empty();
     Optional<PlacementFacts> placement = Optional.empty();
     Optional<NodeFacts.Formation> formation = Optional.empty();
@@ -146,7 +148,8 @@ final class Scene {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty()),
+            Optional.empty(),
+            node.lasting),
         node.clockAheadMillis);
   }
 

@@ -38,6 +38,8 @@ class PekkoClusterTest {
     assertThat(withUnreachable(SECOND).remove(SECOND.uniqueAddress())).isFalse();
 
     assertThat(downed).isEmpty();
+    assertThat(withUnreachable(SECOND).isShielded(SECOND.uniqueAddress())).isTrue();
+    assertThat(withUnreachable(FIRST).isShielded(FIRST.uniqueAddress())).isFalse();
   }
 
   @Test

@@ -58,9 +58,11 @@ import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.FailureCode;
+import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.StateSize;
 import org.raftactors.post.Post;
+import org.raftactors.post.StoredCommands;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.reshape.SourceStaged;
 import org.raftactors.snapshot.RestoreOutcome;
@@ -131,6 +133,7 @@ public final class StateMachineHost<C, Q, R> {
   private final HostTasks tasks;
   private final Reshaper<C, Q, R> reshaper;
   private final HostPost post;
+  private final DecodingCheck decoding;
   private final Surroundings replica;
   private final MachineFacts facts;
   private final BatchBudget.Share produced;
@@ -187,6 +190,13 @@ public final class StateMachineHost<C, Q, R> {
     this.tasks = new HostTasks(actor, label, this::handle);
     this.reshaper = new Reshaper<>(actor.getSystem(), start, tasks, replica.leads(), this::review);
     this.post = new HostPost(actor, shell, start, tasks, replica.leads());
+    this.decoding =
+        new DecodingCheck(
+            blueprint.spec().partition(),
+            blueprint.codecs().command(),
+            DecodingPace.ID.apply(actor.getSystem()),
+            LastingProblems.get(actor.getSystem()),
+            tasks::after);
     this.replica = replica;
     this.produced = BatchBudget.get(actor.getSystem()).join();
     this.behind =
@@ -427,6 +437,7 @@ public final class StateMachineHost<C, Q, R> {
     LogEntry entry = batch.entries().get(0);
     Attachment attachment = Attachment.of(entry);
     post.stop();
+    decoding.stop();
     if (attachment == null || attachment instanceof Attachment.Seal) {
       pass(entry);
       reshaped(machine, batch);
@@ -485,6 +496,9 @@ public final class StateMachineHost<C, Q, R> {
   private void fenceApplied() {
     answers.applied(source.fence());
     reshaper.passed(source.fence());
+    StoredCommands timers = new StoredTimers(hosted.state());
+    Post rows = tenancy.post();
+    decoding.start(rows == null ? List.of(timers) : List.of(rows.stored(), timers));
   }
 
   /** Tells the size of the state, and that a snapshot is due. */
@@ -551,6 +565,7 @@ public final class StateMachineHost<C, Q, R> {
     shell.tell(new ShellMessage.Applied(position.index(), bytes));
     facts.batchEnded(machine, Math.max(bytes, produced.end()));
     relay();
+    decoding.batchEnded();
   }
 
   private void relay() {
@@ -606,6 +621,7 @@ public final class StateMachineHost<C, Q, R> {
     hosted.stop();
     post.stop();
     post.forgetSchedule();
+    decoding.stop();
     try {
       views.withdraw();
     } finally { // whatever its closing throws: the next incarnation waits for this
@@ -622,6 +638,7 @@ public final class StateMachineHost<C, Q, R> {
     }
     post.stop();
     post.forgetSchedule();
+    decoding.stop();
     behind.writeNow();
     stateMachine = null; // its memory is needed for the other
     lacked = null;

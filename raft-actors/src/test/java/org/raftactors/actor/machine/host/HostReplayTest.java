@@ -38,6 +38,7 @@ import org.raftactors.actor.machine.Tenancies;
 import org.raftactors.actor.machine.answering.UnansweredRequests;
 import org.raftactors.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.actor.machine.starting.ReplayCheck;
+import org.raftactors.apply.HostedState;
 import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.Round;
 import org.raftactors.core.log.EntryKind;
@@ -217,6 +218,7 @@ class HostReplayTest {
                   switch (method.getName()) {
                     case "backlog" -> new Post.Backlog(1, 0, 0);
                     case "timetable" -> new NothingScheduled();
+                    case "stored" -> new StoredTimers(HostedState.empty(new PartitionId(1), 0, 0));
                     case "recorder" -> recorder;
                     case "forwarded" -> List.of();
                     case "scan" -> {

@@ -34,6 +34,7 @@ import org.raftactors.journal.lease.LeasePort;
 import org.raftactors.journal.lease.LeaseTimes;
 import org.raftactors.journal.pekko.Internals;
 import org.raftactors.journal.pekko.JournalVersions;
+import org.raftactors.monitoring.LastingProblems;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContextExecutor;
@@ -76,11 +77,13 @@ public final class Leases implements Extension, LeasePort {
           "%s and %s are empty, but the lease needs a node or a client without a replica"
               .formatted(NODE_ID, REMOTE_NODES));
     } else if (isNode && isUsedByResolver(config)) {
-      LOG.warn(
-          "{}lease-majority.lease-implementation names a lease that this node's own cluster grants."
-              + " If the lease has no majority, the resolver downs every member. Use the strategy"
-              + " keep-majority instead.",
-          RESOLVER);
+      LastingProblems.get(system)
+          .doubtSetting(
+              LOG,
+              RESOLVER
+                  + "lease-majority.lease-implementation names a lease that this node's own cluster"
+                  + " grants. If the lease has no majority, the resolver downs every member. Use"
+                  + " the strategy keep-majority instead.");
     }
   }
 

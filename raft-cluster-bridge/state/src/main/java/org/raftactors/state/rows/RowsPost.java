@@ -57,6 +57,7 @@ final class RowsPost implements Post {
   private final Writes writes;
   private final Recorder recorder;
   private final Timetable timetable;
+  private final StoredLetters stored;
   final SuspendedRows suspended;
   private final Forgetting forgetting;
 
@@ -85,12 +86,18 @@ final class RowsPost implements Post {
     this.reads = reads;
     this.writes = writes;
     this.timetable = new Timetable(this, reads);
+    this.stored = new StoredLetters(reads);
     this.suspended = new SuspendedRows(reads);
   }
 
   @Override
   public Timetable timetable() {
     return timetable;
+  }
+
+  @Override
+  public StoredLetters stored() {
+    return stored;
   }
 
   @Override
@@ -148,6 +155,7 @@ final class RowsPost implements Post {
       return;
     } else if (timed.length > 0) {
       timetable.note(call.keySpace.position(key), ByteBuffer.wrap(timed).getLong());
+      stored.noteAddition();
     }
     new ScheduledRows(call, key).set(name, timed);
   }
@@ -225,6 +233,7 @@ final class RowsPost implements Post {
     rows.put(SENT, letter);
     rows.put(WAITING, letter);
     ofEntry.add(item);
+    stored.noteAddition();
     dueWeight += letter.weight();
     if (context.sender().isPresent() && dueWeight <= HEAVIEST_FORWARDED) {
       forwarded.add(letter.mark());

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
@@ -53,6 +54,11 @@ final class Claims {
     refute("timers-unreadable outbox-on-disk", (claims, finding) -> true);
     refute("own-pekko-cluster client-has-node-role backups-fail", (claims, finding) -> true);
 
+    refute("host-unresolved second-journal of-later-release", (claims, finding) -> true);
+    refute("pekko-member-stuck", (claims, finding) -> !claims.hasTwoMembersAtOneAddress());
+    refute("log-time-ahead", (claims, finding) -> !claims.site.anyHas(Mark.CLOCK_JUMPED));
+    refuteAt("waiting-commands-unchecked", Claims::isWell);
+    refuteAt("waiting-commands-unreadable", Claims::isWell);
     refute("states-differ", (claims, finding) -> !claims.site.anyHas(Mark.DIVERGED));
     refute("other-cluster", (claims, finding) -> claims.isTheOnlyCluster());
     refute("node-ignored", (claims, finding) -> claims.isTheOnlyCluster() && claims.isAllWell());
@@ -77,7 +83,7 @@ final class Claims {
     // These verdicts last until the node writes again.
     refuteAt("disk-slower-than-peers", (claims, at) -> !claims.hasStalled(at));
     refuteAt(
-        "snapshots-fail",
+        "snapshots-fail cleanup-fails",
         (claims, at) ->
             claims.isWell(at) && !claims.hasStalled(at) && !at.room().mayHaveSeemedShortAt(0));
     refuteAt(
@@ -268,6 +274,14 @@ final class Claims {
     return holders.size() <= 2
         && all.stream().allMatch(each -> areTogether(each, each))
         && all.stream().anyMatch(holds.and(shouldGiveWay));
+  }
+
+  private boolean hasTwoMembersAtOneAddress() {
+    return witnesses.values().stream()
+        .filter(Machine::isUp)
+        .map(each -> SimulatedMembership.of(each.process().endpoint()).members())
+        .map(all -> StreamSupport.stream(all.spliterator(), false).map(it -> it.address()).toList())
+        .anyMatch(addresses -> addresses.stream().distinct().count() < addresses.size());
   }
 
   private static boolean areTogether(Machine one, Machine other) {
