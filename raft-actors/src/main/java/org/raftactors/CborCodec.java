@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,9 @@ import org.raftactors.codec.bounded.BoundedCbor;
 import org.raftactors.codec.bounded.CborDepth;
 import org.raftactors.codec.bounded.LargeStack;
 import org.raftactors.codec.cbor.CborErasedTypes;
+import org.raftactors.codec.cbor.CborExactReader;
 import org.raftactors.codec.cbor.CborLanguage;
+import org.raftactors.codec.cbor.CborLongs;
 import org.raftactors.codec.cbor.CborMappers;
 import org.raftactors.codec.cbor.CborMissingFields;
 import org.raftactors.codec.cbor.CborRemedies;
@@ -78,10 +81,29 @@ import org.raftactors.pekko.Versions;
  */
 public final class CborCodec<T> implements Codec<T> {
 
+  static {
+    CborExactReader.findWith(codec -> codec.exactReader);
+  }
+
+  /**
+   * How a codec reads.
+   *
+   * @param isDefault true if it reads all that {@link #forJava(Class)} writes
+   */
+  private record Reading(UnaryOperator<ObjectReader> options, boolean isExact, boolean isDefault) {
+    static final Reading LENIENT = new Reading(UnaryOperator.identity(), false, false);
+
+    UnaryOperator<ObjectReader> and(UnaryOperator<ObjectReader> option) {
+      return reader -> option.apply(options.apply(reader));
+    }
+  }
+
   private final Class<T> type;
+  private final CBORMapper mapper;
   private final ObjectWriter writer;
+  private final Reading reading;
   private final ObjectReader reader;
-  private final ObjectReader readerOfBytes;
+  private final @Nullable CborExactReader exactReader;
   private final @Nullable JacksonMigration migration;
   private final @Nullable CborLanguage language;
 
@@ -90,21 +112,30 @@ public final class CborCodec<T> implements Codec<T> {
       CBORMapper mapper,
       @Nullable JacksonMigration migration,
       @Nullable CborLanguage language) {
+    this(type, mapper, migration, language, Reading.LENIENT);
+  }
+
+  private CborCodec(
+      Class<T> type,
+      CBORMapper mapper,
+      @Nullable JacksonMigration migration,
+      @Nullable CborLanguage language,
+      Reading reading) {
+    UnaryOperator<ObjectReader> options =
+        reading.and(it -> it.with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS));
     this.type = type;
+    this.mapper = mapper;
     this.writer = mapper.writerFor(type);
-    this.reader = mapper.readerFor(type);
-    this.readerOfBytes = reader.with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    this.reading = reading;
+    this.reader = options.apply(mapper.readerFor(type));
+    this.exactReader =
+        reading.isExact() ? new CborExactReader(type, mapper, options, reading.isDefault()) : null;
     this.migration = migration;
     this.language = language;
   }
 
-  private CborCodec(CborCodec<T> other, ObjectReader reader) {
-    this.type = other.type;
-    this.writer = other.writer;
-    this.reader = reader;
-    this.readerOfBytes = reader.with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-    this.migration = other.migration;
-    this.language = other.language;
+  private CborCodec<T> with(Reading other) {
+    return new CborCodec<>(type, mapper, migration, language, other);
   }
 
   /**
@@ -166,6 +197,8 @@ public final class CborCodec<T> implements Codec<T> {
    *   <li>A missing primitive parameter of a constructor is refused. Nulls and empty {@code
    *       Optional}s are not written, and a missing reference is read as null or as empty.
    *   <li>A {@code Set} is read in the order in which it was written.
+   *   <li>It is {@link #exact()}, so a field whose type has changed is not converted to another
+   *       value.
    * </ul>
    *
    * @param type the class, or the sealed type that several classes implement
@@ -195,8 +228,8 @@ public final class CborCodec<T> implements Codec<T> {
     Versions.requireForCodec();
     CBORMapper mapper = CborMappers.forRecords();
     CborSealedTypes.checkNames(mapper.getSerializationConfig(), type);
-    CborCodec<T> lenient = new CborCodec<>(type, mapper, migration, null);
-    return new CborCodec<>(lenient, CborMissingFields.strictForPrimitives(lenient.reader));
+    Reading reading = new Reading(CborMissingFields::strictForPrimitives, true, true);
+    return new CborCodec<>(type, mapper, migration, null, reading);
   }
 
   /**
@@ -301,13 +334,37 @@ public final class CborCodec<T> implements Codec<T> {
    * always strict.
    *
    * <p>If it is switched on later without a migration, a replica waits at the first old command
-   * that lacks a field. Both this check and the warning cover only constructor parameters. A field
-   * that Jackson assigns directly or through a setter silently keeps its initial value.
+   * that lacks a field. Both this check and the warning cover only constructor parameters. For a
+   * field that Jackson assigns directly or through a setter, see {@link #exact()}.
    *
    * @return a codec that writes the same bytes
    */
   public CborCodec<T> strict() {
-    return new CborCodec<>(this, CborMissingFields.strict(reader));
+    return with(new Reading(reading.and(CborMissingFields::strict), reading.isExact(), false));
+  }
+
+  /**
+   * The same codec, except that it reads a value as it was written or refuses it, also after a
+   * class has changed. {@link #forJava(Class)} always does this. The other codecs let Jackson
+   * convert a field whose type has changed, so that they read 19.99 into a {@code long} as 19.
+   *
+   * <ul>
+   *   <li>A number can become any type of number that holds it without a loss, and a text can
+   *       become any type that keeps all of it. No number becomes a text, a boolean, an enum or a
+   *       time, and no text becomes a number, unless the class itself writes the field so.
+   *   <li>A list with equal elements does not become a set, and null does not become a primitive.
+   *   <li>A missing primitive that a setter or a field would leave at 0 or false is refused.
+   *   <li>A field that is {@code READ_ONLY} is read, too.
+   *   <li>Queries and their answers are checked, as commands and rows are.
+   * </ul>
+   *
+   * <p>A replica cannot refuse an entry that is committed. So without recording, it converts a
+   * command, and whatever {@code apply} reads, and logs one warning.
+   *
+   * @return a codec that writes the same bytes
+   */
+  public CborCodec<T> exact() {
+    return with(new Reading(reading.options(), true, reading.isDefault()));
   }
 
   /**
@@ -320,7 +377,9 @@ public final class CborCodec<T> implements Codec<T> {
    * @return a codec that writes the same bytes
    */
   public CborCodec<T> ignoringUnknownFields() {
-    return new CborCodec<>(this, reader.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES));
+    UnaryOperator<ObjectReader> options =
+        reading.and(it -> it.without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES));
+    return with(new Reading(options, reading.isExact(), reading.isDefault()));
   }
 
   /** Returns the class or interface that this codec was made for. */
@@ -431,7 +490,10 @@ public final class CborCodec<T> implements Codec<T> {
     JacksonMigration known = migration;
     int current = known == null ? CborVersion.FIRST : known.currentVersion();
     if (version == current) {
-      return readerOfBytes.readValue(bytes, offset, length);
+      Long number = type == Long.class ? CborLongs.read(bytes, offset, length) : null;
+      return number != null
+          ? type.cast(number)
+          : read(chosen -> chosen.readValue(bytes, offset, length));
     }
     int newest = known == null ? current : Math.max(current, known.supportedForwardVersion());
     if (known == null || version > newest) {
@@ -439,7 +501,14 @@ public final class CborCodec<T> implements Codec<T> {
           "%s was written in version %d, this release reads up to %d: upgrade it first"
               .formatted(type.getName(), version, newest));
     }
-    JsonNode tree = readerOfBytes.readTree(bytes, offset, length);
-    return reader.readValue(known.transform(version, tree));
+    JsonNode tree = known.transform(version, reader.readTree(bytes, offset, length));
+    // Kotlin's module reads a value class as if it were the whole input.
+    return read(
+        chosen -> chosen.without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readValue(tree));
+  }
+
+  @SuppressWarnings("unchecked") // Each reader was made for this type.
+  private @Nullable T read(CborExactReader.Input input) throws IOException {
+    return (T) (exactReader == null ? input.readWith(reader) : exactReader.read(input, reader));
   }
 }

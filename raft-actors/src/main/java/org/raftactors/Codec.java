@@ -24,8 +24,9 @@ import org.raftactors.codec.DefaultCodecs;
  *
  * <p>A client decodes each command once before sending it. With {@code StateStore.recording}, a
  * command, row, message or result of a {@link CborCodec} is refused before its commit if it cannot
- * be read back, or would come back changed. Any other command that merely differs from its decoded
- * copy is sent, and the client logs one warning for that class.
+ * be read back, or would come back changed. The default codec also refuses such a query or answer.
+ * Any other command that merely differs from its decoded copy is sent, and the client logs one
+ * warning for that class.
  *
  * @param <T> the values
  */

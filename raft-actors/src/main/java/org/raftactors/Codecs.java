@@ -1,8 +1,10 @@
 package org.raftactors;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.raftactors.codec.KeyedCodec;
+import org.raftactors.codec.cbor.CborTypeCheck;
 
 /**
  * The codecs of a state machine. They can also {@linkplain #withKeys(Function, Function) name the
@@ -29,9 +31,11 @@ public record Codecs<C, Q, R>(Codec<C> command, Codec<Q> query, Codec<R> result)
    * @param <Q> queries
    * @param <R> results
    * @return codecs that do not name keys yet
-   * @throws IllegalArgumentException if two classes of a type have the same stored name
+   * @throws IllegalArgumentException if two classes of a type have the same stored name, or if a
+   *     record is the key of a map and would not come back
    */
   public static <C, Q, R> Codecs<C, Q, R> of(Class<C> command, Class<Q> query, Class<R> result) {
+    List.of(command, query, result).forEach(CborTypeCheck::refuseLostMaps);
     Codec<R> results = Codec.of(result);
     return new Codecs<>(
         Codec.of(command),

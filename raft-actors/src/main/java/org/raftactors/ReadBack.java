@@ -114,7 +114,9 @@ public final class ReadBack {
   private static <C> void requireSame(Codec<C> codec, C command, byte[] bytes) {
     C read = decode(codec, command, bytes);
     if (KeyedCodec.withoutKeys(codec) instanceof CborCodec) {
-      String change = CborComparison.findChange(command, read, doubt -> {});
+      String change =
+          CborComparison.findChange(
+              command, read, CborComparison.Rigor.ofStored(codec), doubt -> {});
       if (change != null) {
         throw new IllegalArgumentException(difference(command, read) + ", but " + change);
       }

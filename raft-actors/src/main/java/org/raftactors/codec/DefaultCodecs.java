@@ -24,7 +24,12 @@ public final class DefaultCodecs extends ClassValue<Codec<?>> {
 
     @Override
     public String decode(byte[] bytes, int offset, int length) {
-      return PlainCodecs.TEXT.decode(bytes, offset, length);
+      try {
+        return PlainCodecs.TEXT.decode(bytes, offset, length);
+      } catch (IllegalArgumentException e) {
+        String advice = "the stored value is no String: read it with the type that has written it";
+        throw new CodecException(advice, e.getMessage() + ", so " + advice, e);
+      }
     }
   }
 

@@ -15,6 +15,8 @@ import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.codec.bounded.LargeStack;
 import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.codec.cbor.CborComparison;
+import org.raftactors.codec.cbor.CborComparison.Rigor;
+import org.raftactors.codec.cbor.CborExactReader;
 import org.raftactors.codec.cbor.CborRemedies;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
@@ -129,8 +131,28 @@ public final class ValueCheck {
   /** Throws a {@link CodecException} if the bytes of a value must not be stored. */
   public <T> void verify(Codec<T> codec, T value, byte[] bytes) {
     if (covers(codec)) {
+      verify(codec, value, bytes, CborExactReader.of(codec), Rigor.ofStored(codec));
+    }
+  }
+
+  /** Throws a {@link CodecException} if the bytes of a query or an answer must not be sent. */
+  public <T> void verifyPassing(Codec<T> codec, T value, byte[] bytes) {
+    CborExactReader exact = CborExactReader.of(codec);
+    if (exact != null) {
+      verify(codec, value, bytes, exact, Rigor.PASSING);
+    }
+  }
+
+  private <T> void verify(
+      Codec<T> codec, T value, byte[] bytes, @Nullable CborExactReader exact, Rigor rigor) {
+    if (exact == null || !exact.needsNoCheck(value)) {
       LargeStack.FOR_NEW_VALUES.run(
-          CborDepth.isDeep(bytes), () -> compare(value, decode(codec, value, bytes)));
+          CborDepth.isDeep(bytes),
+          () -> {
+            if (compare(value, decode(codec, value, bytes), rigor) && exact != null) {
+              exact.cameBack(value);
+            }
+          });
     }
   }
 
@@ -147,16 +169,17 @@ public final class ValueCheck {
     }
   }
 
-  private void compare(Object value, Object read) {
+  /** Returns true if the value has come back unchanged. */
+  private boolean compare(Object value, Object read, Rigor rigor) {
     String type = value.getClass().getName();
     String change;
     try {
-      change = CborComparison.findChange(value, read, doubt -> warn(type, doubt));
+      change = CborComparison.findChange(value, read, rigor, doubt -> warn(type, doubt));
     } catch (RuntimeException e) {
       REPEATED
           .about(type)
           .warn("A {} is stored unchecked, because comparing it failed", type, LogText.redact(e));
-      return;
+      return false;
     }
     if (change != null && refusesChanges) {
       throw new CodecException(
@@ -165,6 +188,7 @@ public final class ValueCheck {
     } else if (change != null) {
       warn(type, change);
     }
+    return change == null;
   }
 
   private static void warn(String type, String change) {

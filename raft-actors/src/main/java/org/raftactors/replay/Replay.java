@@ -26,6 +26,7 @@ import org.raftactors.apply.AppliedDigest;
 import org.raftactors.apply.HostedState;
 import org.raftactors.apply.WriteDigest;
 import org.raftactors.codec.PayloadLimit;
+import org.raftactors.codec.Replaying;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Recorded;
@@ -160,6 +161,7 @@ public final class Replay<C, Q, R> implements Closeable {
     } else if (entry.kind() == EntryKind.HOSTED && HostedEntry.isNewer(entry.payload())) {
       throw failure("a later release wrote the entry at index " + entry.index(), null);
     }
+    Replaying.begin();
     try {
       applier.apply(entry);
       if (changesFence) {
@@ -167,6 +169,8 @@ public final class Replay<C, Q, R> implements Closeable {
       }
     } catch (UncheckedIOException e) {
       throw e.getCause();
+    } finally {
+      Replaying.end();
     }
     position = entry.position();
     timestampMillis = Math.max(timestampMillis, entry.timestampMillis());

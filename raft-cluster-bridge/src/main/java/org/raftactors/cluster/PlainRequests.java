@@ -41,6 +41,7 @@ final class PlainRequests<C, Q, R> {
   private final ClientEngine engine;
   private final Codecs<C, Q, R> codecs;
   private final Supplier<ValueCheck> check;
+  private final ValueCheck checkOfQueries;
   private final ResultDecoding<R> results;
   private final Function<ProposalResult<byte[]>, ProposalResult<R>> outcomes;
   private final RequestKeys<C, Q> keys;
@@ -55,6 +56,7 @@ final class PlainRequests<C, Q, R> {
         engine,
         codecs,
         check,
+        ValueCheck.of(engine.system()),
         null,
         new AtomicBoolean(Determinism.of(engine.system()) == Determinism.STRICT));
   }
@@ -64,12 +66,14 @@ final class PlainRequests<C, Q, R> {
       ClientEngine engine,
       Codecs<C, Q, R> codecs,
       Supplier<ValueCheck> check,
+      ValueCheck checkOfQueries,
       @Nullable MappedPartition named,
       AtomicBoolean warnsOfRetries) {
     this.host = host;
     this.engine = engine;
     this.codecs = codecs;
     this.check = check;
+    this.checkOfQueries = checkOfQueries;
     this.results = new ResultDecoding<>(codecs.result());
     this.outcomes = results::decoded;
     this.keys = new RequestKeys<>(codecs, named != null || !host.needsKeys());
@@ -93,12 +97,13 @@ final class PlainRequests<C, Q, R> {
       throw new IllegalArgumentException(
           "partition " + partition + " has no name: commands reach it by their keys only");
     }
-    return new PlainRequests<>(host, engine, codecs, check, found, warnsOfRetries);
+    return new PlainRequests<>(host, engine, codecs, check, checkOfQueries, found, warnsOfRetries);
   }
 
   PlainRequests<C, Q, R> internal() {
     Supplier<ValueCheck> passingOn = () -> check.get().withDefaultLimits();
-    return new PlainRequests<>(host, engine.internal(), codecs, passingOn, named, warnsOfRetries);
+    return new PlainRequests<>(
+        host, engine.internal(), codecs, passingOn, checkOfQueries, named, warnsOfRetries);
   }
 
   RequestKeys<C, Q> keys() {
@@ -192,6 +197,7 @@ final class PlainRequests<C, Q, R> {
       throw new IllegalArgumentException(
           "the query begins with 16 bytes that the library reserves");
     }
+    checkOfQueries.verifyPassing(codecs.query(), query, bytes);
     return bytes;
   }
 

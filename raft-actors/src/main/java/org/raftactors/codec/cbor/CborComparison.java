@@ -32,6 +32,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.Codec;
 import org.raftactors.codec.cbor.CborFields.Field;
 import scala.Product;
 import scala.collection.SortedOps;
@@ -43,6 +44,20 @@ import scala.jdk.javaapi.CollectionConverters;
  * fields and classes that lack it.
  */
 public final class CborComparison {
+
+  /** What a comparison counts as a change. */
+  public enum Rigor {
+    /** For codecs that convert values, which get no refusal that release 0.6.0 did not have. */
+    LENIENT,
+    /** Also notices zones, the state of the JDK's classes, and fields that annotations hide. */
+    STORED,
+    /** For queries and answers. Nothing is added to their collections, which need not sort. */
+    PASSING;
+
+    public static Rigor ofStored(Codec<?> codec) {
+      return CborExactReader.of(codec) == null ? LENIENT : STORED;
+    }
+  }
 
   private static final String OTHER_VALUE =
       "would come back as another value. Its getter and constructor must keep it unchanged, and its"
@@ -59,6 +74,16 @@ public final class CborComparison {
   private static final String OTHER_KEYS =
       "would come back with other keys, because a map stores a key as its toString(). Use strings,"
           + " numbers or enums, or annotate the only component of the key with @JsonValue";
+
+  private static final String IGNORED =
+      "holds a value that is not stored, because an annotation of Jackson leaves it out. If the"
+          + " value is needed, remove the annotation, and use another class for the web";
+  private static final String OTHER_ZONE =
+      "would come back in another time zone. Use a ZonedDateTime without @JsonFormat, or an"
+          + " Instant";
+  private static final String OTHER_STATE =
+      "holds a %s, whose state is not stored. Store its data in a record, or make the field"
+          + " transient if it may be lost";
 
   private static final List<Object> EMPTY =
       List.of(
@@ -96,6 +121,7 @@ public final class CborComparison {
     }
   }
 
+  private final Rigor rigor;
   private final Consumer<String> doubts;
 
   /**
@@ -104,7 +130,8 @@ public final class CborComparison {
    */
   private final Set<Pair> visited = new HashSet<>();
 
-  private CborComparison(Consumer<String> doubts) {
+  private CborComparison(Rigor rigor, Consumer<String> doubts) {
+    this.rigor = rigor;
     this.doubts = doubts;
   }
 
@@ -113,8 +140,9 @@ public final class CborComparison {
    *
    * @param doubts gets the changes that correct programs may have
    */
-  public static @Nullable String findChange(Object written, Object read, Consumer<String> doubts) {
-    Change change = new CborComparison(doubts).compare(written, read, null);
+  public static @Nullable String findChange(
+      Object written, Object read, Rigor rigor, Consumer<String> doubts) {
+    Change change = new CborComparison(rigor, doubts).compare(written, read, null);
     return change == null ? null : change.text();
   }
 
@@ -128,6 +156,8 @@ public final class CborComparison {
     Object read = content(copy);
     if (written == null || read == null) {
       return unless(written == null && (read == null || EMPTY.contains(read)), at);
+    } else if (one != written && rigor != Rigor.LENIENT && losesZone(one, copy)) {
+      return new Change(at, OTHER_ZONE);
     } else if (one != written && copy == read && !(one instanceof CharSequence)) {
       return otherClass(Objects.requireNonNull(one), read, at); // A wrapper was lost.
     } else if (written instanceof Record && written.getClass() == read.getClass()) {
@@ -155,8 +185,38 @@ public final class CborComparison {
     } else if (fields.isOpaque()
         && (written instanceof Number || written instanceof AtomicBoolean)) {
       return unless(written.toString().equals(read.toString()), at);
+    } else if (fields.isOpaque() && rigor != Rigor.LENIENT) {
+      return compareHiddenState(written, read, at);
     }
     return compareFields(written, read, at);
+  }
+
+  private static boolean losesZone(@Nullable Object one, @Nullable Object copy) {
+    if (one instanceof Optional<?> held && copy instanceof Optional<?> other) {
+      return losesZone(held.orElse(null), other.orElse(null));
+    } else if (one instanceof Calendar date && copy instanceof Calendar other) {
+      return !date.getTimeZone().hasSameRules(other.getTimeZone());
+    } else if (one instanceof ZonedDateTime date && copy instanceof ZonedDateTime other) {
+      return !date.getZone().normalized().equals(other.getZone().normalized());
+    }
+    return one instanceof OffsetDateTime date
+        && copy instanceof OffsetDateTime other
+        && !date.getOffset().equals(other.getOffset());
+  }
+
+  /** An object of the JDK without equals, such as a Random, shows its state at most as its text. */
+  private @Nullable Change compareHiddenState(Object written, Object read, @Nullable Field at) {
+    String type = written.getClass().getName();
+    boolean isLock = written.getClass() == Object.class || type.contains(".concurrent.locks.");
+    if (isLock || written.toString().equals(read.toString())) {
+      return null;
+    }
+    Change change = new Change(at, OTHER_STATE.formatted(type));
+    if (at == null || at.isVisible()) {
+      return change;
+    }
+    doubts.accept(change.text()); // A private helper, such as a formatter, is made anew.
+    return null;
   }
 
   private static Change otherClass(Object written, Object read, @Nullable Field at) {
@@ -230,9 +290,13 @@ public final class CborComparison {
       return null;
     }
     Change first = null;
-    for (Field field : CborFields.BY_CLASS.get(written.getClass()).all()) {
+    CborFields fields = CborFields.BY_CLASS.get(written.getClass());
+    for (Field field : fields.all()) {
       Change change = compare(field.of(written), field.of(read), field);
-      if (change == null || (at != null && CborFields.omits(at.member(), field.member()))) {
+      if (change == null) {
+        continue;
+      } else if (at != null && CborFields.omits(at.member(), field.member())) {
+        warnIfLost(field, written, read);
         continue;
       }
       boolean shows =
@@ -248,8 +312,37 @@ public final class CborComparison {
     }
     if (first != null) {
       visited.remove(new Pair(written, read));
+    } else if (rigor != Rigor.LENIENT && fields.hasHidden()) {
+      compareHidden(fields, written, read);
     }
     return first;
+  }
+
+  /** These fields only get a warning, because programs that lose them have always worked. */
+  private void compareHidden(CborFields fields, Object written, Object read) {
+    for (Field field : fields.ignored()) {
+      warnIfLost(field, written, read);
+    }
+    for (Field field : fields.readOnly()) {
+      Change change = compare(field.of(written), field.of(read), field);
+      if (change != null) {
+        doubts.accept(change.text());
+      }
+    }
+  }
+
+  /** It does not look into the field, which may hold any object of the application. */
+  private void warnIfLost(Field field, Object written, Object read) {
+    Object value = field.member().getValue(written);
+    Object copy = field.member().getValue(read);
+    if (rigor != Rigor.LENIENT
+        && CborFields.holdsValue(value)
+        && !Objects.deepEquals(value, copy)
+        && (copy == null
+            || copy.getClass().isArray()
+            || CborFields.BY_CLASS.get(copy.getClass()).hasEquals())) {
+      doubts.accept(new Change(field, IGNORED).text());
+    }
   }
 
   /** Equal answers of the getter are not enough, because it may also hide or mask data. */
@@ -289,8 +382,11 @@ public final class CborComparison {
             && (orderRead == null || orderRead.equals(Comparator.naturalOrder()))
             && !(read instanceof List)
             && !CborEquivalents.sortsNaturally(order);
+    boolean onlyStopsSorting =
+        rigor == Rigor.PASSING && !(written instanceof PriorityQueue) && orderRead == null;
     // This holds even without elements, since later elements would be sorted in the wrong order.
-    if (losesComparator || (written instanceof PriorityQueue && orderRead == null)) {
+    if ((losesComparator && !onlyStopsSorting)
+        || (written instanceof PriorityQueue && orderRead == null)) {
       return new Change(at, OTHER_ORDER);
     }
     if (written instanceof Set
@@ -300,7 +396,11 @@ public final class CborComparison {
       return new Change(at, OTHER_CLASS.formatted("Set", "List"));
     }
     Change change = compareInOrder(elements, copies, at);
-    boolean isDoubtful = written instanceof SortedSet && orderRead == null;
+    boolean isDoubtful =
+        orderRead == null
+            && rigor != Rigor.PASSING
+            && (written instanceof SortedSet
+                || (written instanceof SortedMap && rigor == Rigor.STORED));
     if (change != null && (elements instanceof Set || written instanceof PriorityQueue)) {
       change = compareInAnyOrder(elements, copies, at);
       if (change == null && order != null && elements instanceof Set) {

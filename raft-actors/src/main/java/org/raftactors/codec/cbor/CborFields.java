@@ -18,18 +18,30 @@ import com.fasterxml.jackson.databind.util.IgnorePropertiesUtil;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields that hold the data of a class, without those that it ignores on purpose. They are
- * found once for each class.
+ * The fields that hold the data of a class. They are found once for each class.
  *
+ * @param all the fields without those of the next two lists
+ * @param readOnly the fields that only the default codec reads
+ * @param ignored the fields that an annotation leaves out
  * @param isOpaque true if the class belongs to the JDK or to a language, so that it lists no fields
  */
-record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
+record CborFields(
+    List<Field> all,
+    List<Field> readOnly,
+    List<Field> ignored,
+    boolean isOpaque,
+    boolean hasEquals) {
 
   /** A field is visible if Jackson has a way to write it. */
   record Field(AnnotatedField member, @Nullable AnnotatedMethod getter, boolean isVisible) {
@@ -62,6 +74,16 @@ record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
   private static final SerializationConfig CONFIG = new ObjectMapper().getSerializationConfig();
   private static final AnnotationIntrospector ANNOTATIONS = CONFIG.getAnnotationIntrospector();
 
+  private static final List<Object> NOTHING =
+      List.of(
+          false,
+          '\0',
+          "",
+          Optional.empty(),
+          OptionalInt.empty(),
+          OptionalLong.empty(),
+          OptionalDouble.empty());
+
   static final ClassValue<CborFields> BY_CLASS =
       new ClassValue<>() {
         @Override
@@ -72,7 +94,9 @@ record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
                   .anyMatch(
                       it ->
                           it.getName().equals("equals") && it.getDeclaringClass() != Object.class);
-          return new CborFields(isOpaque ? List.of() : find(type), isOpaque, hasEquals);
+          return isOpaque
+              ? new CborFields(List.of(), List.of(), List.of(), true, hasEquals)
+              : find(type, hasEquals);
         }
       };
 
@@ -80,9 +104,11 @@ record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
     return PLATFORM.matcher(type.getName()).matches();
   }
 
-  private static List<Field> find(Class<?> type) {
+  private static CborFields find(Class<?> type, boolean hasEquals) {
     AnnotatedClass owner = AnnotatedClassResolver.resolve(CONFIG, CONFIG.constructType(type), null);
     List<Field> fields = new ArrayList<>();
+    List<Field> readOnly = new ArrayList<>();
+    List<Field> ignored = new ArrayList<>();
     for (AnnotatedField field : owner.fields()) {
       String name = field.getName();
       String property = type.isRecord() ? name : name.replaceFirst("^(_|m(?=[A-Z]))", "");
@@ -101,9 +127,16 @@ record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
                   : getter;
         }
       }
-      if (holdsData(field)
-          && !omits(owner, field)
-          && members.stream().noneMatch(CborFields::isIgnored)) {
+      if (!holdsData(field) || members.stream().anyMatch(CborFields::isBackReference)) {
+        continue;
+      }
+      if (omits(owner, field)
+          || field.getRawType().isAnnotationPresent(JsonIgnoreType.class)
+          || members.stream().anyMatch(CborFields::isIgnored)) {
+        ignored.add(new Field(field, null, false));
+      } else if (members.stream().anyMatch(it -> hasAccess(it, Access.READ_ONLY))) {
+        readOnly.add(new Field(field, getter, true));
+      } else {
         boolean isNamed = members.stream().anyMatch(it -> it.hasAnnotation(JsonProperty.class));
         boolean isDetected =
             (getter != null && property.equals(name))
@@ -111,24 +144,48 @@ record CborFields(List<Field> all, boolean isOpaque, boolean hasEquals) {
         fields.add(new Field(field, getter, isNamed || isDetected));
       }
     }
-    return List.copyOf(fields);
+    return new CborFields(
+        List.copyOf(fields), List.copyOf(readOnly), List.copyOf(ignored), false, hasEquals);
+  }
+
+  boolean hasHidden() {
+    return !readOnly.isEmpty() || !ignored.isEmpty();
+  }
+
+  List<Field> withHidden() {
+    return Stream.of(all, readOnly, ignored).flatMap(List::stream).toList();
+  }
+
+  /** Tells whether a value is more than null, zero, false or empty. */
+  static boolean holdsValue(@Nullable Object value) {
+    if (value instanceof Number number) {
+      return number.doubleValue() != 0;
+    } else if (value instanceof Collection<?> all) {
+      return !all.isEmpty();
+    } else if (value instanceof Map<?, ?> map) {
+      return !map.isEmpty();
+    }
+    return value != null && !NOTHING.contains(value);
   }
 
   /** Compilers and agents mark the fields that they add with a dollar sign. */
   private static boolean holdsData(AnnotatedField field) {
     return !field.isTransient()
         && !field.getName().contains("$")
-        && !field.getRawType().isAnnotationPresent(JsonIgnoreType.class)
         && !isOfPlatform(field.getDeclaringClass())
         && field.getAnnotated().trySetAccessible();
   }
 
   private static boolean isIgnored(AnnotatedMember member) {
-    Access access = ANNOTATIONS.findPropertyAccess(member);
-    return ANNOTATIONS.hasIgnoreMarker(member)
-        || member.hasAnnotation(JsonBackReference.class)
-        || access == Access.READ_ONLY
-        || access == Access.WRITE_ONLY;
+    return ANNOTATIONS.hasIgnoreMarker(member) || hasAccess(member, Access.WRITE_ONLY);
+  }
+
+  private static boolean hasAccess(AnnotatedMember member, Access access) {
+    return ANNOTATIONS.findPropertyAccess(member) == access;
+  }
+
+  private static boolean isBackReference(AnnotatedMember member) {
+    return member.hasAnnotation(JsonBackReference.class);
   }
 
   static String storedName(AnnotatedField field) {

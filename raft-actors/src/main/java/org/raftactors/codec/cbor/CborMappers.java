@@ -1,10 +1,12 @@
 package org.raftactors.codec.cbor;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
@@ -49,6 +51,7 @@ public final class CborMappers {
         omittingAbsent(new CborSealedTypes())
             .accessorNaming(new CborComponents())
             .addHandler(new CborSealedTypes.OwnName())
+            .addModule(new CborExtraTypes())
             .addModule(new SimpleModule().addAbstractTypeMapping(Set.class, LinkedHashSet.class));
     return checked(builder.build(), CborProperties.REFUSED);
   }
@@ -107,6 +110,26 @@ public final class CborMappers {
         .addModules(new ParameterNamesModule(), new Jdk8Module(), new JavaTimeModule())
         .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
         .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  }
+
+  /**
+   * Returns a reader for a type. Jackson keeps a table of the names that it has read, and copies it
+   * for each value that has a new name. So a type with maps is read without that table.
+   */
+  static ObjectReader readerFor(CBORMapper mapper, Class<?> type) {
+    ObjectReader reader = mapper.readerFor(type);
+    if (!CborTypes.hasMaps(mapper.getSerializationConfig(), type)) {
+      return reader;
+    }
+    CBORFactory withoutTable =
+        mapper
+            .getFactory()
+            .rebuild()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(mapper.getFactory().streamReadConstraints())
+            .build();
+    withoutTable.setCodec(mapper);
+    return reader.with(withoutTable);
   }
 
   private static CBORMapper checked(CBORMapper mapper, Consumer<String> lossy) {

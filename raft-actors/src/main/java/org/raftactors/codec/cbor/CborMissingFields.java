@@ -138,7 +138,9 @@ public final class CborMissingFields extends StdValueInstantiator {
 
   /** Jackson calls {@code Optional} and its relatives reference types. */
   private static boolean mayBeMissing(SettableBeanProperty parameter) {
-    return parameter.getType().isReferenceType() || parameter.isIgnorable();
+    return parameter.getType().isReferenceType()
+        || parameter.isIgnorable()
+        || CborReadOnly.marks(parameter);
   }
 
   private void missing(DeserializationContext context, SettableBeanProperty parameter)
@@ -152,7 +154,7 @@ public final class CborMissingFields extends StdValueInstantiator {
               .map(language -> "give it a default value and use " + language.factory())
               .orElse(forNull + "make it an Optional");
       String advice =
-          "the field \"%s\" of %s is missing or null: %s, or fill it in with a migration"
+          "the field \"%s\" of %s is missing or null: %s, or fill it in with a migration. If it was renamed, give it its old name with @JsonProperty"
               .formatted(parameter.getName(), getValueClass().getName(), remedy);
       throw MismatchedInputException.from(context.getParser(), parameter.getType(), advice)
           .withCause(new CodecException(advice));

@@ -113,6 +113,10 @@ final class CborProperties extends BeanSerializerModifier {
   }
 
   private static String text(BeanDescription bean, String lost) {
+    if (bean.getBeanClass().isRecord()) {
+      return "the component \"%s\" of %s would be lost: remove the annotation that keeps it from being written, such as the access WRITE_ONLY, or use @JsonIgnore if it may be lost"
+          .formatted(lost, bean.getBeanClass().getName());
+    }
     return "the constructor of %s takes \"%s\", which would be lost: %s, or give it a method get%s() or an annotation @JsonProperty"
         .formatted(
             bean.getBeanClass().getName(),

@@ -28,7 +28,7 @@ public final class CborRemedies {
         Object from = Objects.requireNonNullElse(step.getFrom(), Object.class);
         Class<?> owner = from instanceof Class<?> type ? type : from.getClass();
         // Any other name in the path could be the key of a map.
-        for (CborFields.Field field : CborFields.BY_CLASS.get(owner).all()) {
+        for (CborFields.Field field : CborFields.BY_CLASS.get(owner).withHidden()) {
           if (CborFields.storedName(field.member()).equals(step.getFieldName())) {
             place =
                 "in the field \"%s\" of %s, ".formatted(field.member().getName(), owner.getName());
@@ -84,7 +84,15 @@ public final class CborRemedies {
       return "Jackson cannot handle %s there: use records as values, and strings, numbers or enums as keys of maps"
           .formatted(invalid.getType().getRawClass().getName());
     }
-    return "a value does not fit its declared type, or a constructor or getter has thrown";
+    return failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null
+        ? CborDoubt.conversion("of another kind", mismatch.getTargetType())
+        : "a value does not fit its declared type, or a constructor or getter has thrown";
+  }
+
+  /** Tells whether Jackson can read no value of a type at all. */
+  static boolean isAboutTheType(JsonMappingException failure) {
+    return failure instanceof InvalidDefinitionException
+        || (failure instanceof MismatchedInputException mismatch && lacksCreator(mismatch));
   }
 
   /**
@@ -116,9 +124,11 @@ public final class CborRemedies {
         CborLanguage.of(type.getRawClass())
             .filter(language -> language != chosen)
             .map(language -> "use " + language.factory());
-    if (type.isAbstract() && !name.startsWith("scala.") && !name.startsWith("java.")) {
+    if (name.matches("(tools\\.jackson|com\\.google\\.gson|jakarta\\.json)\\..*")) {
+      return Optional.of(name + " belongs to another library for JSON: store its text in a String");
+    } else if (type.isAbstract() && !name.startsWith("scala.") && !name.startsWith("java.")) {
       return Optional.of(
-          "%s is abstract, so each value must name its class: seal it and use Codecs.of or Codec.of, or annotate it with @JsonTypeInfo(use = Id.NAME), and list its classes in @JsonSubTypes%s"
+          "%s is abstract, so each value must name its class: seal it and use Codecs.of or Codec.of, or annotate it with @JsonTypeInfo(use = Id.NAME), and list its classes in @JsonSubTypes%s. If it is not your type, copy its data into a record"
               .formatted(name, codec.map(use -> ", and " + use).orElse("")));
     }
     return codec.map(use -> "this codec does not know the language of " + name + ": " + use);

@@ -13,7 +13,6 @@ import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
-import com.fasterxml.jackson.databind.introspect.AnnotatedClassResolver;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeIdResolver;
@@ -23,11 +22,9 @@ import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.CodecException;
@@ -101,25 +98,14 @@ public final class CborSealedTypes extends JacksonAnnotationIntrospector {
 
   /** Refuses two classes with one stored name, in a type or in any type that it contains. */
   public static void checkNames(SerializationConfig config, Class<?> type) {
-    checkNames(config, config.constructType(type), new HashSet<>());
-  }
-
-  private static void checkNames(SerializationConfig config, JavaType type, Set<Class<?>> seen) {
-    type.getBindings().getTypeParameters().forEach(each -> checkNames(config, each, seen));
-    if (type.isArrayType()) {
-      checkNames(config, type.getContentType(), seen);
-    } else if (!ClassUtil.isJDKClass(type.getRawClass()) && seen.add(type.getRawClass())) {
-      AnnotatedClass annotated = AnnotatedClassResolver.resolve(config, type, config);
-      List<JavaType> subtypes =
-          config.getSubtypeResolver().collectAndResolveSubtypesByClass(config, annotated).stream()
-              .map(named -> config.constructType(named.getType()))
-              .toList();
-      TypeSerializer writer = BeanSerializerFactory.instance.createTypeSerializer(config, type);
+    for (JavaType each : CborTypes.within(config, type)) {
+      TypeSerializer writer =
+          ClassUtil.isJDKClass(each.getRawClass())
+              ? null
+              : BeanSerializerFactory.instance.createTypeSerializer(config, each);
       if (writer != null && writer.getTypeIdResolver() != null) {
-        refuseDuplicates(writer.getTypeIdResolver(), subtypes);
+        refuseDuplicates(writer.getTypeIdResolver(), CborTypes.subtypesOf(config, each));
       }
-      subtypes.forEach(subtype -> checkNames(config, subtype, seen));
-      annotated.fields().forEach(field -> checkNames(config, field.getType(), seen));
     }
   }
 

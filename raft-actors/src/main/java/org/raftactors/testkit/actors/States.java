@@ -16,6 +16,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.StorageFailure;
 import org.raftactors.Token;
 import org.raftactors.actor.machine.applying.EntryContext;
+import org.raftactors.codec.Replaying;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -131,6 +132,19 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
 
   /** Applies an entry in a partition that owns only some keys, and returns its encoded result. */
   byte[] resultOf(StateMachine<C, Q, R> machine, Predicate<String> owned, AppliedLog.Entry entry) {
+    if (entry.changes() != null) {
+      return run(machine, owned, entry);
+    }
+    Replaying.begin(); // as the replicas have applied it
+    try {
+      return run(machine, owned, entry);
+    } finally {
+      Replaying.end();
+    }
+  }
+
+  private byte[] run(
+      StateMachine<C, Q, R> machine, Predicate<String> owned, AppliedLog.Entry entry) {
     byte[] bytes = entry.command();
     LogEntry logEntry =
         new LogEntry(

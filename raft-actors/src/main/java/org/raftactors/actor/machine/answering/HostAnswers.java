@@ -21,6 +21,7 @@ import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.actor.machine.MachineTraits;
 import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.codec.CodecException;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.EntryKind;
@@ -301,9 +302,17 @@ public final class HostAnswers<Q, R> {
       repeated.warn("{} cannot answer a query at {}", label, position, LogText.redact(e));
       // Another replica may have a release that reads the query, but it has the same state.
       return decoded
-          ? CoreAnswers.refused(RejectCause.QUERY_FAILED, CoreAnswers.NEVER_AGAIN)
-          : CoreAnswers.refused(RejectCause.QUERY_UNREADABLE, Duration.ZERO);
+          ? failed(RejectCause.QUERY_FAILED, CoreAnswers.NEVER_AGAIN, e)
+          : failed(RejectCause.QUERY_UNREADABLE, Duration.ZERO, e);
     }
+  }
+
+  /** Tells the reader the class, the field and the remedy if a codec has refused a value. */
+  private static ReadResult<?> failed(RejectCause cause, Duration retryAfter, Throwable thrown) {
+    return CodecException.adviceIn(thrown)
+        .map(CodecException::withSimpleNames)
+        .<ReadResult<?>>map(it -> ReadResult.Rejected.of(cause, it, Optional.empty(), retryAfter))
+        .orElseGet(() -> CoreAnswers.refused(cause, retryAfter));
   }
 
   @SuppressWarnings("NullAway") // null is allowed if the result codec supports it

@@ -5,6 +5,7 @@ import java.util.Set;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Codec;
+import org.raftactors.codec.ValueCheck;
 import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.monitoring.ApplicationFailures;
@@ -52,6 +53,7 @@ final class ResultWriter<R> {
   private static final Logger logger = LoggerFactory.getLogger(ResultWriter.class);
 
   private final Codec<R> codec;
+  private final ValueCheck values;
   private final String label;
   private final boolean hasRemoting;
   private final long most;
@@ -64,6 +66,7 @@ final class ResultWriter<R> {
    */
   ResultWriter(Codec<R> codec, ActorSystem<?> system, String label) {
     this.codec = codec;
+    this.values = ValueCheck.of(system);
     this.label = label;
     this.hasRemoting = system.address().hasGlobalScope();
     this.most =
@@ -76,7 +79,8 @@ final class ResultWriter<R> {
    * @param kind of the request
    * @param replyTo gets it
    * @throws TooLarge if it does not fit a message, and must
-   * @throws RuntimeException if the codec refuses it, as most do with null
+   * @throws RuntimeException if the codec refuses it, as most do with null, or if the answer to a
+   *     query would arrive changed
    */
   byte[] encode(R result, Kind kind, ActorRef<?> replyTo) {
     boolean isLocal = !replyTo.path().address().hasGlobalScope();
@@ -88,6 +92,9 @@ final class ResultWriter<R> {
           label,
           new TooLarge(bytes.length + " bytes", most, false).getMessage(),
           kind.consequence);
+    }
+    if (kind == Kind.QUERY) { // The result of a command is checked before its commit.
+      values.verifyPassing(codec, result, bytes);
     }
     return bytes;
   }

@@ -9,6 +9,7 @@ import org.raftactors.actor.machine.ReplicaBlueprint;
 import org.raftactors.actor.machine.ReplicaClock;
 import org.raftactors.actor.machine.StateMachineFailure;
 import org.raftactors.actor.machine.answering.UnansweredRequests;
+import org.raftactors.codec.Replaying;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.ApplyTimes;
@@ -47,11 +48,14 @@ public final class CommandCalls<C, R> {
   }
 
   public C decode(LogEntry entry, byte[] bytes, int offset, int length) throws Undecodable {
+    Replaying.begin();
     try {
       return blueprint.codecs().command().decode(bytes, offset, length);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       throw new Undecodable(blueprint, entry, e);
+    } finally {
+      Replaying.end();
     }
   }
 
@@ -77,6 +81,7 @@ public final class CommandCalls<C, R> {
   }
 
   R apply(StateMachine<C, ?, R> machine, ApplyContext context, LogEntry entry, C command) {
+    Replaying.begin();
     try {
       return call(machine::apply, context, entry, command);
     } catch (KeyNotOwnedException | Declined e) {
@@ -91,6 +96,8 @@ public final class CommandCalls<C, R> {
               + ", which every replica has to apply: deploy a state machine that can, and start"
               + " again. It threw",
           e);
+    } finally {
+      Replaying.end();
     }
   }
 

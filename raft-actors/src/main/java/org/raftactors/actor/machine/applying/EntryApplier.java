@@ -16,6 +16,7 @@ import org.raftactors.StateMachine;
 import org.raftactors.actor.machine.answering.HostedRequest;
 import org.raftactors.apply.HostedState;
 import org.raftactors.apply.RecordedStep;
+import org.raftactors.codec.Replaying;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.EntryRefused;
@@ -254,7 +255,9 @@ public abstract class EntryApplier<C, R, X extends Exception> {
   /** Decodes all before any is applied, so that a replica never stops within an entry. */
   @SuppressWarnings("unchecked") // by the same codec
   private List<C> commands(LogEntry entry, Body body, @Nullable Object waiter) throws X {
-    if (waiter instanceof HostedRequest request && request.decoded() != null) {
+    if (waiter instanceof HostedRequest request
+        && request.decoded() != null
+        && Replaying.readsSameValues()) {
       return (List<C>) request.decoded();
     }
     List<C> commands = new ArrayList<>(body.commands().size());

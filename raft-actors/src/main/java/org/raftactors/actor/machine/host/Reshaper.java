@@ -18,6 +18,7 @@ import org.raftactors.actor.machine.Tenancy;
 import org.raftactors.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.actor.machine.starting.StagedSource;
 import org.raftactors.apply.HostedState;
+import org.raftactors.codec.Replaying;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.membership.Fence;
 import org.raftactors.core.reshape.Attachment;
@@ -201,6 +202,7 @@ final class Reshaper<C, Q, R> {
   }
 
   private <T> T call(String method, LogEntry entry, Supplier<T> application) {
+    Replaying.begin();
     try {
       return application.get();
     } catch (Throwable e) {
@@ -210,6 +212,8 @@ final class Reshaper<C, Q, R> {
           "%s cannot %s at entry %s: deploy a state machine that can, and start again. It threw"
               .formatted(blueprint.label(), method, entry.position()),
           e);
+    } finally {
+      Replaying.end();
     }
   }
 }

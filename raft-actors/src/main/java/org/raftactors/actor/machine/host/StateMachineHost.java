@@ -46,6 +46,7 @@ import org.raftactors.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.actor.machine.starting.ReplayCheck;
 import org.raftactors.actor.machine.starting.StoredResults;
 import org.raftactors.apply.HostedState;
+import org.raftactors.codec.Replaying;
 import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.Round;
 import org.raftactors.core.hosted.HostedEntry;
@@ -540,7 +541,9 @@ public final class StateMachineHost<C, Q, R> {
   /** Decoded from the bytes of the entry: here, or when this replica took them into the log. */
   @SuppressWarnings("unchecked") // by the same codec
   private C command(LogEntry entry, @Nullable Object waiter) throws Undecodable {
-    if (waiter instanceof WaitingCommand waiting && waiting.decoded() != null) {
+    if (waiter instanceof WaitingCommand waiting
+        && waiting.decoded() != null
+        && Replaying.readsSameValues()) {
       return (C) waiting.decoded();
     }
     Payload payload = entry.payload();

@@ -27,6 +27,8 @@ class KotlinCodecTest {
     val limit: Long?,
   )
 
+  data class Priced(val account: String, val amount: Double)
+
   data class Times(val account: String, val amount: Long, val times: Int = 1)
 
   data class NoDefault(val account: String, val amount: Long, val times: Int)
@@ -92,6 +94,22 @@ class KotlinCodecTest {
     val replies = listOf(Insufficient, Balance(1), Insufficient)
     val value = Mixed(Id("x"), true, "u", mapOf(1L to listOf(2L)), replies, "a" to 3L)
     assertThat(copy(value)).isEqualTo(value)
+  }
+
+  @Test
+  fun anExactCodec_refusesAChangedType_andReadsAllElse() {
+    val priced = codec<Priced>().encode(Priced("a", 19.99))
+    assertThat(codec<Old>().read(priced)).isEqualTo(Old("a", 19))
+    refused("\"amount\"", "old type") { CborCodec.forKotlin(Old::class.java).exact().read(priced) }
+    refused("\"amount\"", "old type") { Codec.of(Old::class.java).read(priced) }
+
+    val value = Mixed(Id("x"), true, "u", mapOf(1L to listOf(2L)), listOf(Insufficient), "a" to 3L)
+    val exact = CborCodec.forKotlin(Mixed::class.java).exact()
+    assertThat(exact.read(exact.encode(value))).isEqualTo(value)
+    assertThat(CborCodec.forKotlin(Defaults::class.java).exact().read(old))
+      .isEqualTo(Defaults("a", 5, limit = null))
+    assertThat(CborCodec.forKotlin(Renamed::class.java, ToOwner).exact().read(old))
+      .isEqualTo(Renamed(Id("a"), 5, 1))
   }
 
   @Test

@@ -1,0 +1,213 @@
+package org.raftactors.codec.cbor;
+
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.CborCodec;
+import org.raftactors.Codec;
+import org.raftactors.codec.CodecException;
+import org.raftactors.codec.KeyedCodec;
+import org.raftactors.codec.Replaying;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads a value as it was written, or refuses it. A stored item may become its declared type in two
+ * cases: {@link CborItems} lists it, or the present class writes that same item for the value that
+ * was read, as a {@code long} with {@code @JsonFormat(shape = STRING)} does. Only values of the
+ * second kind are encoded again to find that out.
+ *
+ * <p>While {@link Replaying}, a value that would be refused is read as Jackson does it, with one
+ * warning.
+ */
+public final class CborExactReader {
+
+  private static final Logger LOG = LoggerFactory.getLogger(CborCodec.class);
+
+  /** Reads the same input with any reader, as often as it is asked. */
+  @FunctionalInterface
+  public interface Input {
+    @Nullable Object readWith(ObjectReader reader) throws IOException;
+  }
+
+  /** Set by {@link CborCodec}, whose public methods must not name this class. */
+  private static volatile Function<CborCodec<?>, @Nullable CborExactReader> finder = codec -> null;
+
+  private final Class<?> type;
+  private final CBORMapper mapper;
+  private final UnaryOperator<ObjectReader> options;
+  private final ObjectWriter writer;
+  private final CborReadOnly readOnly = new CborReadOnly();
+  private final ObjectReader exact;
+
+  /** The classes whose values all come back. Searching them is faster than hashing a class. */
+  private final Class<?>[] plain;
+
+  /** True for each of them that has passed one check. A thread that misses this checks again. */
+  private final boolean[] confirmed;
+
+  /** The texts name only classes and fields, so the program's size bounds their number. */
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+  /** Made when a {@code READ_ONLY} field turns out to have a type that Jackson cannot read. */
+  private volatile @Nullable ObjectReader skippingReadOnly;
+
+  /**
+   * For one codec.
+   *
+   * @param mapper writes the values, and is left as it is
+   * @param options gives a reader the options of the codec
+   * @param isDefault false unless the codec has the format of {@link Codec#of}, and reads nulls
+   */
+  public CborExactReader(
+      Class<?> type, CBORMapper mapper, UnaryOperator<ObjectReader> options, boolean isDefault) {
+    this.type = type;
+    this.mapper = mapper;
+    this.options = options;
+    this.writer = mapper.writerFor(type);
+    this.exact = guarded(readOnly);
+    this.plain =
+        isDefault ? CborTypeCheck.plainClassesOf(type).toArray(Class<?>[]::new) : new Class<?>[0];
+    this.confirmed = new boolean[plain.length];
+  }
+
+  public static void findWith(Function<CborCodec<?>, @Nullable CborExactReader> ofCodec) {
+    finder = ofCodec;
+  }
+
+  /** Returns null for a codec that is no {@link CborCodec}, or that converts values. */
+  public static @Nullable CborExactReader of(Codec<?> codec) {
+    return KeyedCodec.withoutKeys(codec) instanceof CborCodec<?> cbor ? finder.apply(cbor) : null;
+  }
+
+  /** Tells whether the class of a value proves that it comes back. */
+  public boolean needsNoCheck(Object value) {
+    int index = indexOf(value.getClass());
+    return index >= 0 && confirmed[index];
+  }
+
+  /** Notes that a value has come back, which shows that this Jackson can read its class at all. */
+  public void cameBack(Object value) {
+    int index = indexOf(value.getClass());
+    if (index >= 0) {
+      confirmed[index] = true;
+    }
+  }
+
+  private int indexOf(Class<?> ofValue) {
+    int index = plain.length - 1;
+    while (index >= 0 && plain[index] != ofValue) {
+      index--;
+    }
+    return index;
+  }
+
+  private ObjectReader guarded(@Nullable CborReadOnly annotations) {
+    CBORMapper copy = mapper.copy();
+    copy.registerModule(
+        new SimpleModule(CborConversions.class.getName())
+            .setDeserializerModifier(new CborConversions(mapper)));
+    CborUnknownFields.addTo(copy, mapper, this::warn);
+    if (annotations != null) {
+      copy.setConfig(
+          copy.getDeserializationConfig().withInsertedAnnotationIntrospector(annotations));
+    }
+    return options.apply(CborMappers.readerFor(copy, type));
+  }
+
+  /**
+   * Reads a value.
+   *
+   * @param lenient reads as release 0.6.0 did
+   * @throws CodecException if the value would be converted
+   */
+  public @Nullable Object read(Input input, ObjectReader lenient) throws IOException {
+    Object value;
+    try {
+      value = readWithAllFields(input);
+    } catch (IOException | RuntimeException e) {
+      if (!Replaying.isUnderWay()) {
+        throw e;
+      }
+      value = input.readWith(lenient);
+      warn(
+          "A committed entry cannot be refused, so a value is converted. Otherwise, the error would"
+              + " be: "
+              + CodecException.adviceIn(e).orElse("cannot read " + type.getName()));
+      return value;
+    }
+    Class<?> owner = readOnly.owner();
+    if (owner == null || !Replaying.isUnderWay()) {
+      return value;
+    }
+    warn(
+        "A committed entry is applied without the READ_ONLY fields of %s. Remove that access, or use StateStore.recording"
+            .formatted(owner.getName()));
+    return input.readWith(lenient);
+  }
+
+  private void warn(String text) {
+    if (warned.add(text)) {
+      LOG.warn("{}", text);
+    }
+  }
+
+  /** The check of values warns when such a field is lost. */
+  private @Nullable Object readWithAllFields(Input input) throws IOException {
+    try {
+      return readExactly(input, exact);
+    } catch (JsonMappingException e) {
+      if (readOnly.owner() == null || !CborRemedies.isAboutTheType(e)) {
+        throw e;
+      }
+      ObjectReader skipping = skippingReadOnly;
+      if (skipping == null) {
+        skipping = guarded(null);
+        skippingReadOnly = skipping;
+      }
+      return readExactly(input, skipping);
+    }
+  }
+
+  private @Nullable Object readExactly(Input input, ObjectReader reader) throws IOException {
+    List<CborDoubt> noted = CborDoubt.noted();
+    int before = noted.size();
+    try {
+      Object value = input.readWith(reader);
+      if (noted.size() > before) {
+        List<CborDoubt> doubts = new ArrayList<>(noted.subList(before, noted.size()));
+        doubts.removeAll(value == null ? Set.of() : doubtsOfOwnForm(value, reader, noted));
+        if (!doubts.isEmpty()) {
+          throw new CodecException("cannot read " + type.getName() + ": " + doubts.get(0).advice());
+        }
+      }
+      return value;
+    } finally {
+      if (noted.size() > before) {
+        CborDoubt.forgetAfter(before);
+      }
+    }
+  }
+
+  /** Returns the doubts about the bytes that the present classes write for a value. */
+  private Set<CborDoubt> doubtsOfOwnForm(Object value, ObjectReader reader, List<CborDoubt> noted) {
+    int before = noted.size();
+    try {
+      var unused = reader.readValue(writer.writeValueAsBytes(value));
+    } catch (IOException e) {
+      return Set.of(); // So the first doubt stands, and is reported.
+    }
+    return new HashSet<>(noted.subList(before, noted.size()));
+  }
+}

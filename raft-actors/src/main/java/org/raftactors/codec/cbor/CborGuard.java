@@ -1,0 +1,64 @@
+package org.raftactors.codec.cbor;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.OptBoolean;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.util.NameTransformer;
+import java.io.IOException;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches one of Jackson's readers, and knows the field that it reads. It changes no value. A field
+ * with {@code @JsonFormat(lenient = TRUE)} has no guard.
+ */
+abstract class CborGuard extends DelegatingDeserializer {
+
+  private static final long serialVersionUID = 1L;
+
+  /** As in {@link CborDoubt}. */
+  final String place;
+
+  CborGuard(JsonDeserializer<?> reader, String place) {
+    super(reader);
+    this.place = place;
+  }
+
+  abstract CborGuard around(JsonDeserializer<?> reader, String at);
+
+  @Override
+  protected final JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> reader) {
+    return around(reader, place);
+  }
+
+  @Override
+  public final JsonDeserializer<?> createContextual(
+      DeserializationContext context, @Nullable BeanProperty property) throws JsonMappingException {
+    JavaType type =
+        Objects.requireNonNullElseGet(
+            context.getContextualType(), () -> context.constructType(handledType()));
+    JsonDeserializer<?> reader = context.handlePrimaryContextualization(_delegatee, property, type);
+    JsonFormat format = property == null ? null : property.getAnnotation(JsonFormat.class);
+    boolean asksForConversions = format != null && format.lenient() == OptBoolean.TRUE;
+    return asksForConversions ? reader : around(reader, CborDoubt.placeOf(property));
+  }
+
+  @Override
+  @SuppressWarnings({"unchecked", "ReferenceEquality"}) // Jackson asks whether it is the same.
+  public final JsonDeserializer<Object> unwrappingDeserializer(NameTransformer names) {
+    JsonDeserializer<?> unwrapping = _delegatee.unwrappingDeserializer(names);
+    return unwrapping == _delegatee ? this : around(unwrapping, place);
+  }
+
+  /** Returns a doubt about the item at which the parser stands. */
+  final CborDoubt doubtOf(JsonParser in, Class<?> declared) throws IOException {
+    String problem = CborDoubt.conversion(in.currentToken(), declared);
+    return new CborDoubt(place, problem, CborItems.contentOf(in));
+  }
+}

@@ -1,0 +1,362 @@
+package org.raftactors;
+
+import static com.fasterxml.jackson.annotation.JsonProperty.Access.READ_ONLY;
+import static com.fasterxml.jackson.annotation.JsonProperty.Access.WRITE_ONLY;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Calendar;
+import java.util.Comparator;
+import java.util.GregorianCalendar;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.raftactors.codec.Replaying;
+import org.raftactors.codec.ValueCheck;
+import org.raftactors.codec.cbor.CborComparison;
+import org.raftactors.codec.cbor.CborComparison.Rigor;
+import org.raftactors.codec.cbor.CborExactReader;
+import org.slf4j.LoggerFactory;
+
+/** What the default codec keeps, refuses and warns of when the same class writes and reads. */
+@SuppressWarnings({"UnusedMethod", "UnusedVariable"}) // as users write them
+class ExactValuesTest {
+
+  private static final Instant NOON = Instant.parse("2027-01-02T12:00:00Z");
+
+  record Asset(String symbol) {}
+
+  record User(
+      @JsonProperty(access = READ_ONLY) @Nullable Instant created,
+      @JsonProperty(access = READ_ONLY) long id,
+      String name) {
+    @JsonProperty(access = READ_ONLY)
+    public List<String> getNames() {
+      return List.of(name);
+    }
+  }
+
+  static final class Entity {
+    @JsonProperty(access = READ_ONLY)
+    private long id;
+
+    private final List<String> tags = new ArrayList<>();
+    public String name = "";
+
+    public long getId() {
+      return id;
+    }
+
+    @JsonProperty(access = READ_ONLY)
+    public List<String> getTags() {
+      return tags;
+    }
+
+    @JsonProperty(access = READ_ONLY)
+    public int getLength() {
+      return name.length();
+    }
+  }
+
+  @SuppressWarnings("unchecked")
+  private static <T> Codec<T> codecOf(T value) {
+    return Codec.of((Class<T>) value.getClass());
+  }
+
+  private static <T> T read(Codec<T> codec, byte[] bytes) {
+    return codec.decode(bytes, 0, bytes.length);
+  }
+
+  private static <T> T stored(T value) {
+    return read(codecOf(value), ValueCheck.REFUSE.encodeCommand(codecOf(value), value));
+  }
+
+  private static List<String> warningsOf(Object value) {
+    List<String> warnings = new ArrayList<>();
+    assertThat(CborComparison.findChange(value, stored(value), Rigor.STORED, warnings::add))
+        .isNull();
+    return warnings;
+  }
+
+  private static <T> void pass(T value) {
+    ValueCheck.REFUSE.verifyPassing(codecOf(value), value, codecOf(value).encode(value));
+  }
+
+  @Test
+  void readOnlyField_comesBack() {
+    var user = new User(NOON, 7, "alice");
+    var entity = new Entity();
+    entity.id = 7;
+    entity.tags.add("new");
+    assertThat(stored(user)).isEqualTo(user);
+    assertThat(stored(entity)).usingRecursiveComparison().isEqualTo(entity);
+    assertThat(warningsOf(user)).isEmpty();
+  }
+
+  @Test
+  void readOnlyField_keepsItsBytesAndMayBeMissing() {
+    record Earlier(String name) {}
+    var user = new User(NOON, 7, "alice");
+    byte[] earlier = Codec.of(Earlier.class).encode(new Earlier("alice"));
+    assertThat(codecOf(user).encode(user)).isEqualTo(CborCodec.evolving(User.class).encode(user));
+    assertThat(read(Codec.of(User.class), earlier)).isEqualTo(new User(null, 0, "alice"));
+    assertThat(read(Codec.of(Entity.class), earlier).id).isZero();
+  }
+
+  @Test
+  void readOnlyFieldOfACommittedEntry_isReadAsByEarlierReplicas() {
+    byte[] bytes = Codec.of(User.class).encode(new User(NOON, 7, "alice"));
+    Replaying.begin();
+    try {
+      assertThat(read(Codec.of(User.class), bytes))
+          .isEqualTo(read(CborCodec.evolving(User.class), bytes));
+    } finally {
+      Replaying.end();
+    }
+  }
+
+  interface Link {
+    String getTarget();
+  }
+
+  @Test
+  void readOnlyFieldOfAnUnreadableType_onlyWarns() {
+    record Page(String title, @JsonProperty(access = READ_ONLY) Link self) {}
+    final class Home implements Link {
+      @Override
+      public String getTarget() {
+        return "/";
+      }
+    }
+    assertThat(warningsOf(new Page("home", new Home())))
+        .singleElement()
+        .asString()
+        .contains("self");
+  }
+
+  @Test
+  void ignoredField_warns_ifItHoldsAValue() {
+    @JsonIgnoreProperties("listed")
+    record Login(String name, @JsonIgnore @Nullable String hash, @Nullable List<String> listed) {}
+    assertThat(warningsOf(new Login("a", null, List.of()))).isEmpty();
+    assertThat(warningsOf(new Login("a", "secret", List.of("secret"))))
+        .hasSize(2)
+        .allSatisfy(
+            it -> assertThat(it).contains("$1Login", "not stored").doesNotContain("secret"));
+  }
+
+  @Test
+  void skippedUnknownField_warnsOnce_unlessItIsDerivedOrOfAResult() {
+    record Newer(String name, List<String> mails) {}
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    record Older(String name) {
+      @JsonProperty
+      int length() {
+        return name.length();
+      }
+    }
+    byte[] newer = Codec.of(Newer.class).encode(new Newer("a", List.of("secret")));
+    Logger logger = (Logger) LoggerFactory.getLogger(CborCodec.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.addAppender(lines);
+    try {
+      assertThat(stored(new Older("a")).name()).isEqualTo("a");
+      assertThat(read(Codecs.of(Long.class, Long.class, Older.class).result(), newer)).isNotNull();
+      assertThat(lines.list).noneMatch(it -> it.getFormattedMessage().contains("Older"));
+      assertThat(read(Codec.of(Older.class), newer)).isEqualTo(read(Codec.of(Older.class), newer));
+    } finally {
+      logger.detachAppender(lines);
+    }
+    assertThat(lines.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .filteredOn(text -> text.contains("Older"))
+        .singleElement()
+        .asString()
+        .contains("ignoreUnknown");
+  }
+
+  static final class Credentials {
+    public String name = "a";
+
+    @JsonProperty(access = WRITE_ONLY)
+    public String password = "";
+  }
+
+  @Test
+  void writeOnlyField_isNeverLostInSilence() {
+    record SignUp(String name, @JsonProperty(access = WRITE_ONLY) String password) {}
+    var credentials = new Credentials();
+    credentials.password = "secret";
+    assertThat(warningsOf(credentials)).singleElement().asString().contains("\"password\"");
+    assertThatThrownBy(() -> stored(new SignUp("a", "secret")))
+        .hasMessageContainingAll("\"password\"", "WRITE_ONLY");
+  }
+
+  @Test
+  void sortedMapInAPlainMap_keepsItsOrderAndWarns() {
+    record Book(Map<Long, String> bids) {}
+    var book = new Book(new TreeMap<>(Map.of(50L, "bob", 10L, "carol")));
+    assertThat(stored(book).bids().keySet()).containsExactly(10L, 50L);
+    assertThat(warningsOf(book)).singleElement().asString().contains("\"bids\"", "SortedMap");
+  }
+
+  @Test
+  void lostZone_isRefusedOnlyByTheDefaultCodec() {
+    record Meeting(Calendar at) {}
+    record Stamp(@JsonFormat(shape = JsonFormat.Shape.NUMBER) Optional<ZonedDateTime> at) {}
+    var berlin = ZonedDateTime.parse("2027-01-02T12:00+01:00[Europe/Berlin]");
+    var meeting = new Meeting(GregorianCalendar.from(berlin));
+    assertThatThrownBy(() -> stored(meeting)).hasMessageContainingAll("\"at\"", "time zone");
+    assertThatThrownBy(() -> stored(new Stamp(Optional.of(berlin)))).hasMessageContaining("\"at\"");
+    assertThat(ValueCheck.REFUSE.encodeCommand(CborCodec.evolving(Meeting.class), meeting))
+        .isNotEmpty();
+  }
+
+  static final class Guarded {
+    public long count;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Random helper = new Random(1);
+  }
+
+  @Test
+  void hiddenStateOfTheJdk_isRefused_unlessItsFieldIsPrivate() {
+    record Game(Random dice) {}
+    assertThatThrownBy(() -> stored(new Game(new Random(1)))).hasMessageContaining("\"dice\"");
+    assertThat(warningsOf(new Guarded())).singleElement().asString().contains("\"helper\"");
+  }
+
+  @Test
+  void adviceForKeys_worksForNumbersAndIds() {
+    record OrderId(@JsonValue UUID id) {}
+    record UserId(@JsonValue long id) {}
+    record Symbol(@JsonValue String text) {}
+    record Keyed(Map<OrderId, Long> open, Map<UserId, Long> best, Map<Symbol, Done> seen) {}
+    var keyed =
+        new Keyed(
+            Map.of(new OrderId(new UUID(1, 2)), 1L),
+            Map.of(new UserId(-7), 1L),
+            Map.of(new Symbol("a"), Done.getInstance()));
+    assertThat(stored(keyed)).isEqualTo(keyed);
+    Codec<Done> done = Codec.of(Done.class);
+    assertThat(read(done, ValueCheck.REFUSE.encodeCommand(done, Done.getInstance())))
+        .isSameAs(Done.getInstance());
+  }
+
+  sealed interface Answer {
+    record Holdings(List<Map<Asset, Long>> byAsset) implements Answer {}
+  }
+
+  @Test
+  void mapThatNeverComesBack_failsTheStart_whileAnEmptyRowStaysReadable() {
+    record Printed(String symbol) {
+      @Override
+      public String toString() {
+        return symbol;
+      }
+    }
+    record Working(Map<Printed, Long> held, @JsonIgnore Map<Asset, Long> cache) {}
+    assertThatThrownBy(() -> Codecs.of(String.class, String.class, Answer.class))
+        .hasMessageContainingAll("\"byAsset\"", "$Holdings", "$Asset", "@JsonValue");
+    assertThat(stored(new Answer.Holdings(List.of(Map.of()))).byAsset()).hasSize(1);
+    assertThat(Codecs.of(String.class, String.class, Working.class).result()).isNotNull();
+  }
+
+  @Test
+  void answer_isRefused_ifItsReaderWouldSeeAnotherValue() {
+    record Page<T>(List<T> items) {}
+    record Ranking(Map<Long, String> names) {}
+    record Sorted(SortedMap<Long, String> names) {}
+    SortedMap<Long, String> falling = new TreeMap<>(Comparator.reverseOrder());
+    falling.putAll(Map.of(1L, "a", 2L, "b"));
+    pass(new Page<>(List.of("text")));
+    pass(new Ranking(falling));
+    assertThatThrownBy(() -> pass(new Page<>(List.of(new Asset("a")))))
+        .hasMessageContainingAll("\"items\"", "$Asset");
+    assertThatThrownBy(() -> pass(new Sorted(falling))).hasMessageContaining("order");
+  }
+
+  private static <T> boolean isCheckedAgain(Class<T> type, T value) {
+    ValueCheck.REFUSE.encodeCommand(Codec.of(type), value);
+    return !Objects.requireNonNull(CborExactReader.of(Codec.of(type))).needsNoCheck(value);
+  }
+
+  sealed interface Mixed {
+    @JsonTypeName("wide")
+    record Wide(long a, double b, int c, float d, boolean e, List<Asset> f, Optional<BigDecimal> g)
+        implements Mixed {}
+
+    record Doubling(long cents) implements Mixed {
+      public Doubling {
+        cents *= 2;
+      }
+    }
+
+    record Masking(long cents) implements Mixed {
+      @Override
+      public long cents() {
+        return cents / 10;
+      }
+    }
+
+    record Swapping(long from, long to) implements Mixed {
+      public Swapping(long from, long to) {
+        this.from = to;
+        this.to = from;
+      }
+    }
+
+    record Nesting(List<Mixed> inner) implements Mixed {}
+  }
+
+  @Test
+  void onlyAClassThatCannotChangeAValue_isCheckedByItsType() {
+    var wide = new Mixed.Wide(1, 2, 3, 4, true, List.of(new Asset("a")), Optional.empty());
+    assertThat(isCheckedAgain(Long.class, 5L)).isFalse();
+    assertThat(isCheckedAgain(Mixed.class, wide)).isFalse();
+    assertThat(isCheckedAgain(Object.class, 5)).isTrue();
+    assertThat(isCheckedAgain(Mixed.class, new Mixed.Doubling(0))).isTrue();
+    assertThat(isCheckedAgain(Mixed.class, new Mixed.Masking(0))).isTrue();
+    assertThat(isCheckedAgain(Mixed.class, new Mixed.Swapping(0, 0))).isTrue();
+    assertThat(isCheckedAgain(Mixed.class, new Mixed.Nesting(List.of()))).isTrue();
+  }
+
+  @Test
+  void halfOfASurrogatePair_isRefusedInAPlainClass() {
+    assertThat(isCheckedAgain(Asset.class, new Asset("a"))).isFalse();
+    for (int length : List.of(0, 30, 3_995, 3_996, 20_000)) {
+      String before = "a".repeat(length);
+      for (String broken : List.of("\ud800", "\ud800a", "\udc00", "\udc00\udc00")) {
+        assertThatThrownBy(
+                () ->
+                    ValueCheck.REFUSE.encodeCommand(
+                        Codec.of(Asset.class), new Asset(before + broken)))
+            .isInstanceOf(IllegalArgumentException.class);
+      }
+      var whole = new Asset(before + "\ud83d\ude00".repeat(5_000));
+      assertThat(stored(whole)).isEqualTo(whole);
+    }
+  }
+}
