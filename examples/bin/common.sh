@@ -113,12 +113,12 @@ translate_log_level() {
 }
 
 # Exports the variables that every node needs, except those that the caller has set.
-# The file may have a byte order mark, CRLF, stray blanks, and no line end after its last line.
+# The file may have a byte order mark, CRLF, stray blanks, quoted values, and no line end after its last line.
 use_required_environment() {
   local name value
   while IFS== read -r name value; do
     [[ $name != [A-Z]* ]] || export "$name=${!name:-$value}"
-  done <<<"$(LC_ALL=C sed -e $'s/^\xef\xbb\xbf//' -e 's/^[[:space:]]*//; s/[[:space:]]*$//; s/[[:space:]]*=[[:space:]]*/=/' \
+  done <<<"$(LC_ALL=C sed -e $'s/^\xef\xbb\xbf//' -e 's/^[[:space:]]*//; s/[[:space:]]*$//; s/[[:space:]]*=[[:space:]]*/=/; s/"//g' \
     "$project/examples/deploy/jvm.env")"
 }
 

@@ -161,7 +161,7 @@ class LimitsPageTest {
       | Code | Meaning | What a supervisor should do |
       |---|---|---|
       | 0, 143 | A signal has stopped the node in an orderly way. | Nothing. |
-      | 1 | `ActorSystem.create` threw in `main`. Remoting cannot listen, because the port is in use or the host name does not belong to this machine. | Restart the node. |
+      | 1 | An exception has ended `main`. For example, remoting cannot listen, because the port is in use or the host name does not belong to this machine. | Restart the node. |
       | {REASONS."org.raftactors.cluster.RaftNode$NotStarted".exit-code} | The start failed for a cause that may pass, such as a store that is still locked, an I/O error, or a port for callers or operators that is in use. | Restart the node. |
       | {REASONS."org.apache.pekko.actor.CoordinatedShutdown$ClusterDowningReason$".exit-code} | The node was downed in the Pekko cluster. | Restart the node. |
       | {REASONS."org.raftactors.cluster.RaftNode$OtherCluster".exit-code} | The node is in another Pekko cluster than the other nodes. | Restart the node. |

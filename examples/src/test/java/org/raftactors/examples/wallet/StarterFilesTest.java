@@ -44,7 +44,7 @@ class StarterFilesTest {
     Files.copy(Path.of("bin/common.sh"), script);
     Files.copy(Path.of("deploy/jvm.options"), deploy.resolve("jvm.options"));
     String text = Files.readString(Path.of("wallet/jvm.env"));
-    String saved = hasComments ? text : text.replaceAll("#.*\n", "").strip() + " ";
+    String saved = hasComments ? text : text.replaceAll("#.*\n", "").strip().replace("2", "\"2\" ");
     Files.writeString(deploy.resolve("jvm.env"), "\uFEFF" + saved.replace("\n", " \r\n"));
     String taught =
         Files.readAllLines(Path.of("../src-docs/first-service.md")).stream()
