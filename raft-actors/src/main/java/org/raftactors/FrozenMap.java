@@ -259,8 +259,8 @@ public final class FrozenMap<K, V> {
         data.writeByte(SNAPSHOT_VERSION);
         data.writeInt(entries.asMap().size());
         for (Map.Entry<K, V> entry : entries.asMap().entrySet()) {
-          write(data, keys.encode(entry.getKey()));
-          write(data, values.encode(entry.getValue()));
+          write(data, CodecCalls.encode(keys, entry.getKey(), Integer.MAX_VALUE));
+          write(data, CodecCalls.encode(values, entry.getValue(), Integer.MAX_VALUE));
         }
       }
 

@@ -27,6 +27,7 @@ import org.raftactors.apply.HostedState;
 import org.raftactors.apply.WriteDigest;
 import org.raftactors.codec.PayloadLimit;
 import org.raftactors.codec.Replaying;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Recorded;
@@ -348,7 +349,7 @@ public final class Replay<C, Q, R> implements Closeable {
     @Override
     protected C decode(LogEntry entry, Command command) throws IOException {
       try {
-        return commands.decode(command.bytes(), command.offset(), command.length());
+        return CodecCalls.decode(commands, command.bytes(), command.offset(), command.length());
       } catch (Throwable e) {
         throw failure("the codec cannot read", entry, e);
       }
@@ -371,7 +372,8 @@ public final class Replay<C, Q, R> implements Closeable {
     @Override
     protected byte @Nullable [] encode(R result, long bytesBefore, LogEntry entry) {
       try {
-        byte[] bytes = results == null ? null : results.encode(result);
+        byte[] bytes =
+            results == null ? null : CodecCalls.encode(results, result, PayloadLimit.MAX_BYTES);
         return bytes == null || bytesBefore + bytes.length > PayloadLimit.MAX_BYTES ? null : bytes;
       } catch (Throwable e) {
         ApplicationFailures.rethrowIfFatal(e);

@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.RaftApplication;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.monitoring.ApplicationFailures;
 
 /**
@@ -50,7 +51,7 @@ public final class ApplicationCheck {
     }
     checkNotNamed();
     try {
-      var unused = all.main().codecs().command().decode(bytes, 0, bytes.length);
+      var unused = CodecCalls.decode(all.main().codecs().command(), bytes);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       throw new IllegalArgumentException(

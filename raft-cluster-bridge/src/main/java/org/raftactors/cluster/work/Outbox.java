@@ -29,6 +29,8 @@ import org.raftactors.cluster.work.OutboxFormat.Receipt;
 import org.raftactors.cluster.work.OutboxFormat.Scan;
 import org.raftactors.cluster.work.OutboxFormat.Settle;
 import org.raftactors.cluster.work.OutboxFormat.Step;
+import org.raftactors.codec.bounded.CodecCalls;
+import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.step.StepBound;
 
@@ -187,7 +189,13 @@ public final class Outbox<M, A> {
     }
     Pair pair = new Pair(from, to);
     long now = context.timestamp().toEpochMilli();
-    Letter letter = new Letter(pair, sentOf(pair) + 1, now, new Bytes(messages.encode(message)));
+    byte[] body;
+    try {
+      body = CodecCalls.encode(messages, message, HEAVIEST_LETTER);
+    } catch (ValueTooLargeException e) {
+      return Sent.TOO_LARGE;
+    }
+    Letter letter = new Letter(pair, sentOf(pair) + 1, now, new Bytes(body));
     if (letter.weight() > HEAVIEST_LETTER) {
       return Sent.TOO_LARGE;
     }
@@ -235,7 +243,8 @@ public final class Outbox<M, A> {
     if (letter.number() != receivedOf(pair) + 1 || !context.owns(pair.key())) {
       return new Ignored();
     }
-    Bytes result = new Bytes(results.encode(receiver.receive(context, open(letter))));
+    A answer = receiver.receive(context, open(letter));
+    Bytes result = new Bytes(CodecCalls.encode(results, answer, Integer.MAX_VALUE));
     lastReceived.put(pair, new Receipt(letter, result));
     return new Applied(result);
   }

@@ -22,6 +22,7 @@ import org.raftactors.UnknownReason;
 import org.raftactors.actor.machine.MachineTraits;
 import org.raftactors.actor.machine.ReplicaBlueprint;
 import org.raftactors.codec.CodecException;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.EntryKind;
@@ -284,7 +285,7 @@ public final class HostAnswers<Q, R> {
             new Packet(Packet.Kind.ANSWER, post == null ? List.of() : post.query(asked));
         return new ReadResult.Answered<>(answer.encode(), tokenOf(position));
       }
-      Q query = queries.decode(payload.bytes(), payload.offset(), payload.length());
+      Q query = CodecCalls.decode(queries, payload.bytes(), payload.offset(), payload.length());
       decoded = true;
       return new ReadResult.Answered<>(query(machine, query, read), tokenOf(position));
     } catch (KeyNotOwnedException e) {

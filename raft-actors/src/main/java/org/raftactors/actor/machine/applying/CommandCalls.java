@@ -10,6 +10,7 @@ import org.raftactors.actor.machine.ReplicaClock;
 import org.raftactors.actor.machine.StateMachineFailure;
 import org.raftactors.actor.machine.answering.UnansweredRequests;
 import org.raftactors.codec.Replaying;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.ApplyTimes;
@@ -50,7 +51,7 @@ public final class CommandCalls<C, R> {
   public C decode(LogEntry entry, byte[] bytes, int offset, int length) throws Undecodable {
     Replaying.begin();
     try {
-      return blueprint.codecs().command().decode(bytes, offset, length);
+      return CodecCalls.decode(blueprint.codecs().command(), bytes, offset, length);
     } catch (Throwable e) {
       ApplicationFailures.rethrowIfFatal(e);
       throw new Undecodable(blueprint, entry, e);

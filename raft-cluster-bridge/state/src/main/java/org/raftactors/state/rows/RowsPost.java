@@ -21,6 +21,7 @@ import org.raftactors.RejectCause;
 import org.raftactors.ReplicaContext;
 import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.codec.CodecException;
+import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.step.StepBound;
@@ -117,13 +118,18 @@ final class RowsPost implements Post {
   @SuppressWarnings("unchecked") // The codec throws at a command of another type.
   private byte[] encode(Call call, Object command) {
     Codec<Object> codec = (Codec<Object>) host().commands();
-    byte[] body = codec.encode(command);
+    byte[] body = call.encode(codec, command, Letter.MAX_WEIGHT);
     call.verify(check -> check.verify(codec, command, body));
     return body;
   }
 
   byte[] encodeMessage(Call call, String to, Object command) {
-    byte[] body = encode(call, command);
+    byte[] body;
+    try {
+      body = encode(call, command);
+    } catch (ValueTooLargeException e) {
+      throw new Declined(RejectCause.MESSAGE_TOO_LARGE);
+    }
     call.verify(check -> checkKey(to, command, "Rows.send(command) finds the target by itself"));
     return body;
   }
@@ -207,7 +213,7 @@ final class RowsPost implements Post {
     boolean bounded =
         context.index() != withoutCaller
             && !(context instanceof BatchContext batch && !batch.boundsMessages());
-    send(call, context, from, to, encode(call, command), bounded);
+    send(call, context, from, to, encodeMessage(call, to, command), bounded);
   }
 
   /**
