@@ -54,13 +54,25 @@ class LimitsPageTest {
       | Size of a command or query | {raft-actors.partition.max-entry-bytes} (`max-entry-bytes`), which can be raised to {PayloadLimit#MAX_BYTES bytes} | The request is rejected with `TOO_LARGE`. |
       | Size of a command while a node runs release 0.1.0 | 252 KiB, which fits one frame of Pekko's remoting | The command is rejected with `TOO_LARGE`. Larger results do not reach that node. |
       | Size of a result that goes to another node | {PayloadLimit#MAX_BYTES bytes} | A write gets `RESULT_LOST`, and a read gets `answer-too-large`. |
+      | Size of a result that stays in its process, and of a value in `Propose` or `Read` | a tenth of the heap, but at least {PayloadLimit#MAX_BYTES bytes} | A write gets `RESULT_LOST`, a read gets `answer-too-large`, and `Propose.of` and `Read.of` throw. |
       | Large results on their way to other nodes | the [share](#the-heap) `large_results`; reads may use a quarter of that | A write gets `RESULT_LOST`, and a read is retried. |
       | Results that fit a frame and wait for the network | the share `queued_results`, and half of it for each receiving process | A plain write gets `RESULT_LOST`, and a request with an id or in a session is retried. |
       | Changes that one recorded request makes | {post/Changes#MAX_CHANGES}, and {post/Changes#MAX_BYTES bytes} together with its results | The request is rejected as `command-failed`. |
       | Size of a message between keys, with both keys | {post/Letter#MAX_WEIGHT bytes} | The sending command is rejected as `message-too-large`. |
+      | Size of a row without recording | {state/Rows#MAX_VALUE_BYTES bytes}, for which the heap needs up to five times as much | `put` throws. |
+      | Levels of nested objects and collections in a new value of `CborCodec` | {raft-actors.codecs.max-depth} (`max-depth`), which the starter lowers to 64 | The client refuses a command or query. A row, message or result fails its command. |
+      | Key of a command, and target of a message | {raft-actors.codecs.max-key-bytes} of UTF-8 (`max-key-bytes`), which the starter lowers to 256 bytes | A command is rejected as `key-too-long`. A message fails the sending command. |
+      | Key that has rows, and name of a row | {state/Rows#MAX_KEY_BYTES bytes} | `put` throws. |
       | Size of one write to the store | {raft-actors.persistence.rocksdb.store.max-queued-bytes} (`max-queued-bytes`) | The store fails the write with `TOO_LARGE`. |
       | Type name of a command | {hosted/Command#MAX_TYPE_BYTES} bytes of UTF-8 | The name is refused. |
       | Deadline of a request | {RaftClient#LONGEST} | The deadline is shortened to the limit. |
+
+      The library's codecs stop encoding soon after a value has exceeded its size. Your own codec is measured only when it
+      returns. A deep value is encoded, checked and decoded on a thread with a large stack, so a new JVM can read it, too.
+
+      Set `max-depth` and `max-key-bytes`, which are in `raft-actors.codecs`, in nodes and clients.
+      For rows, messages and results they need `StateStore.recording`. You can lower them at any time, because
+      stored values and keys stay readable. But a command is then refused if it has a longer key, or writes a deeper row again.
 
       ## Requests in progress
 
