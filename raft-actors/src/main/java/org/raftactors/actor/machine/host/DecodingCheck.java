@@ -11,15 +11,10 @@ import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.PartitionId;
-import org.raftactors.codec.CodecException;
-import org.raftactors.codec.KeyedCodec;
-import org.raftactors.core.hosted.Command;
 import org.raftactors.core.step.StepBound;
-import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LastingProblems.Kind;
 import org.raftactors.monitoring.LastingProblems.Problem;
-import org.raftactors.monitoring.LogText;
 import org.raftactors.post.StoredCommands;
 
 /**
@@ -237,39 +232,20 @@ final class DecodingCheck {
     return decodeSome();
   }
 
-  /** Does with each command what a leader does before it admits a delivery. */
-  private Optional<String> failureOf(StoredCommands.Item item) {
-    try {
-      for (Command each : item.commands()) {
-        Object command = codec.decode(each.bytes(), each.offset(), each.length());
-        if (command == null) {
-          return Optional.of("the codec decodes it to null");
-        } else if (item.target().isPresent() && namesAnotherKey(command, item.target().get())) {
-          return Optional.of(
-              "the function given to Codecs.withKeys names another key for the %s than its target"
-                  .formatted(command.getClass().getName()));
-        }
-      }
-      return Optional.empty();
-    } catch (Throwable e) {
-      ApplicationFailures.rethrowIfFatal(e);
-      return Optional.of(CodecException.adviceIn(e).orElseGet(() -> LogText.quote(e)));
-    }
+  private Optional<DecodingFailure> failureOf(StoredCommands.Item item) {
+    return DecodingFailure.of(codec, item);
   }
 
-  @SuppressWarnings("unchecked") // by the same codec
-  private boolean namesAnotherKey(Object command, String target) {
-    return !KeyedCodec.keyOf((Codec<Object>) codec, command).orElse(target).equals(target);
-  }
-
-  private void note(StoredCommands.Item item, String cause) {
-    String kind = LogText.withoutQuotes(cause);
+  private void note(StoredCommands.Item item, DecodingFailure cause) {
+    String kind = cause.forLog();
     if (found.computeIfPresent(kind, (same, before) -> before.plusOne()) != null
         || found.size() == MOST_CAUSES) {
       return;
     }
     found.put(
-        kind, new Failures(sources.get(source), item.place(), item.description().get(), cause, 1));
+        kind,
+        new Failures(
+            sources.get(source), item.place(), item.description().get(), cause.inFull(), 1));
     if (!known.containsKey(kind)) {
       pace.log
           .about(kind)

@@ -125,7 +125,7 @@ class WaitingCommandsTest {
     assertThat(finding.partitions()).isEqualTo(SteeredCluster.PARTITIONS);
     assertThat(finding.text())
         .containsPattern("the command 'renewal' that the key 'c\\d+' has scheduled for 2027-")
-        .contains(Renamed.class.getName(), "@JsonProperty");
+        .contains(Renamed.class.getName(), "The stored field is 'plan'", "@JsonProperty");
     assertThat(finding.remedy()).contains("@JsonAlias");
     cluster.pass(120);
     assertThat(onlyFinding()).isEqualTo(finding);
