@@ -12,7 +12,7 @@
   <artifactId>raft-actors-bom</artifactId>
   <packaging>pom</packaging>
   <name>Raft Actors BOM</name>
-  <description>Gives all artifacts of Raft Actors one version.</description>
+  <description>Gives all artifacts of Raft Actors one version, and fixes the version of RocksDB.</description>
 
   <!-- The application chooses the versions of Pekko and Jackson, so they are not listed here. -->
   <dependencyManagement>
@@ -61,6 +61,12 @@
         <groupId>org.raftactors</groupId>
         <artifactId>raft-cluster-s3</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <!-- RocksDB decides which stores can be read, and other libraries bring older versions. -->
+      <dependency>
+        <groupId>org.rocksdb</groupId>
+        <artifactId>rocksdbjni</artifactId>
+        <version>${rocksdb.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

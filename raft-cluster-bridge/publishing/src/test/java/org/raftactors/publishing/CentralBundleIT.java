@@ -118,11 +118,13 @@ class CentralBundleIT {
   }
 
   @Test
-  void boms_manageOnlyTheLibraries() throws IOException {
+  void boms_manageOnlyTheLibrariesAndRocksDb() throws IOException {
     for (String scala : List.of("", "_3")) {
       Pom bom = Pom.read(file(BOM + scala, ".pom"));
       assertThat(bom.texts("dependencyManagement/dependencies/dependency/artifactId"))
-          .containsExactlyElementsOf(LIBRARIES.stream().map(name -> name + scala).toList());
+          .containsExactlyElementsOf(
+              Stream.concat(LIBRARIES.stream().map(name -> name + scala), Stream.of("rocksdbjni"))
+                  .toList());
       assertThat(bom.texts("dependencies/dependency")).isEmpty();
     }
   }

@@ -29,6 +29,8 @@ import org.raftactors.monitoring.EndedIds;
 import org.raftactors.monitoring.FailureCode;
 import org.raftactors.monitoring.StuckReplicas;
 import org.raftactors.persistence.rocksdb.internal.FullCompaction;
+import org.raftactors.persistence.rocksdb.internal.files.RocksDbFormat;
+import org.raftactors.persistence.rocksdb.internal.files.RocksDbVersion;
 import org.raftactors.snapshot.StateStorePurges;
 import org.raftactors.testkit.actors.LocalPartition;
 import org.raftactors.testkit.actors.Mistake;
@@ -67,6 +69,8 @@ class ArchitectureTest {
           LocalPartition.class.getName(),
           Mistake.class.getName(),
           OfflineStorage.class.getName(),
+          RocksDbFormat.class.getName(),
+          RocksDbVersion.class.getName(),
           StateStorePurges.class.getName(),
           StepBound.class.getName(),
           StuckReplicas.class.getName(),

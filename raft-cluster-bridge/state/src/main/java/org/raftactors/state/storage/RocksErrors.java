@@ -3,8 +3,10 @@ package org.raftactors.state.storage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.raftactors.StorageFailure;
+import org.raftactors.persistence.rocksdb.internal.files.RocksDbFormat;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -17,7 +19,10 @@ final class RocksErrors {
   private RocksErrors() {}
 
   static StorageFailure failure(Path directory, String action, RocksDBException cause) {
-    return failure(directory, action, faultOf(cause), cause);
+    StorageFailure failure = failure(directory, action, faultOf(cause), cause);
+    return RocksDbFormat.lacksFeature(cause)
+        ? Fault.OTHER.failure(failure.getMessage() + ". " + RocksDbFormat.remedyForFeature(), cause)
+        : failure;
   }
 
   /** Java reports a full disk only in the language of the system, so the free space decides. */
@@ -35,10 +40,15 @@ final class RocksErrors {
 
   /**
    * A database that cannot be opened counts as damaged, unless the cause lies outside it. The
-   * operating system reports such a cause, for example a lock or a missing permission.
+   * operating system reports such a cause, for example a lock or a missing permission. The version
+   * of RocksDB can be such a cause, too.
    */
   static StorageFailure opening(Path directory, RocksDBException cause) {
     Fault fault = faultOf(cause);
+    Optional<String> refusal = RocksDbFormat.refusal(new Folders(directory).current(), cause);
+    if (fault != Fault.FULL && refusal.isPresent()) {
+      return Fault.OTHER.failure(refusal.get(), cause);
+    }
     boolean isOutside = is(cause, Status.Code.IOError) || isOfTheProcess(cause);
     return failure(
         directory, "be opened", fault == Fault.OTHER && !isOutside ? Fault.DAMAGED : fault, cause);
@@ -60,6 +70,8 @@ final class RocksErrors {
   static Fault faultOf(RocksDBException cause) {
     if (has(cause, Status.SubCode.NoSpace) || saysFull(cause)) {
       return Fault.FULL;
+    } else if (RocksDbFormat.lacksFeature(cause)) {
+      return Fault.OTHER;
     }
     if (is(cause, Status.Code.Corruption)) {
       return isOfTheProcess(cause) ? Fault.OTHER : Fault.DAMAGED;

@@ -5,6 +5,7 @@ import java.util.Deque;
 import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbMemorySetup;
+import org.raftactors.persistence.rocksdb.internal.files.RocksDbFormat;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -132,7 +133,7 @@ final class RocksOptions implements AutoCloseable {
 
   /** Indexes and filters are in the cache, in small parts, so memory does not grow with data. */
   private BlockBasedTableConfig tables() {
-    return new BlockBasedTableConfig()
+    return RocksDbFormat.tables()
         .setBlockCache(cache)
         .setBlockSize(BLOCK_SIZE)
         .setFilterPolicy(filter)

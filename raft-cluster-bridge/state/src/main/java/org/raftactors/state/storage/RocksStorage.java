@@ -6,12 +6,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
 import org.raftactors.persistence.rocksdb.RocksDbMemorySetup;
+import org.raftactors.persistence.rocksdb.internal.files.RocksDbFormat;
+import org.raftactors.persistence.rocksdb.internal.files.RocksDbVersion;
 import org.rocksdb.HistogramType;
 import org.rocksdb.RocksDB;
 import org.rocksdb.Statistics;
@@ -82,6 +85,7 @@ public final class RocksStorage implements Storage {
     requireClosed();
     requireDataDirectory();
     loadLibrary();
+    requireReadableFormat();
     try {
       folders.prepare();
       if (folders.isHeadless()) {
@@ -103,6 +107,18 @@ public final class RocksStorage implements Storage {
       return opened;
     } catch (IOException e) {
       throw RocksErrors.failure(settings.directory(), "be opened", e);
+    } catch (IncompatibleClassChangeError e) {
+      throw Fault.OTHER.failure(RocksDbVersion.running().lacks(e), e);
+    }
+  }
+
+  private void requireReadableFormat() {
+    Optional<String> refusal =
+        RocksDbVersion.running()
+            .tooOldFor(RocksDbVersion.LOWEST_FOR_STATE)
+            .or(() -> RocksDbFormat.refusal(folders.current()));
+    if (refusal.isPresent()) {
+      throw Fault.OTHER.failure(refusal.get(), null);
     }
   }
 

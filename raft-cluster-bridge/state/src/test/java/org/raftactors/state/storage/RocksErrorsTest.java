@@ -26,10 +26,14 @@ class RocksErrorsTest {
     "IOError, None, While lock file: Nicht bereit, OTHER, OTHER",
     "Corruption, None, block checksum mismatch, DAMAGED, DAMAGED",
     "Corruption, None, IO error: Too many open files, OTHER, OTHER",
+    "NotSupported, None, Unsupported compression method for this build: LZ4, OTHER, OTHER",
+    "Corruption, None, Compression type not supported or not built-in: LZ4, OTHER, OTHER",
+    "InvalidArgument, None, Compression type LZ4 is not linked with the binary., OTHER, OTHER",
     "InvalidArgument, None, Column families not opened, OTHER, DAMAGED"
   })
   void error_hasItsKind(
       Status.Code code, Status.SubCode subCode, String text, Fault inUse, Fault atOpening) {
+    RocksDB.loadLibrary();
     RocksDBException error = new RocksDBException(new Status(code, subCode, text));
 
     assertThat(RocksErrors.faultOf(error)).isEqualTo(inUse);

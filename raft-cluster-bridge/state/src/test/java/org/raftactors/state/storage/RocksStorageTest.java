@@ -69,6 +69,31 @@ class RocksStorageTest {
   }
 
   @Test
+  void laterFormat_isNoDamage() throws IOException {
+    load(1, 12 * ROWS_IN_A_MIB);
+    put(2, 0, 1);
+    database.flush();
+    database.close();
+    for (Path file : files("current", ".sst")) {
+      byte[] bytes = Files.readAllBytes(file);
+      int format = bytes.length - 12;
+      assertThat(bytes[format]).isEqualTo((byte) 6);
+      bytes[format] = 8;
+      Files.write(file, bytes);
+
+      assertThatThrownBy(storage::open)
+          .hasMessageContainingAll("This application has RocksDB", "format_version 8")
+          .matches(failure -> Fault.of(failure) == Fault.OTHER);
+
+      bytes[format] = 6;
+      Files.write(file, bytes);
+    }
+    assertThat(files("current", ".sst")).hasSizeGreaterThan(1);
+    database = storage.open();
+    assertThat(rows(database, 2, false)).containsExactly(0);
+  }
+
+  @Test
   void smallLoads_makeNoFiles() throws IOException {
     for (int space = 1; space <= 200; space++) {
       load(space, 1);

@@ -5,9 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
+import org.raftactors.persistence.rocksdb.internal.files.RocksDbVersion;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
@@ -29,11 +32,13 @@ final class NativeLibrary {
   /** A random name from RocksDB, not that of an installed library. */
   private static final Pattern UNPACKED = Pattern.compile(".*/(librocksdbjni[0-9]+\\.so)");
 
+  private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
+
   private NativeLibrary() {}
 
   /**
    * Loads it before anything else of RocksDB is touched: a class that fails to initialize for want
-   * of it would say nothing of the folder.
+   * of it would say nothing of the folder. Refuses a version that is too old.
    */
   static void load() {
     try {
@@ -50,6 +55,26 @@ final class NativeLibrary {
                   : FOLDER + " = " + folder,
               e),
           e);
+    }
+    checkVersion(RocksDbVersion.running());
+  }
+
+  private static void checkVersion(RocksDbVersion running) {
+    Optional<String> refusal = running.tooOldFor(RocksDbVersion.LOWEST_FOR_LOGS);
+    if (refusal.isPresent()) {
+      throw StoreErrors.otherRocksDb(null, refusal.get(), null);
+    }
+    RocksDbVersion built = RocksDbVersion.BUILT_WITH;
+    if (running.major() != built.major() && !HAS_WARNED.getAndSet(true)) {
+      LOG.warn(
+          "This application has RocksDB {}, and Raft Actors is built with RocksDB {}. {}. {}.",
+          running,
+          built,
+          running.isBefore(RocksDbVersion.ABORTS_COMPACTIONS)
+              ? "That works, but on a nearly full disk a running compaction can use up"
+                    + " min-free-disk"
+              : "That should work, but it is not tested",
+          built.remedy());
     }
   }
 

@@ -90,6 +90,7 @@ public final class ReadOnlyEngine implements ReadOnlyStore {
     try {
       requireStore(directory, markDirectory);
       NativeLibrary.load();
+      StoreErrors.refuseLaterFormat(directory);
       ReadLock lock = ReadLock.take(directory);
       try {
         return new ReadOnlyEngine(lock, directory, markDirectory);

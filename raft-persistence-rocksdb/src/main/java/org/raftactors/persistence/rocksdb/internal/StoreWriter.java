@@ -335,10 +335,7 @@ final class StoreWriter implements Runnable {
       openRequests.forEach(StoreTask::succeed);
       openRequests.clear();
     } catch (RuntimeException | Error e) {
-      RocksDbStoreException failure =
-          e instanceof RocksDbStoreException known
-              ? known
-              : StoreErrors.unavailable(settings.directory(), e);
+      RocksDbStoreException failure = StoreErrors.notOpened(settings.directory(), e);
       String message = String.valueOf(failure.getMessage());
       triesAgain = failure.reason() != Reason.CORRUPTED && failure.reason() != Reason.FORMAT;
       if (!message.equals(lastLogged)) { // Not at each attempt.

@@ -121,6 +121,7 @@ public final class Database implements AutoCloseable {
    * this process may have the directory open.
    */
   public static Database open(StoreSettings settings, StoreMemory memory) {
+    StoreErrors.refuseLaterFormat(settings.directory());
     UnfinishedCreation.remove(settings);
     DirectoryCheck.refuseUnusable(settings);
     ForeignDatabaseCheck.refuseForeign(settings, COLUMN_FAMILIES);
@@ -185,7 +186,7 @@ public final class Database implements AutoCloseable {
     } catch (RocksDBException e) {
       familyOptions.close();
       options.close();
-      throw StoreErrors.reading(directory, "its files", e);
+      throw StoreErrors.openingToRead(directory, e);
     } catch (DamagedRecordException e) {
       throw StoreErrors.damaged(directory, "a store header", e);
     }

@@ -4,11 +4,13 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Properties;
 import org.raftactors.persistence.rocksdb.internal.files.MarkFile;
+import org.raftactors.persistence.rocksdb.internal.files.RocksDbFormat;
+import org.raftactors.persistence.rocksdb.internal.files.RocksDbVersion;
+import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
 import org.raftactors.persistence.rocksdb.internal.segments.SegmentDirectory;
 import org.rocksdb.AbstractEventListener;
 import org.rocksdb.BackgroundErrorReason;
-import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Status;
@@ -76,9 +78,11 @@ public final class DatabaseOptions {
     verifyLogs.setProperty("track_and_verify_wals", "true");
     DBOptions options = DBOptions.getDBOptionsFromProps(verifyLogs);
     if (options == null) {
-      throw new IllegalStateException(
-          "This RocksDB library does not know track_and_verify_wals(_in_manifest): use the version"
-              + " that this plugin was built with.");
+      throw StoreErrors.otherRocksDb(
+          null,
+          "This application has RocksDB %s, which lacks the option track_and_verify_wals. %s"
+              .formatted(RocksDbVersion.running(), RocksDbVersion.BUILT_WITH.remedy()),
+          null);
     }
     return options;
   }
@@ -162,7 +166,7 @@ public final class DatabaseOptions {
         .setMemtableMaxRangeDeletions(MOST_MARKERS)
         .setCompressionType(settings.compression())
         .setTableFormatConfig(
-            new BlockBasedTableConfig()
+            RocksDbFormat.tables()
                 .setBlockCache(memory.blockCache())
                 .setCacheIndexAndFilterBlocks(true)
                 .setBlockSize(BLOCK_SIZE));

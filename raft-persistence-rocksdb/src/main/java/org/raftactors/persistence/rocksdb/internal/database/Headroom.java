@@ -3,6 +3,7 @@ package org.raftactors.persistence.rocksdb.internal.database;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.raftactors.persistence.rocksdb.StorePressure;
+import org.raftactors.persistence.rocksdb.internal.files.RocksDbVersion;
 import org.raftactors.persistence.rocksdb.internal.files.StoreErrors;
 import org.raftactors.persistence.rocksdb.internal.files.StoreSettings;
 import org.raftactors.persistence.rocksdb.internal.format.DamagedRecordException;
@@ -28,6 +29,8 @@ public final class Headroom implements SegmentKeeper.Room {
 
   private final Database database;
   private final RocksDB rocks;
+  private final boolean canAbort =
+      !RocksDbVersion.running().isBefore(RocksDbVersion.ABORTS_COMPACTIONS);
   private final StoreSettings settings;
   private final long fileSize;
   final Thread thread;
@@ -162,7 +165,7 @@ public final class Headroom implements SegmentKeeper.Room {
       trialFloor = 0;
     }
     allow(database.gradualDeletion().manager(), trialFloor > 0 ? UNLIMITED : spareBytes());
-    if (aborts && !stopped) {
+    if (aborts && !stopped && canAbort) {
       rocks.abortAllCompactions();
       rocks.resumeAllCompactions();
     }

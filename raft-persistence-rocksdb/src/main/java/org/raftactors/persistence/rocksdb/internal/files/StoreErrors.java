@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException;
 import org.raftactors.persistence.rocksdb.RocksDbStoreException.Reason;
@@ -31,6 +32,10 @@ public final class StoreErrors {
     if (isNoSpace(cause)) {
       return full(settings.directory(), cause);
     }
+    Optional<String> refusal = RocksDbFormat.refusal(settings.directory(), cause);
+    if (refusal.isPresent()) {
+      return otherRocksDb(settings.directory(), refusal.get(), cause);
+    }
     Reason reason = reason(cause);
     return switch (reason) {
       case CORRUPTED -> damagedFiles(settings, String.valueOf(detail), cause);
@@ -55,6 +60,35 @@ public final class StoreErrors {
                   + "). Check that the disk is mounted, has space, and lets this user write.",
               cause);
     };
+  }
+
+  /** Anything that an opening has thrown. */
+  public static RocksDbStoreException notOpened(Path directory, Throwable cause) {
+    if (cause instanceof IncompatibleClassChangeError missing) {
+      return otherRocksDb(directory, RocksDbVersion.running().lacks(missing), cause);
+    }
+    return cause instanceof RocksDbStoreException known ? known : unavailable(directory, cause);
+  }
+
+  /** A failed opening without the right to write. */
+  public static RocksDbStoreException openingToRead(Path directory, RocksDBException cause) {
+    return RocksDbFormat.refusal(directory, cause)
+        .map(refusal -> otherRocksDb(directory, refusal, cause))
+        .orElseGet(() -> reading(directory, "its files", cause));
+  }
+
+  /** Fails, before a database is opened, if the running RocksDB cannot read its data files. */
+  public static void refuseLaterFormat(Path directory) {
+    Optional<String> refusal = RocksDbFormat.refusal(directory);
+    if (refusal.isPresent()) {
+      throw otherRocksDb(directory, refusal.get(), null);
+    }
+  }
+
+  /** The reason is not {@code FORMAT}, because a replica treats that reason as damage. */
+  public static RocksDbStoreException otherRocksDb(
+      @Nullable Path directory, String refusal, @Nullable Throwable cause) {
+    return error(Reason.CONFIGURATION, directory, refusal + ".", cause);
   }
 
   public static RocksDbStoreException locked(
@@ -103,7 +137,10 @@ public final class StoreErrors {
             + what
             + " ("
             + cause.getMessage()
-            + ").",
+            + ")."
+            + (RocksDbFormat.lacksFeature(cause)
+                ? " " + RocksDbFormat.remedyForFeature() + "."
+                : ""),
         cause);
   }
 
@@ -320,6 +357,8 @@ public final class StoreErrors {
     Status status = cause.getStatus();
     if (status == null) {
       return Reason.IO;
+    } else if (RocksDbFormat.lacksFeature(cause)) {
+      return Reason.CONFIGURATION;
     }
     return switch (status.getCode()) {
       case Corruption -> Reason.CORRUPTED;
