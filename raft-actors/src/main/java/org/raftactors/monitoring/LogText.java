@@ -72,16 +72,10 @@ public final class LogText {
    * Quotes a key, a name or an id, so that different ones look different in every locale.
    *
    * @param key any text
-   * @return a word that bash and zsh read as that text, with escapes for all but printable ASCII
+   * @return a {@link ShellWord} with its own quotation marks
    */
   public static String key(String key) {
-    StringBuilder text = new StringBuilder();
-    for (int c : key.codePoints().toArray()) {
-      boolean isPlain = c >= ' ' && c <= '~' && c != '\'' && c != '\\';
-      text.append(
-          isPlain ? Character.toString(c) : (c > 0xffff ? "\\U%08x" : "\\u%04x").formatted(c));
-    }
-    return (text.length() == key.length() ? "'" : "$'") + text + "'";
+    return ShellWord.quoted(key);
   }
 
   /**

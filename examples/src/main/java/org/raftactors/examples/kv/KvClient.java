@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.admin.cli.AdminTool;
 import org.raftactors.admin.cli.ClientCredentials;
 import org.raftactors.admin.cli.NodeAddresses;
+import org.raftactors.admin.commandline.CommandLines;
+import org.raftactors.monitoring.LogText;
 
 /**
  * The command {@code kv}: one request to the service. Asks the nodes in turn until one accepts the
@@ -178,9 +180,8 @@ final class KvClient {
     for (String argument : arguments) {
       if (argument.indexOf('\uFFFD') >= 0) {
         throw new BadArgumentException(
-            "'"
-                + argument
-                + "' has characters that the locale's encoding lacks: set LC_ALL=C.UTF-8,"
+            LogText.key(argument)
+                + " has characters that the locale's encoding lacks: set LC_ALL=C.UTF-8,"
                 + " or give the value by stdin");
       }
     }
@@ -313,7 +314,8 @@ final class KvClient {
   }
 
   private static String key(String key) {
-    return "/kv/" + URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20");
+    return "/kv/"
+        + URLEncoder.encode(CommandLines.exact(key), StandardCharsets.UTF_8).replace("+", "%20");
   }
 
   private record Reply(int status, ByteString content) {

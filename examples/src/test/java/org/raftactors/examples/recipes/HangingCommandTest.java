@@ -71,7 +71,8 @@ class HangingCommandTest {
       assertThat(cluster.await(client.propose("big shop", "wait", CEILING)))
           .asString()
           .contains("key-suspended");
-      assertThat(admin(port, "explain")).contains("key-suspended", "'big", "java.lang.String");
+      assertThat(admin(port, "explain"))
+          .contains("key-suspended", "`resume-key 1 --key $'big\\x20shop'`", "java.lang.String");
       assertThat(admin(port, "resume-key", "1", "--key", "other")).contains("not suspended");
       assertThat(admin(port, "resume-key", "1", "--key", "big shop", "--grant", "2h"))
           .contains("1 hour");

@@ -204,11 +204,12 @@ class KeyMessagesTest {
     String odd = "a+b&c=%20#\u001b[2J";
     run(odd + " put \u001b]0;x <b>\u202e\n");
     assertThat(admin(0, "rows", odd))
-        .contains("row $'\\u001b]0;x' = \"<b>\\u202e\\n\"")
+        .contains("row $'\\x1b]0;x' = \"<b>\\u202e\\n\"")
         .doesNotContain("\u001b");
     for (String key : List.of("--help", "-h", "@ann", "a/b/../c", "${HOME}", "山田")) {
       run(key + " put Müller 12345");
-      assertThat(admin(0, "rows", "--", key)).contains("row $'M\\u00fcller' (Müller) = \"12345\"");
+      assertThat(admin(0, "rows", "--", key))
+          .contains("row $'M\\xc3\\xbcller' ('Müller') = \"12345\"");
     }
     assertThat(admin(1, "rows", A, "--partition", "9")).contains("p9");
 

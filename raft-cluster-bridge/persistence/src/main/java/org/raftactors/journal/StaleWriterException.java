@@ -1,5 +1,7 @@
 package org.raftactors.journal;
 
+import org.raftactors.monitoring.LogText;
+
 /**
  * A write was refused, because its entity has missed the writes of another instance with the same
  * persistence id. The entity must recover again, which it does when it is restarted. If the plugin
@@ -18,10 +20,10 @@ public final class StaleWriterException extends JournalException {
    */
   public StaleWriterException(String persistenceId, long written, long stored) {
     super(
-        ("'%s' has tried to write number %d, but the journal is at number %d, so the write was"
+        ("%s has tried to write number %d, but the journal is at number %d, so the write was"
                 + " refused. %s")
             .formatted(
-                persistenceId,
+                LogText.key(persistenceId),
                 written,
                 stored,
                 stored >= written

@@ -20,6 +20,7 @@ import org.raftactors.core.step.StepBound;
 import org.raftactors.format.Feature;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ShellWord;
 import org.raftactors.pekko.Versions;
 
 @AnalyzeClasses(
@@ -86,6 +87,7 @@ class JournalArchitectureTest {
         && !type.isEquivalentTo(StepBound.class)
         && !type.isEquivalentTo(Feature.class)
         && !type.isEquivalentTo(LogText.class)
+        && !type.isEquivalentTo(ShellWord.class)
         && !type.isEquivalentTo(Versions.class)
         && !type.getName().startsWith(LastingProblems.class.getName())
         && (type.isAnnotatedWith(InternalApi.class)

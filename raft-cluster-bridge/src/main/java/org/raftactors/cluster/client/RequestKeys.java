@@ -3,6 +3,7 @@ package org.raftactors.cluster.client;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.Codecs;
+import org.raftactors.monitoring.LogText;
 
 /** Finds the keys of requests by {@link Codecs#withKeys}, and checks the keys that callers give. */
 public final class RequestKeys<C, Q> {
@@ -78,8 +79,8 @@ public final class RequestKeys<C, Q> {
 
   private static WrongKey wrong(Object request, String own, String given) {
     return new WrongKey(
-        ("a %s was given the key \"%s\", but Codecs.withKeys names its key as \"%s\". It could"
+        ("a %s was given the key %s, but Codecs.withKeys names its key as %s. It could"
                 + " reach a partition that does not own its state: give its own key, or no key")
-            .formatted(request.getClass().getName(), given, own));
+            .formatted(request.getClass().getName(), LogText.key(given), LogText.key(own)));
   }
 }

@@ -42,7 +42,7 @@ final class Findings {
     private Draft(Code code, Severity severity, String text) {
       this.code = code;
       this.severity = severity;
-      String cut = text.length() > LONGEST_TEXT ? text.substring(0, LONGEST_TEXT) + "..." : text;
+      String cut = text.length() > LONGEST_TEXT ? shortened(text) : text;
       this.text = cut.endsWith(".") ? cut : cut + ".";
     }
 
@@ -133,5 +133,12 @@ final class Findings {
             Map.Entry.comparingByKey(Comparator.comparing(Key::severity).thenComparing(Key::code)))
         .map(each -> each.getValue().finding(each.getKey().remedy()))
         .toList();
+  }
+
+  /** Leaves no part of a quoted key, whose quotation mark a shell would find open. */
+  private static String shortened(String text) {
+    int word = text.lastIndexOf(' ', LONGEST_TEXT) + 1;
+    boolean isQuoted = text.startsWith("'", word) || text.startsWith("$'", word);
+    return text.substring(0, isQuoted ? word : LONGEST_TEXT) + "...";
   }
 }

@@ -8,6 +8,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.cluster.system.ReplicaRole;
+import org.raftactors.monitoring.ShellWord;
 
 /**
  * The cause for which a plan waits, and the ways to end the wait without removing that cause. The
@@ -40,6 +41,7 @@ record Hindrance(String cause, String waysOut) {
             .mapped()
             .name()
             .filter(name -> group.mapped().part().isEmpty())
+            .map(ShellWord::operand)
             .map(
                 "the command `remove %s` deletes the partition, and `recover` keeps what is left."
                     ::formatted)
@@ -61,7 +63,7 @@ record Hindrance(String cause, String waysOut) {
             .findFirst()
             .map(
                 node ->
-                    " The command `transfer --to %s %d` gets around the cut."
+                    " The command `transfer --to %s %s` gets around the cut."
                         .formatted(node, group.id().value()))
             .orElseGet(() -> replacing(leader, group, system));
     return Optional.of(
@@ -99,7 +101,7 @@ record Hindrance(String cause, String waysOut) {
 
   /** Names the command that gives a partition another replication factor. */
   static String factorCommand(MappedPartition partition, long factor) {
-    return "`replication-factor %d%s`"
+    return "`replication-factor %s%s`"
         .formatted(factor, partition.factor() == 0 ? "" : " --partition ID");
   }
 }

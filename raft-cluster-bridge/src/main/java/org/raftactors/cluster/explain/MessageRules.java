@@ -3,6 +3,7 @@ package org.raftactors.cluster.explain;
 import org.raftactors.cluster.Finding.Severity;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ShellWord;
 import org.raftactors.post.Posts;
 
 /** Reports the messages and scheduled commands that are late, or that need an operator. */
@@ -10,6 +11,12 @@ record MessageRules(NodeId node, Findings findings) {
 
   private static final String LIST =
       "List the pairs with the command `stalled-pairs`, or with RaftCluster.stalledPairs. ";
+
+  /** With its escapes, a longer key could push the rest of the sentence out of a finding. */
+  private static final int LONGEST_IN_A_TEXT = 128;
+
+  /** A node cuts longer keys before it sends its facts. */
+  private static final int LONGEST_IN_FACTS = 1024;
 
   static void cycles(Survey survey, Findings findings) {
     int pairs = survey.cyclingPairs().size();
@@ -66,8 +73,12 @@ record MessageRules(NodeId node, Findings findings) {
     facts.suspended().ifPresent(keys -> keys.forEach(this::suspended));
   }
 
-  private void suspended(NodeFacts.SuspendedKey facts) {
-    String key = LogText.key(facts.key());
+  void suspended(NodeFacts.SuspendedKey facts) {
+    String key = ShellWord.upTo(LONGEST_IN_A_TEXT, facts.key());
+    String argument =
+        facts.key().length() > LONGEST_IN_FACTS
+            ? "KEY` with the whole key, which is too long to be shown"
+            : LogText.key(facts.key()) + "`";
     String text = "The key %s of %s is suspended %s, because its command %s has run for too long";
     String end =
         facts
@@ -76,13 +87,13 @@ record MessageRules(NodeId node, Findings findings) {
             .orElse("until you resume it");
     String remedy =
         "The log of the leader of that time shows where the command was. Deploy a fix, and run"
-            + " `resume-key %d --key %s`. If the command only needs more time, add `--grant 1m`.";
+            + " `resume-key %s --key %s. If the command only needs more time, add `--grant 1m`.";
     findings
         .warning(Code.KEY_SUSPENDED, text.formatted(key, facts.partition(), end, facts.command()))
         .at(node)
         .in(facts.partition())
         .figure("keysInPartition", facts.keys())
-        .report(remedy.formatted(facts.partition().value(), key));
+        .report(remedy.formatted(facts.partition().value(), argument));
   }
 
   private void scheduled(long delayMillis) {

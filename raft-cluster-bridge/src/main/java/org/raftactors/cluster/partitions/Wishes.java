@@ -29,6 +29,7 @@ import org.raftactors.cluster.system.SystemAnswer;
 import org.raftactors.cluster.system.SystemCommand;
 import org.raftactors.cluster.system.SystemMachine;
 import org.raftactors.format.Feature;
+import org.raftactors.monitoring.LogText;
 
 /**
  * Makes the {@link Wish} for each kind of request. Names and boundaries are resolved once, so that
@@ -205,22 +206,22 @@ public record Wishes(ClusterMap first) {
               || (verdict instanceof Wish.Propose && replicas.size() / 2 < wanted / 2)
           ? refused(
               Reason.UNREACHABLE,
-              "'%s' is to have %d replicas, but nodes can take only %d now: start or add nodes, free disk space on those that are full, or give it a lower replication factor"
-                  .formatted(name, wanted, replicas.size()))
+              "%s is to have %d replicas, but nodes can take only %d now: start or add nodes, free disk space on those that are full, or give it a lower replication factor"
+                  .formatted(LogText.key(name), wanted, replicas.size()))
           : verdict;
     };
   }
 
   private static Verdict existing(ClusterMap map, MappedPartition there, int factor) {
-    String name = there.name().orElseThrow();
+    String name = LogText.key(there.name().orElseThrow());
     if (there.plan().isPresent()) {
-      return refused(Reason.BUSY, "'%s' is being removed: wait until it is gone".formatted(name));
+      return refused(Reason.BUSY, "%s is being removed: wait until it is gone".formatted(name));
     }
     return factor == 0 || factor == map.factorOf(there)
         ? done(there.id())
         : refused(
             Reason.INVALID,
-            "'%s' exists as %s, with the replication factor %d: change that, or choose another name"
+            "%s exists as %s, with the replication factor %d: change that, or choose another name"
                 .formatted(name, there.id(), map.factorOf(there)));
   }
 
@@ -243,14 +244,14 @@ public record Wishes(ClusterMap first) {
       return map ->
           refused(
               Reason.INVALID,
-              "'%s' can only be removed with its whole application: remove '%s'"
-                  .formatted(name, whole));
+              "%s can only be removed with its whole application: remove %s"
+                  .formatted(LogText.key(name), LogText.key(whole)));
     } else if (found == null) {
       return map ->
           refused(
               Reason.NO_SUCH_PARTITION,
-              "no partition has the name '%s': list the partitions for their names. A range of keys is merged, not removed"
-                  .formatted(name));
+              "no partition has the name %s: list the partitions for their names. A range of keys is merged, not removed"
+                  .formatted(LogText.key(name)));
     }
     PartitionId id = found.id();
     return map ->

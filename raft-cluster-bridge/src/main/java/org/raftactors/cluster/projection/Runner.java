@@ -35,6 +35,7 @@ import org.raftactors.Token;
 import org.raftactors.cluster.system.Plan;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ShellWord;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.post.RowPage;
 import org.raftactors.process.Stages;
@@ -516,7 +517,7 @@ public final class Runner {
   }
 
   private static String shown(String key) {
-    return LogText.key(key.length() > LONGEST_KEY ? key.substring(0, LONGEST_KEY) + "..." : key);
+    return ShellWord.upTo(LONGEST_KEY, key);
   }
 
   private void failed(Throwable failure, Throwable logged) {

@@ -12,6 +12,7 @@ import org.raftactors.cluster.system.SystemCommand.NewPartition;
 import org.raftactors.cluster.system.SystemCommand.NewReplica;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.format.Feature;
+import org.raftactors.monitoring.ShellWord;
 
 /** Decides on commands that create, remove and tune partitions. */
 final class PartitionRules {
@@ -24,6 +25,8 @@ final class PartitionRules {
 
   static final int LONGEST_NAME = 255;
 
+  private static final int LONGEST_SHOWN = 64;
+
   private PartitionRules() {}
 
   static Decision create(ClusterMap map, List<NewPartition> wanted) {
@@ -31,7 +34,7 @@ final class PartitionRules {
       return Decision.refused(
           map,
           Reason.INVALID,
-          "%d partitions are to be created: it must be 1 to %d at a time"
+          "%s partitions are to be created: it must be 1 to %s at a time"
               .formatted(wanted.size(), MOST_AT_ONCE));
     } else if (map.partitions().all().size() + wanted.size() > MOST_PARTITIONS) {
       return Decision.refused(
@@ -51,15 +54,15 @@ final class PartitionRules {
     map.partitions().all().forEach(partition -> partition.name().ifPresent(names::add));
     List<MappedPartition> created = new ArrayList<>();
     for (NewPartition partition : wanted) {
-      String shown = SettingRules.shortened(partition.name());
+      String shown = ShellWord.upTo(LONGEST_SHOWN, partition.name());
       String broken = broken(map, partition);
       if (!broken.isEmpty()) {
-        return Decision.refused(map, Reason.INVALID, "partition '" + shown + "': " + broken);
+        return Decision.refused(map, Reason.INVALID, "partition " + shown + ": " + broken);
       } else if (!names.add(partition.name())) {
         return Decision.refused(
             map,
             Reason.NAME_TAKEN,
-            "there is a partition '" + shown + "' already: choose another name");
+            "there is a partition " + shown + " already: choose another name");
       }
       created.add(created(map.lastPartition() + 1 + created.size(), partition));
     }
@@ -82,7 +85,7 @@ final class PartitionRules {
           Decision.refused(
               map,
               Reason.LEVEL_TOO_LOW,
-              "named applications need level %d, and the cluster has level %d"
+              "named applications need level %s, and the cluster has level %s"
                   .formatted(Feature.NAMED_APPLICATIONS.level(), map.level())));
     } else if (!isWhole) {
       return Optional.of(
@@ -124,7 +127,7 @@ final class PartitionRules {
   }
 
   private static String factorRule(int factor) {
-    return "its replication factor is %d, and must be from 1 to %d, or 0 for that of the cluster"
+    return "its replication factor is %s, and must be from 1 to %s, or 0 for that of the cluster"
         .formatted(factor, SettingRules.HIGHEST_FACTOR);
   }
 
@@ -185,7 +188,7 @@ final class PartitionRules {
     return Decision.refused(
         map,
         Reason.BUSY,
-        "%s has an open plan, number %d: wait until it is done".formatted(partition.id(), plan));
+        "%s has an open plan, number %s: wait until it is done".formatted(partition.id(), plan));
   }
 
   static Decision tune(ClusterMap map, PartitionId partition, int factor, boolean eager) {
@@ -204,7 +207,7 @@ final class PartitionRules {
     return Decision.refused(
         map,
         Reason.UNKNOWN,
-        "there is no partition %s in version %d of the map: look at the present one"
+        "there is no partition %s in version %s of the map: look at the present one"
             .formatted(partition, map.version()));
   }
 }

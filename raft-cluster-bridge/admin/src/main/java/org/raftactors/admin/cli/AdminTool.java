@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.admin.commandline.BadArgumentException;
@@ -184,7 +183,7 @@ public final class AdminTool {
       command = Objects.requireNonNull(command.getSubcommands().get(rest.remove(0)));
     }
     try {
-      if (asksForHelp(arguments)) {
+      if (asksForHelp(command.getCommandSpec(), arguments)) {
         out.print(
             CommandLines.help(command)
                 .replace("{variable}", variable)
@@ -204,11 +203,21 @@ public final class AdminTool {
     }
   }
 
-  /** The argument after {@code --} is an operand, such as a key. */
-  private static boolean asksForHelp(List<String> arguments) {
-    return IntStream.range(0, arguments.size())
-        .filter(i -> i == 0 || !arguments.get(i - 1).equals("--"))
-        .anyMatch(i -> arguments.get(i).equals("--help"));
+  /**
+   * The argument after {@code --} is an operand, and that after a required option for a key is a
+   * key.
+   */
+  private static boolean asksForHelp(CommandSpec command, List<String> arguments) {
+    for (int i = 0; i < arguments.size(); i++) {
+      var option = command.optionsMap().get(arguments.get(i));
+      if (arguments.get(i).equals("--help")) {
+        return true;
+      } else if (arguments.get(i).equals("--")
+          || (option != null && option.required() && option.paramLabel().equals("KEY"))) {
+        i++;
+      }
+    }
+    return false;
   }
 
   private static boolean run(CommandLine command, List<String> arguments, TextOutput output)
@@ -223,6 +232,7 @@ public final class AdminTool {
           CommandLines.parse(
               command,
               spec.name().equals("verify") ? VerifyCommand.withFileAsPath(arguments) : arguments);
+      DoubtfulArguments.checkLineEnds(spec, arguments, output);
       new CommandLine.RunLast().execute(DoubtfulArguments.check(parsed, output));
       return command.<Boolean>getExecutionResult();
     } catch (CommandLine.ExecutionException e) {

@@ -3,6 +3,7 @@ package org.raftactors.admin.cli;
 import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.admin.commandline.BadArgumentException;
+import org.raftactors.monitoring.LogText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -64,6 +65,10 @@ final class ChangeCommand {
       @Option(names = "--replication-factor", paramLabel = "N") Optional<Long> factor,
       @Mixin Target.Watched target)
       throws InterruptedException {
+    if (name.contains("\uFFFD")) {
+      throw new BadArgumentException(
+          LogText.key(name) + " is not text in this locale: use one with UTF-8");
+    }
     return ask(
         target,
         "create?name=" + Conversation.encode(name) + factor.map(n -> "&factor=" + n).orElse(""),

@@ -2,7 +2,7 @@ package org.raftactors.admin.cli;
 
 import java.util.List;
 import java.util.stream.IntStream;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ShellWord;
 
 /** Lays out tables for the terminal. */
 final class Columns {
@@ -31,6 +31,6 @@ final class Columns {
 
   /** Returns the cell for a key or a name, which has quotation marks only if it needs them. */
   static String key(String key) {
-    return key.matches("[!-~\\xc0-\\xff&&[^'\\\\]]+") ? key : LogText.key(key);
+    return ShellWord.of(key);
   }
 }

@@ -1,7 +1,9 @@
 package org.raftactors.admin.cli;
 
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.raftactors.admin.commandline.BadArgumentException;
+import org.raftactors.monitoring.LogText;
 
 /**
  * The requests and the output of one command about partitions. It stays with the node that has
@@ -22,7 +25,11 @@ import org.raftactors.admin.commandline.BadArgumentException;
  */
 final class Conversation {
 
-  private static final ObjectMapper MAPPER = new ObjectMapper();
+  /** Keeps all digits of the decimals in an answer, which may be those of a stored value. */
+  private static final ObjectMapper MAPPER =
+      new ObjectMapper()
+          .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+          .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
   /** Time without an answer after which a watch ends. */
   private static final Duration SILENCE = Duration.ofSeconds(60);
@@ -53,9 +60,10 @@ final class Conversation {
   }
 
   static String encode(String value) {
-    if (value.indexOf('\uFFFD') >= 0) {
+    // UTF-8 would turn such a character into a question mark, and so name another key.
+    if (!StandardCharsets.UTF_8.newEncoder().canEncode(value)) {
       throw new BadArgumentException(
-          "'" + value + "' is not text in this locale: use one with UTF-8");
+          LogText.key(value) + " has half of a surrogate pair, but must be valid Unicode");
     }
     return URLEncoder.encode(value, StandardCharsets.UTF_8);
   }

@@ -1,12 +1,15 @@
 package org.raftactors.admin.cli;
 
 import java.io.File;
+import java.util.List;
 import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.admin.commandline.CommandLines;
 import org.raftactors.backup.DoubtfulPlaces;
 import org.raftactors.backup.StoreProvider;
 import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ShellWord;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -23,7 +26,7 @@ final class DoubtfulArguments {
           DoubtfulPlaces.doubt(CommandLines.withoutLineEnd(value))
               .ifPresent(doubt -> output.complain(shown + " " + doubt));
         }
-        if (argument.paramLabel().matches("KEY|NAME|ID")) {
+        if (CommandLines.isExact(argument.paramLabel())) {
           key(value, output);
         } else if (argument instanceof OptionSpec option
             && (option.longestName() + " " + option.paramLabel()).matches("--out FILE|--to ARCHIVE")
@@ -34,6 +37,24 @@ final class DoubtfulArguments {
     }
     parsed.subcommands().forEach(each -> check(each, output));
     return parsed;
+  }
+
+  /** Warns if the carriage return of a pasted key is taken for the line end of a script. */
+  static void checkLineEnds(CommandSpec command, List<String> arguments, TextOutput output) {
+    OptionSpec option = command.findOption("--key");
+    if (option == null || !CommandLines.ignoresLineEnd(option)) {
+      return;
+    }
+    for (int i = 0; i < arguments.size(); i++) {
+      String word = arguments.get(i);
+      boolean follows = i > 0 && arguments.get(i - 1).equals("--key");
+      if (word.endsWith("\r") && (follows || word.startsWith("--key="))) {
+        String key = CommandLines.exact(follows ? word : word.substring("--key=".length()));
+        output.complain(
+            "--key ignores the carriage return at its end. If that belongs to the key, write "
+                + ShellWord.quotedEscaped(key));
+      }
+    }
   }
 
   private static void key(String key, TextOutput output) {

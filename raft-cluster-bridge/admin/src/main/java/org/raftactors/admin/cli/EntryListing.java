@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -103,16 +104,29 @@ final class EntryListing {
               });
     }
     reshaping(entry).ifPresent(text -> one.put("reshaping", text));
+    putReshaping(one, Attachment.of(entry));
     return (payloads ? one.put("payload", payload(entry)) : one).toString();
+  }
+
+  /** The field {@code reshaping} is a sentence, so these fields have its figures. */
+  private static void putReshaping(ObjectNode entry, @Nullable Attachment attachment) {
+    if (attachment instanceof Attachment.Split split) {
+      entry.put("givesTo", split.child());
+    } else if (attachment instanceof Attachment.Absorb absorb) {
+      entry.put("takesFrom", absorb.source());
+    }
+    if (attachment != null) {
+      entry.put("plan", attachment.plan());
+    }
   }
 
   private static Optional<String> reshaping(LogEntry entry) {
     Attachment attachment = Attachment.of(entry);
     if (attachment instanceof Attachment.Split split) {
-      return Optional.of("gives %s to partition %d".formatted(split.moved(), split.child()));
+      return Optional.of("gives %s to partition %s".formatted(split.moved(), split.child()));
     } else if (attachment instanceof Attachment.Absorb absorb) {
       return Optional.of(
-          "takes %s from partition %d".formatted(absorb.absorbed(), absorb.source()));
+          "takes %s from partition %s".formatted(absorb.absorbed(), absorb.source()));
     }
     return Optional.ofNullable(attachment).map(seal -> "sealed for plan " + seal.plan());
   }

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** An explanation as lines for people. */
@@ -19,6 +21,9 @@ final class ExplanationText {
   /** Findings of a node that is cut off which may be the cause of that. */
   private static final Set<String> CAUSES_OF_A_CUT =
       Set.of("certificate", "connection-refused", "node-rejected", "node-starting", "node-stopped");
+
+  /** A word, or a command in backticks. Each line of a wrapped command would run by itself. */
+  private static final Pattern UNBROKEN = Pattern.compile("(?:`[^`\\n]*+`|\\S)++");
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
@@ -77,7 +82,7 @@ final class ExplanationText {
 
   private void paragraph(String text) {
     StringBuilder line = new StringBuilder(" ");
-    for (String word : text.split("\\s+", -1)) {
+    for (String word : UNBROKEN.matcher(text).results().map(MatchResult::group).toList()) {
       if (line.length() > 1 && line.length() + word.length() >= WIDTH) {
         lines.add(line.toString());
         line.setLength(1);

@@ -10,7 +10,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.raftactors.Codec;
 import org.raftactors.PartitionId;
-import org.raftactors.admin.commandline.BadArgumentException;
 import org.raftactors.cluster.NodeData;
 import org.raftactors.cluster.RaftApplication;
 import org.raftactors.inspect.Finding;
@@ -38,15 +37,12 @@ record GetCommand<C, Q, R>(
       @Mixin TextOutput output,
       @Mixin GetCommand<?, ?, ?> reader)
       throws IOException {
-    if (key.isEmpty()) {
-      throw new BadArgumentException("get needs one key");
-    }
     try (NodeData data = places.open(dataDir)) {
       Optional<String> named =
           partition.isEmpty() ? Optional.empty() : data.applicationOf(partition.get());
       if (named.isPresent()) {
         output.complain(
-            "partition %d belongs to the named application '%s', but get reads only the main application"
+            "partition %s belongs to the named application '%s', but get reads only the main application"
                 .formatted(partition.get().value(), named.get()));
         return false;
       }
@@ -87,7 +83,7 @@ record GetCommand<C, Q, R>(
             : replica.asOf(asOf.orElse(replica.commitIndex()), commands, application.factory())) {
       if (!data.holds(replica.partition(), state, key)) {
         output.complain(
-            "partition %d did not hold this key at index %d: name the one that did with --partition"
+            "partition %s did not hold this key at index %s: name the one that did with --partition"
                 .formatted(replica.partition().value(), state.position().index()));
         return false;
       }
@@ -122,7 +118,7 @@ record GetCommand<C, Q, R>(
       return;
     }
     output.say(
-        "partition %d as of index %d (term %d, %s)%s"
+        "partition %s as of index %s (term %s, %s)%s"
             .formatted(
                 replica.partition().value(),
                 index,
@@ -132,7 +128,7 @@ record GetCommand<C, Q, R>(
     output.say(answer.toString());
     if (!indexGiven && index < replica.last().index()) {
       output.say(
-          "the log goes on to index %d, which may have been acknowledged: --uncommitted includes it"
+          "the log goes on to index %s, which may have been acknowledged: --uncommitted includes it"
               .formatted(replica.last().index()));
     }
   }

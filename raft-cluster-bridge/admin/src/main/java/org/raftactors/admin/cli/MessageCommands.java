@@ -3,7 +3,6 @@ package org.raftactors.admin.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +69,7 @@ final class MessageCommands {
       @Mixin Target.Json target)
       throws InterruptedException {
     String path = "/raft/resume-key?partition=" + partition.value();
-    path += "&key=" + URLEncoder.encode(key, UTF_8);
+    path += "&key=" + Conversation.encode(key);
     path += grant.map(time -> "&grant-millis=" + time.toMillis()).orElse("");
     return post(target, path, "The key is resumed. Its waiting messages are retried every minute.");
   }
@@ -181,8 +180,8 @@ final class MessageCommands {
   }
 
   private static String pair(PartitionId partition, String from, String to) {
-    return "?partition=%d&from=%s&to=%s"
-        .formatted(partition.value(), URLEncoder.encode(from, UTF_8), URLEncoder.encode(to, UTF_8));
+    return "?partition=%s&from=%s&to=%s"
+        .formatted(partition.value(), Conversation.encode(from), Conversation.encode(to));
   }
 
   private static boolean post(Target.Json target, String path, String done)

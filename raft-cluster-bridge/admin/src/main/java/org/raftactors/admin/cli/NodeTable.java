@@ -56,7 +56,7 @@ final class NodeTable {
   private static String remark(JsonNode node, int newest) {
     List<String> remarks = new ArrayList<>();
     if (node.has("zone")) {
-      remarks.add("in zone " + node.path("zone").asText());
+      remarks.add("in zone " + Columns.key(node.path("zone").asText()));
     }
     if (node.has("unreachableSince")) {
       remarks.add("unreachable since " + node.path("unreachableSince").asText());

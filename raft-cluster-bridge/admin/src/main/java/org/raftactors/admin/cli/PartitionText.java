@@ -73,7 +73,7 @@ final class PartitionText {
   private static String replica(JsonNode replica) {
     String role = replica.path("role").asText();
     return replica.path("node").asText()
-        + (replica.has("zone") ? "@" + replica.path("zone").asText() : "")
+        + (replica.has("zone") ? "@" + Columns.key(replica.path("zone").asText()) : "")
         + (role.equals("voter") ? "" : "(" + role + ")");
   }
 

@@ -1,8 +1,6 @@
 package org.raftactors.admin.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.raftactors.PartitionId;
@@ -23,7 +21,7 @@ final class RowsCommand {
       @Mixin Target.Json target)
       throws InterruptedException {
     Conversation cluster = new Conversation(target);
-    String path = "/raft/rows?key=" + URLEncoder.encode(key, StandardCharsets.UTF_8);
+    String path = "/raft/rows?key=" + Conversation.encode(key);
     path += partition.map(id -> "&partition=" + id).orElse("");
     String page = "";
     do {
@@ -39,14 +37,19 @@ final class RowsCommand {
       for (JsonNode item : body.path("items")) {
         String line = item.path("kind").asText() + " ";
         line += item.has("number") ? item.path("number") + " to " : "";
-        line += item.path("name").asText();
-        String plainName = item.path("plainName").asText();
-        line += line.contains(plainName) ? "" : " (" + plainName + ")";
+        line += item.path(item.has("quotedName") ? "quotedName" : "name").asText();
+        line += readable(item.path("plainName").asText(), line, target.output());
         line += item.has("time") ? " at " + item.path("time").asText() : "";
         cluster.remark(line + " = " + item.path("value").asText());
       }
       page = body.path("next").asText();
     } while (!page.isEmpty() && target.output().isRead());
     return true;
+  }
+
+  /** Repeats a name without its escapes, if a shell would read that as the same name. */
+  private static String readable(String name, String line, TextOutput output) {
+    boolean isExact = !name.contains("'") && (!output.isLossy() || name.matches("[ -~]*"));
+    return isExact && !line.contains(name) ? " ('" + name + "')" : "";
   }
 }

@@ -37,13 +37,16 @@ final class TextOutput {
 
   /** Without UTF-8, Java would print different characters alike. The escapes are valid in JSON. */
   void say(String line) {
-    boolean isLossy = out == System.out && !"UTF-8".equals(System.getProperty("native.encoding"));
     out.println(
-        isLossy
+        isLossy()
             ? line.chars()
                 .mapToObj(c -> (c > '~' ? "\\u%04x" : "%c").formatted(c))
                 .collect(joining())
             : line);
+  }
+
+  boolean isLossy() {
+    return out == System.out && !"UTF-8".equals(System.getProperty("native.encoding"));
   }
 
   /** Tells whether results still arrive: the reader of a pipe may have ended. */
@@ -61,7 +64,7 @@ final class TextOutput {
 
   void print(BackupContents contents) {
     out.printf(
-        "backup %s%n  of cluster %s, begun at %s, %d bytes%n",
+        "backup %s%n  of cluster %s, begun at %s, %s bytes%n",
         contents.label().id(),
         contents.label().clusterId(),
         contents.label().createdAt(),
@@ -72,7 +75,7 @@ final class TextOutput {
         .forEach(each -> holds.put(each.partition(), ", " + each.describe()));
     for (BackupContents.Part part : contents.parts()) {
       out.printf(
-          "  partition %d up to index %d of term %d, %d bytes%s%n",
+          "  partition %s up to index %s of term %s, %s bytes%s%n",
           part.partition().value(),
           part.position().index(),
           part.position().term(),
@@ -96,7 +99,7 @@ final class TextOutput {
     out.println(report.path("node").asText() + " at " + address);
     for (JsonNode partition : report.path("partitions")) {
       out.printf(
-          "  partition %d: %-9s term %d, leader %s, commit %d, applied %d, last %d, voters %s%n",
+          "  partition %s: %-9s term %s, leader %s, commit %s, applied %s, last %s, voters %s%n",
           partition.path("id").asLong(),
           partition.path("role").asText(),
           partition.path("term").asLong(),

@@ -1,6 +1,8 @@
 package org.raftactors.admin.commandline;
 
 import java.io.File;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -8,7 +10,9 @@ import java.util.List;
 import java.util.ListResourceBundle;
 import java.util.Map;
 import java.util.ResourceBundle;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.monitoring.ShellWord;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.ArgSpec;
@@ -22,8 +26,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Sets picocli up for the spellings, the error messages and the help of this project. */
 public final class CommandLines {
 
-  /** Ends the options for picocli. No argument of a process can contain this character. */
-  private static final String END_OF_OPTIONS = "\0";
+  /** Ends the options for picocli. No argument can be equal to it. */
+  private static final String END_OF_OPTIONS = "\0" + UUID.randomUUID();
 
   private CommandLines() {}
 
@@ -112,9 +116,12 @@ public final class CommandLines {
     CommandSpec spec = command.getCommandSpec();
     List<String> words = new ArrayList<>();
     List<String> operands = new ArrayList<>();
+    String label =
+        spec.positionalParameters().stream().map(ArgSpec::paramLabel).findFirst().orElse("");
     // Unlike picocli, we accept a flag twice, and -- protects only the next argument.
     for (Iterator<String> left = arguments.iterator(); left.hasNext(); ) {
       String word = left.next();
+      String[] parts = word.split("=", 2);
       OptionSpec option = spec.optionsMap().get(word.stripTrailing());
       if (option != null && option.arity().max() == 0) {
         words.remove(option.longestName());
@@ -124,14 +131,19 @@ public final class CommandLines {
       } else if (option != null) {
         words.add(option.longestName() + "=" + asMeant(option, left.next()));
       } else if (word.stripTrailing().equals("--") && left.hasNext()) {
-        operands.add(left.next());
-      } else if (!word.startsWith("-") && !spec.positionalParameters().isEmpty()) {
-        boolean isNode = spec.positionalParameters().get(0).paramLabel().equals("NODE");
-        operands.add(isNode ? word.strip() : word);
-      } else if (takesValue(spec.optionsMap().get(word.split("=", 2)[0]))) {
-        words.add(asMeant(spec.findOption(word.split("=", 2)[0]), word));
+        operands.add(isExact(label) ? exact(left.next()) : left.next());
+      } else if (word.startsWith("-") && takesValue(spec.optionsMap().get(parts[0]))) {
+        OptionSpec named = spec.findOption(parts[0]);
+        words.add(named.longestName() + "=" + asMeant(named, parts[1]));
+      } else if (isOperand(word, label)) {
+        operands.add(label.equals("NODE") ? word.strip() : isExact(label) ? exact(word) : word);
       } else {
-        throw new BadArgumentException("'" + word + "' is not an argument of " + name(spec));
+        throw new BadArgumentException(
+            "'%s' is not an argument of %s%s"
+                .formatted(
+                    word,
+                    name(spec),
+                    isExact(label) ? ". If it is the " + label + ", write -- in front of it" : ""));
       }
     }
     words.add(END_OF_OPTIONS);
@@ -169,13 +181,58 @@ public final class CommandLines {
   }
 
   /**
-   * Every character of a key counts, because the key without it may exist, too. The option {@code
-   * --key} only selects a partition, and released scripts rely on it to ignore a line end.
+   * Tells whether the arguments with a label are keys, names or ids.
+   *
+   * @param label of an option or an operand
+   * @return true if each character of such an argument counts
    */
+  public static boolean isExact(String label) {
+    return label.matches("KEY|NAME|ID");
+  }
+
+  /**
+   * Reads a key, a name or an id that was pasted in the form of a {@link ShellWord}.
+   *
+   * @param argument as the process has received it
+   * @return the text that it names
+   */
+  public static String exact(String argument) {
+    // The escapes of a word stand for UTF-8, also in a locale that has one byte for each letter.
+    String encoding = System.getProperty("sun.jnu.encoding", "");
+    if (encoding.startsWith("ISO-8859-")
+        && Charset.forName(encoding).newEncoder().canEncode(argument)) {
+      String text =
+          new String(argument.getBytes(Charset.forName(encoding)), StandardCharsets.UTF_8);
+      return ShellWord.read(text.contains("\uFFFD") ? argument : text);
+    }
+    return ShellWord.read(argument);
+  }
+
+  /**
+   * Tells whether an option ignores the line end of a script from Windows. Every character of a key
+   * counts, because the key without it may exist, too. But an optional {@code --key} only selects a
+   * partition, and released scripts rely on it to ignore a line end.
+   *
+   * @param option has a value
+   * @return false if a carriage return at the end belongs to the value
+   */
+  public static boolean ignoresLineEnd(OptionSpec option) {
+    return !option.paramLabel().equals("KEY")
+        || (option.longestName().equals("--key") && !option.required());
+  }
+
   private static String asMeant(OptionSpec option, String value) {
-    return option.paramLabel().equals("KEY") && !option.longestName().equals("--key")
-        ? value
-        : withoutLineEnd(value);
+    String whole = ignoresLineEnd(option) ? withoutLineEnd(value) : value;
+    return isExact(option.paramLabel()) ? exact(whole) : whole;
+  }
+
+  /**
+   * A key such as -5 needs no -- in front of it. A name does, or a typing error could create it.
+   */
+  private static boolean isOperand(String word, String label) {
+    return word.startsWith("-")
+        ? label.matches("KEY|ID") && !word.matches("(?s)--([a-z].*)?")
+        : !label.isEmpty();
   }
 
   private static boolean takesValue(@Nullable OptionSpec option) {

@@ -16,6 +16,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.PartitionChange;
 import org.raftactors.cluster.PartitionPlan;
 import org.raftactors.cluster.Placement;
+import org.raftactors.monitoring.ShellWord;
 
 /**
  * Partitions and their plans as JSON. Positions are texts, since numbers of JSON lose their last
@@ -47,7 +48,9 @@ final class PartitionJson {
             range ->
                 json.put("first", hex.toHexDigits(range.first()))
                     .put("last", hex.toHexDigits(range.last())));
-    partition.name().ifPresent(name -> json.put("name", name));
+    partition
+        .name()
+        .ifPresent(name -> json.put("name", name).put("quotedName", ShellWord.of(name)));
     json.put("generation", partition.generation())
         .put("replicationFactor", partition.replicationFactor());
     partition.plan().ifPresent(plan -> json.set("plan", plan(plan)));

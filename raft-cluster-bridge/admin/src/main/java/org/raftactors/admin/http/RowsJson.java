@@ -2,23 +2,34 @@ package org.raftactors.admin.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.raftactors.ReadResult;
 import org.raftactors.core.post.Letter;
 import org.raftactors.monitoring.LogText;
 
-/** A page of a key as JSON. Values are texts, because a browser would round large numbers. */
+/**
+ * A page of a key as JSON. The fields {@code quotedName} and {@code value} are for people, and are
+ * texts, because a browser would round large numbers. The fields that begin with {@code nameIn},
+ * {@code valueIn} and {@code valueAs} are for programs.
+ */
 final class RowsJson {
+
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private RowsJson() {}
 
@@ -42,6 +53,8 @@ final class RowsJson {
       String cut =
           each.body().length < each.previous() ? "... (" + each.previous() + " bytes)" : "";
       item.put("value", LogText.escape(shown(each.body())) + cut);
+      putName(item, each);
+      putValue(item, each.body(), Math.max(each.body().length, each.previous()));
     }
     Letter end = all.get(all.size() - 1);
     if (end.from().equals("marks")) {
@@ -50,17 +63,67 @@ final class RowsJson {
     return json.put("next", end.to());
   }
 
+  private static void putName(ObjectNode json, Letter item) {
+    byte[] bytes = item.to().getBytes(StandardCharsets.ISO_8859_1);
+    boolean isCut = bytes.length < item.hash();
+    // The name of a message is its target, which is a key, and so always a text.
+    String word =
+        asText(bytes)
+            .filter(text -> !item.from().equals("row") || !text.contains("\0"))
+            .map(LogText::key)
+            .orElseGet(() -> "0x" + HexFormat.of().formatHex(bytes));
+    json.put("quotedName", isCut ? "a name that begins with " + word : word)
+        .put("nameInBase64", Base64.getEncoder().encodeToString(bytes))
+        .put("nameBytes", Math.max(bytes.length, item.hash()));
+  }
+
+  /** Only a whole value gets a form that a program could mistake for the whole value. */
+  static void putValue(ObjectNode json, byte[] value, long size) {
+    json.put("valueBytes", size);
+    if (value.length == size) {
+      json.put("valueInBase64", Base64.getEncoder().encodeToString(value));
+      asText(value).ifPresent(text -> json.put("valueAsText", text));
+      Optional.of(asCbor(value, false))
+          .filter(RowsJson::canBeParsed)
+          .ifPresent(text -> json.putRawValue("valueAsJson", new RawValue(text)));
+    }
+  }
+
+  /** A value beyond the usual limits of parsers must not make its whole page unreadable. */
+  private static boolean canBeParsed(String value) {
+    try (var in = JSON.createParser("[[[" + value + "]]]")) {
+      in.readValueAsTree();
+      return !value.isEmpty() && StandardCharsets.UTF_8.newEncoder().canEncode(value);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private static Optional<String> asText(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    return Optional.of(text)
+        .filter(any -> Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes));
+  }
+
+  /** Scripts compare this released field, so it keeps escapes that depend on the shell's locale. */
   private static String name(Letter item) {
     byte[] bytes = item.to().getBytes(StandardCharsets.ISO_8859_1);
     String text = new String(bytes, StandardCharsets.UTF_8);
     boolean isBinary = text.contains("\0") || text.contains("\uFFFD");
-    String shown = isBinary ? "0x" + HexFormat.of().formatHex(bytes) : LogText.key(text);
+    StringBuilder escaped = new StringBuilder();
+    for (int c : text.codePoints().toArray()) {
+      boolean isPlain = c >= ' ' && c <= '~' && c != '\'' && c != '\\';
+      escaped.append(
+          isPlain ? Character.toString(c) : (c > 0xffff ? "\\U%08x" : "\\u%04x").formatted(c));
+    }
+    String quoted = (escaped.length() == text.length() ? "'" : "$'") + escaped + "'";
+    String shown = isBinary ? "0x" + HexFormat.of().formatHex(bytes) : quoted;
     return bytes.length < item.hash() ? shown + "..." : shown;
   }
 
   /** The codec is not known, so bytes that are both text and CBOR are shown in both ways. */
   static String shown(byte[] value) {
-    String cbor = asCbor(value);
+    String cbor = asCbor(value, true);
     String text = new String(value, StandardCharsets.UTF_8);
     if (text.matches("(?s)\\p{Cc}|.*[\uFFFD\\p{Cc}&&[^\t\n\r]].*")) {
       return cbor.isEmpty() ? binary(value) : cbor;
@@ -81,12 +144,12 @@ final class RowsJson {
   }
 
   /** Returns an empty text unless the bytes are exactly one item of CBOR. */
-  private static String asCbor(byte[] value) {
+  private static String asCbor(byte[] value, boolean forPeople) {
     StringWriter json = new StringWriter();
     try (var in = new CBORFactory().createParser(value);
         var out = new JsonFactory().createGenerator(json)) {
       do {
-        if (in.nextToken() == JsonToken.VALUE_EMBEDDED_OBJECT) {
+        if (in.nextToken() == JsonToken.VALUE_EMBEDDED_OBJECT && forPeople) {
           out.writeString(binary(in.getBinaryValue()));
         } else {
           out.copyCurrentEvent(in);

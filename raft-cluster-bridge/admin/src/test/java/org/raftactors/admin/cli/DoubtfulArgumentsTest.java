@@ -47,7 +47,7 @@ class DoubtfulArgumentsTest {
           .endsWith("0");
       assertThat(trial.key).isEqualTo(key);
     }
-    assertThat(run("try", "--from=b\r")).contains("$'b\\u000d'");
+    assertThat(run("try", "--from=b\r")).contains("$'b\\x0d'");
     assertThat(run("try", "--from", "Z\u00fcrich 7")).isEqualTo("0");
   }
 
@@ -78,7 +78,7 @@ class DoubtfulArgumentsTest {
                 "\ud83d\ude00"))
         .map(key -> Columns.key(key).strip())
         .doesNotHaveDuplicates()
-        .allMatch(cell -> cell.matches("[ -~\u00e4]+"));
+        .allMatch(cell -> cell.matches("[!-~]+"));
   }
 
   @Test

@@ -55,6 +55,37 @@ class RowsJsonTest {
     assertThat(RowsJson.shown(HexFormat.of().parseHex(hex))).isEqualTo("0x" + hex);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "24|,\"valueInBase64\":\"JA==\",\"valueAsText\":\"$\",\"valueAsJson\":-5",
+        "c482213927f5|,\"valueInBase64\":\"xIIhOSf1\",\"valueAsJson\":-102.30",
+        "8141ff|,\"valueInBase64\":\"gUH/\",\"valueAsJson\":[\"/w==\"]",
+        "01c1|,\"valueInBase64\":\"AcE=\""
+      })
+  void programs_getTheValueWithoutProse(String hex, String fields) {
+    byte[] value = HexFormat.of().parseHex(hex);
+    var whole = Reports.object();
+    var cut = Reports.object();
+
+    RowsJson.putValue(whole, value, value.length);
+    RowsJson.putValue(cut, value, 70_000);
+
+    assertThat(whole).hasToString("{\"valueBytes\":" + value.length + fields + "}");
+    assertThat(cut).hasToString("{\"valueBytes\":70000}");
+  }
+
+  @Test
+  void deepValue_leavesItsPageReadable() {
+    byte[] value = HexFormat.of().parseHex("81".repeat(999) + "01");
+    var item = Reports.object();
+
+    RowsJson.putValue(item, value, value.length);
+
+    assertThat(item.fieldNames()).toIterable().containsExactly("valueBytes", "valueInBase64");
+  }
+
   @SuppressWarnings("ArrayRecordComponent")
   record Payment(UUID order, List<UUID> parts, byte[] photo, BigInteger wei, Instant at) {}
 

@@ -20,6 +20,7 @@ import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Change;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.Query;
+import org.raftactors.monitoring.LogText;
 
 /**
  * Retries the commands and queries of entities until the deadline. Every command of the journal is
@@ -194,8 +195,8 @@ public final class Requests {
                   : "");
       answer.completeExceptionally(
           new JournalException(
-              "the journal could not %s '%s'%s%s. %s%s"
-                  .formatted(verb, id, place, limit, problem, fate),
+              "the journal could not %s %s%s%s. %s%s"
+                  .formatted(verb, LogText.key(id), place, limit, problem, fate),
               null));
     }
   }

@@ -1,6 +1,8 @@
 package org.raftactors.journal.connection;
 
 import org.raftactors.journal.JournalException;
+import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ShellWord;
 
 /** Refuses ids and tags that cannot be a part of a row's name, before they reach the log. */
 public final class Texts {
@@ -13,15 +15,15 @@ public final class Texts {
   public static String checked(String what, String text) {
     if (text.length() > MAX_LENGTH) {
       throw new JournalException(
-          "the %s '%s...' has %d characters, but may have only %d"
-              .formatted(what, text.substring(0, 40), text.length(), MAX_LENGTH),
+          "the %s %s has %d characters, but may have only %d"
+              .formatted(what, ShellWord.upTo(40, text), text.length(), MAX_LENGTH),
           null);
     }
     // UTF-8 would turn such a character into a question mark, and so into another entity's id.
     if (text.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)) {
       throw new JournalException(
-          "the %s '%s' has half of a surrogate pair, but must be valid Unicode"
-              .formatted(what, text),
+          "the %s %s has half of a surrogate pair, but must be valid Unicode"
+              .formatted(what, LogText.key(text)),
           null);
     }
     return text;

@@ -100,7 +100,7 @@ public final class LeaseHolder {
     return () -> {
       var unused =
           keeper
-              .send(command, "the request for the lease '" + name + "'")
+              .send(command, "the request for the lease " + LogText.key(name))
               .whenComplete(
                   (answer, failure) -> onAnswer(result, number, asked, answer, failure).run());
     };
@@ -131,7 +131,11 @@ public final class LeaseHolder {
     }
     mayBeGranted = false;
     if (answer instanceof LeaseAnswer.Held other) {
-      LOG.info("the lease '{}' is refused to {}, because {} holds it", name, owner, other.owner());
+      LOG.info(
+          "the lease {} is refused to {}, because {} holds it",
+          LogText.key(name),
+          owner,
+          other.owner());
       return () -> result.complete(false);
     }
     String full = "was not granted, because the held leases fill their limit of %d MiB";
@@ -203,7 +207,10 @@ public final class LeaseHolder {
     try {
       callback.accept(Optional.of(loss));
     } catch (RuntimeException e) {
-      LOG.error("the callback for the loss of the lease '{}' has thrown", name, LogText.redact(e));
+      LOG.error(
+          "the callback for the loss of the lease {} has thrown",
+          LogText.key(name),
+          LogText.redact(e));
     }
   }
 
@@ -236,7 +243,7 @@ public final class LeaseHolder {
     if (abandoned != null) {
       abandoned.completeExceptionally(problem("was released while it was being acquired"));
     }
-    return copyOf(keeper.send(command, "the release of the lease '" + name + "'"));
+    return copyOf(keeper.send(command, "the release of the lease " + LogText.key(name)));
   }
 
   /**
@@ -257,6 +264,6 @@ public final class LeaseHolder {
   private static void nothing() {}
 
   private LeaseException problem(String text) {
-    return new LeaseException("the lease '" + name + "' " + text);
+    return new LeaseException("the lease " + LogText.key(name) + " " + text);
   }
 }

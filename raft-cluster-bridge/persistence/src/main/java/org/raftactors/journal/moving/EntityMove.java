@@ -13,6 +13,7 @@ import org.raftactors.journal.moving.Recovered.Written;
 import org.raftactors.journal.moving.Side.Event;
 import org.raftactors.journal.moving.Side.Head;
 import org.raftactors.journal.moving.Tally.Kind;
+import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,8 +104,8 @@ final class EntityMove {
         throw e;
       }
       LOG.warn(
-          "'{}' is moved with all its events, but without its optional snapshot: {}",
-          id,
+          "{} is moved with all its events, but without its optional snapshot: {}",
+          LogText.key(id),
           e.getMessage());
       return null;
     }

@@ -14,6 +14,7 @@ import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.machine.Snapshot;
 import org.raftactors.journal.machine.SnapshotRange;
+import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -180,14 +181,14 @@ public final class Deletions {
 
   private CompletionStage<Boolean> send(Command.Erase erase) {
     String refusal =
-        "nothing was erased for '%s', because a node is not known to read format level %d. Upgrade"
+        "nothing was erased for %s, because a node is not known to read format level %d. Upgrade"
             + " all nodes to release 0.4.0 or later";
     return requestLevel(erase.id(), "erased")
         .thenCompose(
             has -> {
               if (!has) {
                 throw new JournalException(
-                    refusal.formatted(erase.id(), Command.LEVEL_OF_SWEEPS), null);
+                    refusal.formatted(LogText.key(erase.id()), Command.LEVEL_OF_SWEEPS), null);
               }
               return write(erase);
             })
@@ -202,8 +203,9 @@ public final class Deletions {
         .exceptionally(
             failure -> {
               Throwable cause = Outcomes.unwrapped(failure);
-              String text = "nothing was %s for '%s', because %s";
-              throw new JournalException(text.formatted(verb, id, cause.getMessage()), cause);
+              String text = "nothing was %s for %s, because %s";
+              throw new JournalException(
+                  text.formatted(verb, LogText.key(id), cause.getMessage()), cause);
             });
   }
 
@@ -213,9 +215,9 @@ public final class Deletions {
             has -> {
               if (!has) {
                 LOG.warn(
-                    "A deletion of '{}' {}, because a node is not known to read format level {}."
+                    "A deletion of {} {}, because a node is not known to read format level {}."
                         + " Upgrade all nodes to release 0.4.0 or later.",
-                    id,
+                    LogText.key(id),
                     otherwise,
                     Command.LEVEL_OF_SWEEPS);
               }
@@ -233,8 +235,8 @@ public final class Deletions {
         .exceptionally(
             failure -> {
               LOG.info(
-                  "The partition's leader will remove the deleted rows of '{}' later: {}",
-                  id,
+                  "The partition's leader will remove the deleted rows of {} later: {}",
+                  LogText.key(id),
                   Outcomes.unwrapped(failure).getMessage());
               return Done.done();
             });

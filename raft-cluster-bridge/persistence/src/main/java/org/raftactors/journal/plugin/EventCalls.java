@@ -18,6 +18,7 @@ import org.raftactors.journal.connection.Texts;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Change;
 import org.raftactors.journal.machine.Command;
+import org.raftactors.monitoring.LogText;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** Writes and deletes the events of entities. */
@@ -57,8 +58,8 @@ final class EventCalls {
   // new batch would pass the fence if another instance had written the numbers of the failed batch.
   private CompletionStage<Done> sendAll(String id, String writer, List<Command.Append> appends) {
     if (order.failedWriters().get(id).filter(writer::equals).isPresent()) {
-      String text = "nothing was stored for '%s', because the write before this write has failed";
-      throw new JournalException(text.formatted(id), null);
+      String text = "nothing was stored for %s, because the write before this write has failed";
+      throw new JournalException(text.formatted(LogText.key(id)), null);
     }
     CompletionStage<Done> written = completedStage(Done.done());
     for (Command.Append append : appends) {
@@ -95,10 +96,10 @@ final class EventCalls {
       throw connection
           .counters()
           .unusable(
-              ("nothing was stored for '%s': the events from number %d on have %d bytes, but what"
-                   + " is persisted in one call may have only %d. Make the events smaller, or raise"
-                   + " %s on all nodes, up to 8 MiB")
-                  .formatted(id, first, bytes, room, JournalSettings.MAX_ENTRY_BYTES),
+              ("nothing was stored for %s: the events from number %d on have %d bytes, but what is"
+                   + " persisted in one call may have only %d. Make the events smaller, or raise %s"
+                   + " on all nodes, up to 8 MiB")
+                  .formatted(LogText.key(id), first, bytes, room, JournalSettings.MAX_ENTRY_BYTES),
               null);
     }
     return room;
@@ -106,10 +107,10 @@ final class EventCalls {
 
   private Change change(PersistentRepr event) {
     if (event.payload() instanceof NotAdapted failed) {
-      String text = "nothing was stored for '%s': an event adapter has thrown %s";
+      String text = "nothing was stored for %s: an event adapter has thrown %s";
       throw connection
           .counters()
-          .unusable(text.formatted(event.persistenceId(), failed.cause), failed.cause);
+          .unusable(text.formatted(LogText.key(event.persistenceId()), failed.cause), failed.cause);
     }
     List<String> tags = List.of();
     PersistentRepr plain = event;
@@ -124,9 +125,12 @@ final class EventCalls {
       throw connection
           .counters()
           .unusable(
-              "nothing was stored for '%s': event %d, of %s, cannot be serialized: %s"
+              "nothing was stored for %s: event %d, of %s, cannot be serialized: %s"
                   .formatted(
-                      event.persistenceId(), event.sequenceNr(), plain.payload().getClass(), e),
+                      LogText.key(event.persistenceId()),
+                      event.sequenceNr(),
+                      plain.payload().getClass(),
+                      e),
               e);
     }
   }

@@ -14,6 +14,7 @@ import org.raftactors.journal.connection.Handover;
 import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.machine.Stored;
+import org.raftactors.monitoring.LogText;
 
 /**
  * Replays the events of entities. Pekko first asks for the highest number, and then for the events.
@@ -143,9 +144,9 @@ final class Replays {
       boolean missedASnapshot = trustsSnapshots && page.newestSnapshot() >= next;
       if (page.deletedTo() >= next && (hasBegun || missedASnapshot)) {
         throw new JournalException(
-            ("the replay of '%s' needs event %d, but the events up to %d have been deleted."
+            ("the replay of %s needs event %d, but the events up to %d have been deleted."
                     + " The entity must recover from its newest snapshot")
-                .formatted(id, next, page.deletedTo()),
+                .formatted(LogText.key(id), next, page.deletedTo()),
             null);
       }
     }
@@ -157,7 +158,9 @@ final class Replays {
         throw connection
             .counters()
             .unusable(
-                "event %d of '%s' cannot be deserialized: %s".formatted(event.number(), id, e), e);
+                "event %d of %s cannot be deserialized: %s"
+                    .formatted(event.number(), LogText.key(id), e),
+                e);
       }
     }
   }

@@ -21,6 +21,7 @@ import org.raftactors.journal.machine.Answer;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.machine.Snapshot;
+import org.raftactors.monitoring.LogText;
 import scala.jdk.javaapi.OptionConverters;
 
 /** Saves, loads and deletes the snapshots of entities. */
@@ -60,8 +61,8 @@ public final class SnapshotCalls {
       SnapshotMetadata metadata, ByteString bytes, UUID writeId) {
     String id = metadata.persistenceId();
     if (bytes.size() > MAX_BYTES) {
-      String text = "the snapshot of '%s' has %d bytes, but a snapshot may have only 64 MiB";
-      throw connection.counters().unusable(text.formatted(id, bytes.size()), null);
+      String text = "the snapshot of %s has %d bytes, but a snapshot may have only 64 MiB";
+      throw connection.counters().unusable(text.formatted(LogText.key(id), bytes.size()), null);
     }
     int size =
         (int)
@@ -78,8 +79,10 @@ public final class SnapshotCalls {
     try {
       return connection.bodies().ofValue(value, metadata.metadata());
     } catch (Exception e) { // Serializers written in Scala throw checked exceptions, too.
-      String text = "the snapshot of '%s' was not saved, because it cannot be serialized: %s";
-      throw connection.counters().unusable(text.formatted(metadata.persistenceId(), e), e);
+      String text = "the snapshot of %s was not saved, because it cannot be serialized: %s";
+      throw connection
+          .counters()
+          .unusable(text.formatted(LogText.key(metadata.persistenceId()), e), e);
     }
   }
 
@@ -101,14 +104,15 @@ public final class SnapshotCalls {
                 return publish(publication.replacing(stored.snapshots().get(0)), attempts - 1);
               } else if (answer instanceof Answer.Fenced erased) {
                 String text =
-                    "the snapshot of '%s' was not saved, because the entity is erased up to number"
+                    "the snapshot of %s was not saved, because the entity is erased up to number"
                         + " %d";
-                throw new JournalException(text.formatted(publication.id(), erased.stored()), null);
+                throw new JournalException(
+                    text.formatted(LogText.key(publication.id()), erased.stored()), null);
               } else if (answer != Answer.Plain.DONE) {
                 String text =
-                    "the snapshot of '%s' was not saved, because a later save has overtaken it,"
+                    "the snapshot of %s was not saved, because a later save has overtaken it,"
                         + " or because a deletion has removed its parts";
-                throw new JournalException(text.formatted(publication.id()), null);
+                throw new JournalException(text.formatted(LogText.key(publication.id())), null);
               }
               return completedStage(Done.done());
             });
@@ -174,8 +178,8 @@ public final class SnapshotCalls {
                 return completedStage(Optional.of(reader.apply(snapshot, bytes.get())));
               } else if (attempts == 1) {
                 String text =
-                    "each snapshot of '%s' was deleted while it was loaded; two instances may run";
-                throw new JournalException(text.formatted(id), null);
+                    "each snapshot of %s was deleted while it was loaded; two instances may run";
+                throw new JournalException(text.formatted(LogText.key(id)), null);
               }
               return findNewest(id, criteria)
                   .thenCompose(next -> finish(id, criteria, next, attempts - 1, reader));
@@ -203,8 +207,10 @@ public final class SnapshotCalls {
     try {
       value = connection.bodies().value(bytes);
     } catch (Exception e) {
-      String text = "the snapshot of '%s' at event %d cannot be deserialized: %s";
-      throw connection.counters().unusable(text.formatted(id, snapshot.sequenceNr(), e), e);
+      String text = "the snapshot of %s at event %d cannot be deserialized: %s";
+      throw connection
+          .counters()
+          .unusable(text.formatted(LogText.key(id), snapshot.sequenceNr(), e), e);
     }
     var metadata = OptionConverters.toScala(value.metadata());
     return new SelectedSnapshot(

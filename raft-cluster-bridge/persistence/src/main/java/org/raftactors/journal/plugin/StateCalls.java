@@ -23,6 +23,7 @@ import org.raftactors.journal.machine.Change;
 import org.raftactors.journal.machine.Command;
 import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.machine.Stored;
+import org.raftactors.monitoring.LogText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
@@ -80,9 +81,9 @@ final class StateCalls {
       throw connection
           .counters()
           .unusable(
-              ("nothing was stored for '%s': its state has %d bytes, but may have only %d. Make the"
+              ("nothing was stored for %s: its state has %d bytes, but may have only %d. Make the"
                       + " state smaller, or raise %s on all nodes, up to 8 MiB")
-                  .formatted(id, state.size(), room, JournalSettings.MAX_ENTRY_BYTES),
+                  .formatted(LogText.key(id), state.size(), room, JournalSettings.MAX_ENTRY_BYTES),
               null);
     }
     return order.inTurn(id, () -> put(id, revision, false, state));
@@ -121,7 +122,10 @@ final class StateCalls {
   }
 
   private void noteFailedDeletion(String id, Throwable failure) {
-    LOG.warn("The durable state of '{}' may not have been deleted: {}", id, failure.getMessage());
+    LOG.warn(
+        "The durable state of {} may not have been deleted: {}",
+        LogText.key(id),
+        failure.getMessage());
     if (failedDeletions.size() < MOST_FAILED_DELETIONS) {
       failedDeletions.add(id);
     } else if (!failedDeletions.contains(id)) {
@@ -176,7 +180,8 @@ final class StateCalls {
       throw connection
           .counters()
           .unusable(
-              "nothing was stored for '%s': its state cannot be serialized: %s".formatted(id, e),
+              "nothing was stored for %s: its state cannot be serialized: %s"
+                  .formatted(LogText.key(id), e),
               e);
     }
   }
@@ -188,13 +193,14 @@ final class StateCalls {
       throw connection
           .counters()
           .unusable(
-              "revision %d of '%s' cannot be deserialized: %s"
-                  .formatted(state.number(), state.id(), e),
+              "revision %d of %s cannot be deserialized: %s"
+                  .formatted(state.number(), LogText.key(state.id()), e),
               e);
     }
   }
 
   private static JournalException notStored(String id, String reason) {
-    return new JournalException("nothing was stored for '%s': %s".formatted(id, reason), null);
+    return new JournalException(
+        "nothing was stored for %s: %s".formatted(LogText.key(id), reason), null);
   }
 }

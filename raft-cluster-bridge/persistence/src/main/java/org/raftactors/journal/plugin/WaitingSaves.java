@@ -3,6 +3,7 @@ package org.raftactors.journal.plugin;
 import java.util.HashMap;
 import java.util.Map;
 import org.raftactors.journal.JournalException;
+import org.raftactors.monitoring.LogText;
 
 /**
  * Bounds the snapshots that wait for an earlier save of their entity. A classic actor does not wait
@@ -21,10 +22,10 @@ final class WaitingSaves {
     long counted = saves.containsKey(id) ? size + BYTES_BESIDE_A_SNAPSHOT : 0;
     if (counted > 0 && bytes > 0 && bytes + counted > MOST_BYTES) {
       throw new JournalException(
-          ("the snapshot of '%s' was not saved, because its earlier save has not ended, and such"
+          ("the snapshot of %s was not saved, because its earlier save has not ended, and such"
                   + " snapshots may take only 64 MiB in a process. Actors make snapshots faster"
                   + " than the journal stores them, so wait for the answer to each save")
-              .formatted(id),
+              .formatted(LogText.key(id)),
           null);
     }
     saves.merge(id, 1, Integer::sum);

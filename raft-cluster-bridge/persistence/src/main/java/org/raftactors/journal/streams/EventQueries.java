@@ -20,6 +20,7 @@ import org.raftactors.journal.machine.Query;
 import org.raftactors.journal.machine.Slices;
 import org.raftactors.journal.machine.Stored;
 import org.raftactors.journal.reading.Selection;
+import org.raftactors.monitoring.LogText;
 import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
 
@@ -95,7 +96,7 @@ public final class EventQueries {
   }
 
   private EventEnvelope only(Answer.Events page, String id, long sequenceNr) {
-    String event = "event %d of '%s'".formatted(sequenceNr, id);
+    String event = "event %d of %s".formatted(sequenceNr, LogText.key(id));
     if (page.events().isEmpty()) {
       throw new NoSuchElementException(
           "%s is not stored: the highest number is %d, and the events up to %d are deleted"
@@ -130,8 +131,8 @@ public final class EventQueries {
       throw connection
           .counters()
           .unusable(
-              "event %d of '%s', at the offset %d, cannot be deserialized or adapted: %s"
-                  .formatted(stored.number(), stored.id(), stored.offset(), e),
+              "event %d of %s, at the offset %d, cannot be deserialized or adapted: %s"
+                  .formatted(stored.number(), LogText.key(stored.id()), stored.offset(), e),
               e);
     }
     List<EventEnvelope> envelopes = new ArrayList<>(1);

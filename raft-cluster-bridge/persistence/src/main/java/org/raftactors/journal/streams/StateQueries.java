@@ -9,6 +9,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.raftactors.journal.machine.Index;
 import org.raftactors.journal.machine.Stored;
 import org.raftactors.journal.reading.Selection;
+import org.raftactors.monitoring.LogText;
 
 /**
  * The queries of durable state, which the durable state store exposes. Only the newest revision of
@@ -59,8 +60,8 @@ public final class StateQueries<A> {
           .connection()
           .counters()
           .unusable(
-              "revision %d of '%s', at the offset %d, cannot be deserialized: %s"
-                  .formatted(stored.number(), stored.id(), stored.offset(), e),
+              "revision %d of %s, at the offset %d, cannot be deserialized: %s"
+                  .formatted(stored.number(), LogText.key(stored.id()), stored.offset(), e),
               e);
     }
   }

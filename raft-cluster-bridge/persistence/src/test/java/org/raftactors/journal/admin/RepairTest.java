@@ -172,6 +172,7 @@ class RepairTest {
         ((DurableStateStoreQuery<Object>) store).currentChanges("blue", Offset.noOffset());
     assertFailsWithAlarm(changes);
     assertThat(output("ids").lines()).containsSubsequence("T|für", "D|a");
+    assertThat(output("ids --quote").lines()).containsSubsequence("$'T|f\\xc3\\xbcr'", "'D|a'");
     String repair =
         "repair D|a --revision 1 --serializer 31 --manifest %s --with %s"
             .formatted(Paid.class.getName(), file(FIVE));

@@ -130,7 +130,8 @@ class MovedEntitiesTest {
             .stateIds(Source.single("'price'"))
             .inSystem(otherCluster);
 
-    assertProblem(importOf(marked), "no event and no snapshot for the id $'\\ufeffcart '");
+    assertProblem(
+        importOf(marked), "no event and no snapshot for the id $'\\xef\\xbb\\xbfcart\\x20'");
     assertProblem(importOf(states, "'price'").stateTagger(id -> ""), "no durable state for the id");
   }
 

@@ -127,7 +127,7 @@ class MessagesTest {
             call ->
                 assertThatThrownBy(call::run)
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("\"from\", but Codecs.withKeys names its key as \"to\""));
+                    .hasMessageContaining("'from', but Codecs.withKeys names its key as 'to'"));
     cluster.await(client.propose("to:a"));
     cluster.await(client.proposeOnce("to:b", id));
     assertThat(read("to")).isEqualTo("a b");

@@ -141,7 +141,7 @@ export function plans(data) {
 }
 
 function keys(row) {
-  return row.first === undefined ? row.name ?? UNKNOWN : element('span', {title: bounds(row)},
+  return row.first === undefined ? row.quotedName ?? row.name ?? UNKNOWN : element('span', {title: bounds(row)},
     element('span', {class: 'position wide'}, `${row.first.slice(0, 6)}..${row.last.slice(0, 6)} `), percent(row));
 }
 
@@ -198,7 +198,7 @@ export function rows(status, page, turn) {
   const owner = element('p', {}, 'This key belongs to ', link(page.partition), page.items.length ? '.' : `, and holds ${rest}.`);
   return page.items.length === 0 ? [owner] : [owner, table([
     ['Kind', item => [item.kind, item.number && ` ${item.number}`, element('div', {class: 'muted'}, item.time)]],
-    ['Name or target', item => element('code', {}, item.name)],
+    ['Name or target', item => element('code', {}, item.quotedName ?? item.name)],
     ['Value', item => element('code', {}, item.value)],
   ], page.items), Object.assign(element('button', {}, 'Next page'), {hidden: !page.next, onclick: turn})];
 }
