@@ -94,7 +94,7 @@ use_utf8() {
 # Logback takes a level that it does not know for DEBUG, so the usual spellings are translated here.
 translate_log_level() {
   local level
-  level="$(printf '%s' "${KV_LOG_LEVEL:-}" | tr -d "[:space:]\"'" | tr '[:lower:]' '[:upper:]')"
+  level="$(printf '%s' "${KV_LOG_LEVEL:-}" | tr -d "[:space:]\"'" | LC_ALL=C tr '[:lower:]' '[:upper:]')"
   case "$level" in
     '') level=INFO ;;
     OFF | ERROR | WARN | INFO | DEBUG | TRACE | ALL) ;;
@@ -117,7 +117,7 @@ translate_log_level() {
 use_required_environment() {
   local name value
   while IFS== read -r name value; do
-    [[ $name != [A-Z]* ]] || export "$name=${!name:-$value}"
+    [[ $name != [[:upper:]]* ]] || export "$name=${!name:-$value}"
   done <<<"$(LC_ALL=C sed -e $'s/^\xef\xbb\xbf//' -e 's/^[[:space:]]*//; s/[[:space:]]*$//; s/[[:space:]]*=[[:space:]]*/=/; s/"//g' \
     "$project/examples/deploy/jvm.env")"
 }

@@ -126,7 +126,7 @@ public final class ClassArchive {
             "--host", HOST,
             "--port", Integer.toString(ports.get(number - 1)),
             "--http-port", Integer.toString(http),
-            "--seeds", "n1@%1$s:%2$d,n2@%1$s:%3$d".formatted(HOST, ports.get(0), ports.get(1)),
+            "--seeds", "n1@%1$s:%2$s,n2@%1$s:%3$s".formatted(HOST, ports.get(0), ports.get(1)),
             "--data-dir", work.resolve(id).toAbsolutePath().toString());
     InetSocketAddress address = InetSocketAddress.createUnresolved(HOST, http);
     return new NodeProcess(script, id, address, List.of(), arguments, work.resolve(id + ".log"));

@@ -80,7 +80,7 @@ public final class Simulate {
       if (now - nextProgress >= 0) {
         nextProgress = now + PROGRESS_NANOS;
         System.err.printf(
-            "%,d schedules, %,d events, %,d a second; to go on from here: --seed %d --from %d%n",
+            "%,d schedules, %,d events, %,d a second; to go on from here: --seed %s --from %s%n",
             schedules, events, eventsPerSecond(), options.seed(), options.from() + schedules);
       }
       playBlock(options.from() + schedules, Math.min(BLOCK, options.schedules() - schedules));

@@ -49,7 +49,7 @@ record ApplicationRules(Survey survey, Optional<PartitionId> only, Findings find
       findings
           .warning(
               Code.APPLICATION_WAITS,
-              "The named application '%s' has only %d of its %d partitions, and serves no requests"
+              "The named application '%s' has only %s of its %s partitions, and serves no requests"
                   .formatted(name, application.partitions().size(), application.count()))
           .report(
               "It was removed while its backup was taken. Start the nodes without it, and "
@@ -75,7 +75,7 @@ record ApplicationRules(Survey survey, Optional<PartitionId> only, Findings find
         findings
             .warning(
                 Code.APPLICATION_DIFFERS,
-                "%s was started with %d partitions for the named application '%s', which keeps the %d that it was created with"
+                "%s was started with %s partitions for the named application '%s', which keeps the %s that it was created with"
                     .formatted(node.id(), count, name, application.count()))
             .at(node.id())
             .figure("asked", count)

@@ -89,7 +89,7 @@ public final class Diagnosis {
     int newest = Feature.NEWEST_LEVEL;
     return survey.map().level() < newest
             && survey.nodes().stream().allMatch(node -> node.level() >= newest)
-        ? " The cluster is at format level %d. The command raise-level %d enables the newest formats, and closes the way back to earlier releases."
+        ? " The cluster is at format level %s. The command raise-level %s enables the newest formats, and closes the way back to earlier releases."
             .formatted(survey.map().level(), newest)
         : "";
   }
@@ -139,7 +139,7 @@ public final class Diagnosis {
     long reached =
         survey.nodes().stream().filter(node -> survey.answer(node.id()).wasReached()).count();
     String nodes =
-        "%s reaches %d of %s."
+        "%s reaches %s of %s."
             .formatted(survey.self(), reached, Words.count(survey.nodes().size(), "node"));
 
     if (counted.size() == 1) {
@@ -155,12 +155,12 @@ public final class Diagnosis {
     }
     long led = counted.stream().filter(group -> group.leader().isPresent()).count();
     long deferred = counted.stream().filter(Group::isDeferred).count();
-    return "%d of %d partitions %s a leader%s. %s"
+    return "%s of %s partitions %s a leader%s. %s"
         .formatted(
             led,
             counted.size(),
             led == 1 ? "has" : "have",
-            deferred == 0 ? "" : ", and %d will start when needed".formatted(deferred),
+            deferred == 0 ? "" : ", and %s will start when needed".formatted(deferred),
             nodes);
   }
 

@@ -109,7 +109,7 @@ record DrainRules(Survey survey, Explanation.Node node, List<Group> groups, Find
         .findFirst()
         .map(
             id ->
-                "Raise its replication factor, or use the command `move --from %s --to %s %d`."
+                "Raise its replication factor, or use the command `move --from %s --to %s %s`."
                     .formatted(node.id(), id, group.id().value()))
         .orElse("Raise its replication factor as soon as another node can take a replica.");
   }

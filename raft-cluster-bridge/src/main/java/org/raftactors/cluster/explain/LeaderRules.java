@@ -76,7 +76,7 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
     noLeader(
             upgrading ? Severity.INFO : group.outage(),
             Code.NO_MAJORITY,
-            "%d of its %s can vote, which is no majority (%s)%s"
+            "%s of its %s can vote, which is no majority (%s)%s"
                 .formatted(
                     able.count(),
                     Words.count(able.voters(), able.noun()),
@@ -242,7 +242,7 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
       findings
           .warning(
               Code.UNSTABLE_LEADER,
-              "%s keeps electing: it has had at least %d terms in the last %s"
+              "%s keeps electing: it has had at least %s terms in the last %s"
                   .formatted(group.id(), terms, Words.time(ReplicaFacts.RECENTLY.toMillis())))
           .in(group.id())
           .figure("terms", terms)

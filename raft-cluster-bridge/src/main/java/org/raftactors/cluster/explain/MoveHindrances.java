@@ -80,7 +80,7 @@ record MoveHindrances(Survey survey, Group group, Group system, Findings finding
     if (remaining().stream().anyMatch(each -> !group.votes(each.id()))) {
       return " A move that makes no progress is given up after raft-actors.node.repair-after, or"
           + " later if it has failed before."
-          + (group.isSystem() ? "" : " The command `cancel %d` gives it up now.".formatted(plan()));
+          + (group.isSystem() ? "" : " The command `cancel %s` gives it up now.".formatted(plan()));
     }
     MappedReplica going =
         group.mapped().replicas().stream()

@@ -104,7 +104,7 @@ record PlacementRules(
       findings
           .warning(
               Code.TOO_FEW_NODES,
-              "%s is to have %s, but has %d on nodes that stay, and no other node is up to take one"
+              "%s is to have %s, but has %s on nodes that stay, and no other node is up to take one"
                   .formatted(group.id(), Words.count(wanted, "voter"), staying))
           .in(group.id())
           .cause(List.of(wanted, staying))

@@ -195,7 +195,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
   private void slow(PartitionStatus status, long applied) {
     long backlog = status.commitIndex() - status.appliedIndex();
     String figures =
-        "%s to apply, %d applied in the last %s"
+        "%s to apply, %s applied in the last %s"
             .formatted(Words.entries(backlog), applied, Words.time(ReplicaFacts.WINDOW.toMillis()));
     if (status.caughtUp()) {
       found(

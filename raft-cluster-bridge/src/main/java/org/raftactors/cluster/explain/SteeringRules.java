@@ -53,7 +53,7 @@ record SteeringRules(Survey survey, List<Group> groups, Findings findings) {
                     node,
                     led == 0
                         ? "is given no leaderships"
-                        : "gives its leaderships away (%d left)".formatted(led),
+                        : "gives its leaderships away (%s left)".formatted(led),
                     Words.time(slow.syncMicros() / 1_000),
                     slow.peerSyncMicros() < 1_000
                         ? "less than 1 ms"

@@ -34,7 +34,7 @@ public record ApplicationPart(String application, int index, int count) {
     return count >= 1 && count <= PartitionRules.MOST_AT_ONCE
         ? Optional.empty()
         : Optional.of(
-            "partitions = %d: application '%s' must have 1 to %d"
+            "partitions = %s: application '%s' must have 1 to %s"
                 .formatted(count, application, PartitionRules.MOST_AT_ONCE));
   }
 

@@ -14,7 +14,7 @@ public final class MergeCopies {
     return after >= before
         ? Optional.empty()
         : Optional.of(
-            "the keys of %s have %d voters, and would have only %d in %s: give both partitions the same replication factor, and merge them when their replicas have moved"
+            "the keys of %s have %s voters, and would have only %s in %s: give both partitions the same replication factor, and merge them when their replicas have moved"
                 .formatted(source.id(), before, after, survivor.id()));
   }
 

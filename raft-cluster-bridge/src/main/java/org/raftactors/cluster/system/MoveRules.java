@@ -129,7 +129,7 @@ final class MoveRules {
       return Decision.refused(
           map,
           Reason.OUTDATED,
-          "the members of %s are known as of index %d, and these are those of index %d: ask its leader again"
+          "the members of %s are known as of index %s, and these are those of index %s: ask its leader again"
               .formatted(known.id(), known.settledIndex(), command.index()));
     }
     String problem = problem(known, command);
@@ -142,7 +142,7 @@ final class MoveRules {
     if (command.voters().isEmpty()) {
       return "no configuration is without a voter";
     } else if (command.lastReplica() > known.lastReplica()) {
-      return "replica id r%d is in its log, and the map has given ids up to r%d only: its members were changed by somebody else"
+      return "replica id r%s is in its log, and the map has given ids up to r%s only: its members were changed by somebody else"
           .formatted(command.lastReplica(), known.lastReplica());
     }
     List<ReplicaId> members = new ArrayList<>(command.voters());

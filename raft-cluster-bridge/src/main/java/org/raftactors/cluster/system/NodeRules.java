@@ -92,7 +92,7 @@ final class NodeRules {
       return Decision.refused(
           map,
           Reason.LEVEL_TOO_LOW,
-          "the cluster writes formats of level %d, and node %s reads up to %d: install the release that the other nodes run"
+          "the cluster writes formats of level %s, and node %s reads up to %s: install the release that the other nodes run"
               .formatted(map.level(), node.id(), node.level()));
     } else if (map.nodes().size() >= MOST_NODES) {
       return Decision.refused(
@@ -172,7 +172,7 @@ final class NodeRules {
         : Decision.refused(
             map,
             Reason.IN_USE,
-            "node %s holds replicas of %d partitions, %s among them: they have to be moved to other nodes first"
+            "node %s holds replicas of %s partitions, %s among them: they have to be moved to other nodes first"
                 .formatted(node.id(), held.size(), held.get(0).id()));
   }
 
@@ -207,7 +207,7 @@ final class NodeRules {
             .sorted()
             .map(String::valueOf)
             .collect(Collectors.joining(" or "));
-    return "without node %s, %d partitions (%s) would have %d replicas instead of %s: let another node join first%s"
+    return "without node %s, %s partitions (%s) would have %s replicas instead of %s: let another node join first%s"
         .formatted(
             leaving.id(),
             lacking.size(),
@@ -222,11 +222,11 @@ final class NodeRules {
     List<MappedPartition> own = partitions.stream().filter(each -> each.factor() > 0).toList();
     List<String> steps = new ArrayList<>();
     if (own.size() < partitions.size()) {
-      steps.add("lower %s to %d".formatted(SettingRules.REPLICATION_FACTOR, factor));
+      steps.add("lower %s to %s".formatted(SettingRules.REPLICATION_FACTOR, factor));
     }
     if (!own.isEmpty()) {
       steps.add(
-          "lower the factor of each partition that has its own (%s), as in `replication-factor %d --partition %d`. Neither the cluster's factor nor --force changes a partition's own factor"
+          "lower the factor of each partition that has its own (%s), as in `replication-factor %s --partition %s`. Neither the cluster's factor nor --force changes a partition's own factor"
               .formatted(shown(own), factor, own.get(0).id().value()));
     }
     return String.join(" and ", steps);
@@ -250,7 +250,7 @@ final class NodeRules {
         : Decision.refused(
             map,
             Reason.LEVEL_TOO_LOW,
-            "this needs formats of level %d, and node %s reads up to %d: upgrade it first, or replace it if it is gone for good. Nodes to upgrade: %d"
+            "this needs formats of level %s, and node %s reads up to %s: upgrade it first, or replace it if it is gone for good. Nodes to upgrade: %s"
                 .formatted(level, older.get(0).id(), older.get(0).level(), older.size()));
   }
 }

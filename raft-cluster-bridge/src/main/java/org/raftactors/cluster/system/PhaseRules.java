@@ -21,7 +21,7 @@ final class PhaseRules {
       return Decision.refused(
           map,
           Reason.INVALID,
-          "plan %d cannot absorb the state that plan %d has sealed".formatted(id, sealed.plan()));
+          "plan %s cannot absorb the state that plan %s has sealed".formatted(id, sealed.plan()));
     }
     return enter(map, id, Phase.DECIDED, plan -> map.with(plan.decided(sealed), map.partitions()));
   }

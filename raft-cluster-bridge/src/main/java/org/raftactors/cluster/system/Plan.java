@@ -114,6 +114,6 @@ public record Plan(
           case MERGE -> "merge of %s into %s".formatted(source, target.orElseThrow());
           case REMOVAL -> "removal of " + source;
         };
-    return "plan %d (%s)".formatted(id, change);
+    return "plan %s (%s)".formatted(id, change);
   }
 }

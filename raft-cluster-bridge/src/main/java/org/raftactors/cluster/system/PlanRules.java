@@ -40,7 +40,7 @@ final class PlanRules {
       return Decision.refused(
           map,
           Reason.TOO_MANY,
-          "there would be more than %d partitions: merge some first"
+          "there would be more than %s partitions: merge some first"
               .formatted(PartitionRules.MOST_PARTITIONS));
     }
     Handover handover =
@@ -132,7 +132,7 @@ final class PlanRules {
     return Decision.refused(
         map,
         Reason.LEVEL_TOO_LOW,
-        "this needs formats of level %d, and the cluster writes level %d: raise it first"
+        "this needs formats of level %s, and the cluster writes level %s: raise it first"
             .formatted(Feature.RESHAPING.level(), map.level()));
   }
 

@@ -47,7 +47,7 @@ final class SettingRules {
     if (key.equals(REPLICATION_FACTOR)) {
       return isFactor(value)
           ? ""
-          : "%s = '%s': must be a whole number from 1 to %d".formatted(key, value, HIGHEST_FACTOR);
+          : "%s = '%s': must be a whole number from 1 to %s".formatted(key, value, HIGHEST_FACTOR);
     } else if (key.equals(BALANCE)) {
       return value.isEmpty() || value.equals("off")
           ? ""
@@ -56,12 +56,12 @@ final class SettingRules {
       return "there is no setting '%s': there are %s, %s, and keys of the application, which begin with %s"
           .formatted(shortened(key), REPLICATION_FACTOR, BALANCE, APPLICATION);
     } else if (key.length() > LONGEST_KEY) {
-      return "key '%s' has %d characters: no more than %d are allowed"
+      return "key '%s' has %s characters: no more than %s are allowed"
           .formatted(shortened(key), key.length(), LONGEST_KEY);
     }
     return value.length() <= LONGEST_VALUE
         ? ""
-        : "the value of '%s' has %d characters: no more than %d are allowed"
+        : "the value of '%s' has %s characters: no more than %s are allowed"
             .formatted(key, value.length(), LONGEST_VALUE);
   }
 

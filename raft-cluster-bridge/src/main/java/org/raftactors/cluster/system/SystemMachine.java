@@ -83,7 +83,7 @@ public final class SystemMachine implements StateMachine<SystemCommand, SystemQu
         || stores.size() < count) {
       return new SystemAnswer.Refused(
           Reason.INVALID,
-          "a cluster begins with 1 to %d partitions, and with nodes that differ in id and store, not with %d partitions and %d of %d nodes"
+          "a cluster begins with 1 to %s partitions, and with nodes that differ in id and store, not with %s partitions and %s of %s nodes"
               .formatted(MOST_INITIAL_PARTITIONS, command.partitions(), ids.size(), count));
     }
     ClusterMap founded =

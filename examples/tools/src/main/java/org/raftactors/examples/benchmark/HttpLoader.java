@@ -29,8 +29,8 @@ final class HttpLoader {
             ConfigFactory.parseString(
                     """
                     pekko.http.host-connection-pool {
-                      max-connections = %d
-                      max-open-requests = %d
+                      max-connections = %s
+                      max-open-requests = %s
                     }
                     """
                         .formatted(CONNECTIONS, 4 * CONNECTIONS))

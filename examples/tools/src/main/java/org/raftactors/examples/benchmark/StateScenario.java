@@ -41,7 +41,7 @@ final class StateScenario {
     long needed = (long) DISK_FACTOR * options.state().largeMebibytes();
     if (options.state().cases().contains(Case.LARGE) && nodes.freeMib() < needed) {
       throw new IllegalStateException(
-          "--large-mebibytes %d needs %d MiB on disk, but only %d MiB are free"
+          "--large-mebibytes %s needs %s MiB on disk, but only %s MiB are free"
               .formatted(options.state().largeMebibytes(), needed, nodes.freeMib()));
     }
     for (Case each : options.state().cases()) {

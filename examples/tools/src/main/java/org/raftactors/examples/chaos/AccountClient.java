@@ -19,7 +19,7 @@ record AccountClient(Place place) {
   /** Returns nothing if the outcome is unknown. */
   Optional<History> send(String id, Accounts.Request request, int bytes) {
     String path =
-        "append/%s/%d/%d/%d/%d/%b"
+        "append/%s/%s/%s/%s/%s/%b"
             .formatted(
                 id, request.after(), request.token(), request.count(), bytes, request.deletes());
     return get(path)

@@ -68,7 +68,7 @@ final class BookingsDatabase implements AutoCloseable {
 
   private boolean lacksAny(int account, long after, long last) {
     String count =
-        "SELECT COUNT(DISTINCT number) FROM bookings WHERE account = %d AND number > %d AND number <= %d"
+        "SELECT COUNT(DISTINCT number) FROM bookings WHERE account = %s AND number > %s AND number <= %s"
             .formatted(account, after, last);
     return Long.parseLong(select(count).get(0)) < last - after;
   }

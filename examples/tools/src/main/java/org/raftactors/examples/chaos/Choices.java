@@ -48,7 +48,7 @@ record Choices(List<Partition> map, Map<String, Set<Integer>> running, Set<Integ
         int lower = map.get(i - 1).id();
         int upper = map.get(i).id();
         merges.add(
-            new Choice("merge?partition=%d&with=%d".formatted(lower, upper), Set.of(lower, upper)));
+            new Choice("merge?partition=%s&with=%s".formatted(lower, upper), Set.of(lower, upper)));
       }
     }
     return merges;
@@ -64,7 +64,7 @@ record Choices(List<Partition> map, Map<String, Set<Integer>> running, Set<Integ
       for (String to : running.keySet().stream().sorted().toList()) {
         if (!isBusy(partition) && !partition.nodes().contains(to)) {
           for (String from : partition.nodes()) {
-            String request = "move?partition=%d&from=%s&to=%s".formatted(partition.id(), from, to);
+            String request = "move?partition=%s&from=%s&to=%s".formatted(partition.id(), from, to);
             (running.containsKey(from) ? all : repairs)
                 .add(new Choice(request, Set.of(partition.id())));
           }

@@ -246,7 +246,7 @@ final class Reshapes implements AutoCloseable {
       case MERGE ->
           map.size() > FEWEST
               ? Optional.of(
-                  "merge?partition=%d&with=%d"
+                  "merge?partition=%s&with=%s"
                       .formatted(partition.id(), map.get(Math.abs(place - 1)).id()))
               : Optional.empty();
       case MOVE ->
@@ -254,7 +254,7 @@ final class Reshapes implements AutoCloseable {
               .map(ChaosNode::toString)
               .filter(id -> !partition.nodes().contains(id))
               .findFirst()
-              .map(to -> "move?partition=%d&from=%s&to=%s".formatted(partition.id(), holder, to));
+              .map(to -> "move?partition=%s&from=%s&to=%s".formatted(partition.id(), holder, to));
       case DRAIN -> Optional.of(DRAIN + holder);
     };
   }
@@ -274,7 +274,7 @@ final class Reshapes implements AutoCloseable {
     Reply reply = client.post(node.process(), "/cluster/" + request);
     if (looksFirst) {
       System.err.printf(
-          "chaos: at %d ms, %s answers %s after %d ms with %d %s%n",
+          "chaos: at %s ms, %s answers %s after %s ms with %s %s%n",
           clock.nowMillis(),
           node,
           request,

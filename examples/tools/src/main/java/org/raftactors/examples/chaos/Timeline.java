@@ -45,7 +45,7 @@ final class Timeline {
         .forEach(this::leaders);
     operations();
     latencies();
-    return "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\">%n%s</svg>%n"
+    return "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%s\" height=\"%s\">%n%s</svg>%n"
         .formatted(LEFT + WIDTH + 20, top + 10, svg);
   }
 

@@ -109,12 +109,12 @@ final class Departure {
     if (now - moved >= LIMIT) {
       return new Look(
           State.GIVEN_UP,
-          "%s is still leaving, but nothing has moved for %d minutes: %s. It goes on by itself as soon as it can; 'stay %s' keeps the node"
+          "%s is still leaving, but nothing has moved for %s minutes: %s. It goes on by itself as soon as it can; 'stay %s' keeps the node"
               .formatted(node, LIMIT / 60, reason(report), node));
     } else if (now - moved >= PATIENCE && !explained) {
       explained = true;
       return new Look(
-          State.UNDER_WAY, "nothing has moved for %d s: %s".formatted(PATIENCE, reason(report)));
+          State.UNDER_WAY, "nothing has moved for %s s: %s".formatted(PATIENCE, reason(report)));
     }
     return NOTHING_NEW;
   }

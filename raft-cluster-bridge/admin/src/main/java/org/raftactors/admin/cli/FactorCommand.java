@@ -51,7 +51,7 @@ final class FactorCommand {
       cluster.remark(
           factor < 3
               ? "With fewer than 3, a partition stops when one of its nodes does."
-              : "%d voters bear no more failures than %d.".formatted(factor, factor - 1));
+              : "%s voters bear no more failures than %s.".formatted(factor, factor - 1));
     }
     return done;
   }
@@ -81,7 +81,7 @@ final class FactorCommand {
         .forEach(
             each ->
                 lines.add(
-                    "p%s: factor %d, voters %d"
+                    "p%s: factor %s, voters %s"
                         .formatted(each.path("id"), factor(each), voters(each))));
     lines.addAll(PartitionText.doubt(report));
     return lines;

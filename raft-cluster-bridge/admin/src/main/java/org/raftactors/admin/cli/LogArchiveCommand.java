@@ -116,7 +116,7 @@ final class LogArchiveCommand {
       for (LogArchive.Period period : periods) {
         last = period.last();
         output.say(
-            "  from %s to %s, %d restore points".formatted(period.first(), last, period.points()));
+            "  from %s to %s, %s restore points".formatted(period.first(), last, period.points()));
       }
       each.getValue().damage().forEach(output::complain);
       // A scratch cluster, or a cluster that has begun empty by mistake, must not hide a lost one.
@@ -208,7 +208,7 @@ final class LogArchiveCommand {
         compared.replayed() == 0 && compared.differences().isEmpty()
             ? "no bases were compared, because no partition has two bases with all"
                 + " entries between them yet"
-            : "replayed %d partitions from their previous base, and compared the writes of %d: %d differ"
+            : "replayed %s partitions from their previous base, and compared the writes of %s: %s differ"
                 .formatted(
                     compared.replayed(), compared.withWrites(), compared.differences().size()));
     long began = System.nanoTime();
@@ -219,7 +219,7 @@ final class LogArchiveCommand {
     int damaged = archive.damage().size();
     boolean isSound = compared.differences().isEmpty() && damaged == 0;
     output.say(
-        "%s the point %s, with %d bytes, in %d s. The writes of %d of its %d partitions were compared with the replicas. Older points were not tried"
+        "%s the point %s, with %s bytes, in %s s. The writes of %s of its %s partitions were compared with the replicas. Older points were not tried"
             .formatted(
                 isSound && verification.verified() == partitions
                     ? "restored and verified"

@@ -102,7 +102,7 @@ final class ReadinessWait {
               return led == 0
                   ? problems(report)
                   : List.of(
-                      "%s still leads %d partition%s".formatted(node, led, led == 1 ? "" : "s"));
+                      "%s still leads %s partition%s".formatted(node, led, led == 1 ? "" : "s"));
             });
     return conclude(last, node + " leads no partition");
   }

@@ -31,7 +31,7 @@ record ReplicaListing(
             .formatted(data.nodeId(), data.clusterId(), data.storeId()));
     for (ReplicaData replica : replicas) {
       String title =
-          "partition %d, replica %s".formatted(replica.partition().value(), replica.id());
+          "partition %s, replica %s".formatted(replica.partition().value(), replica.id());
       if (replica.isRemoved()) {
         output.say(title + ": removed");
       } else {
@@ -47,7 +47,7 @@ record ReplicaListing(
 
   private void print(ReplicaData replica, TextOutput output) {
     output.say(
-        "  term      %d, voted for %s"
+        "  term      %s, voted for %s"
             .formatted(
                 replica.term(), replica.votedFor().map(id -> name(replica, id)).orElse("nobody")));
     roles(replica)
@@ -69,11 +69,11 @@ record ReplicaListing(
           "  range     generation " + fence.generation() + (fence.sealed() ? ", sealed" : ""));
     }
     output.say(
-        "  log       base %s, commit %d, last %s"
+        "  log       base %s, commit %s, last %s"
             .formatted(text(replica.base()), replica.commitIndex(), text(replica.last())));
     for (SnapshotInfo each : replica.snapshots()) {
       output.say(
-          "  snapshot  %s, %s, %d bytes"
+          "  snapshot  %s, %s, %s bytes"
               .formatted(text(each.position()), time(each), each.sizeBytes()));
     }
     OptionalLong earliest = replica.earliestIndex();

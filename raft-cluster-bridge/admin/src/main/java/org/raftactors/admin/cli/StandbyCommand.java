@@ -114,7 +114,7 @@ final class StandbyCommand {
         .ifPresent(
             label ->
                 output.say(
-                    "newest good backup: %.16s of cluster %s, begun at %s, %d s ago"
+                    "newest good backup: %.16s of cluster %s, begun at %s, %s s ago"
                         .formatted(
                             label.id(),
                             label.clusterId(),
@@ -160,7 +160,7 @@ final class StandbyCommand {
           "promoted: the node in %s begins with all that cluster %s had acknowledged by %s"
               .formatted(dataDir, label.clusterId(), label.createdAt()));
       output.say(
-          "promote every other initial node with --backup %.16s, then start them all as for a first start, with %d partitions"
+          "promote every other initial node with --backup %.16s, then start them all as for a first start, with %s partitions"
               .formatted(label.id(), label.partitions()));
     }
     return true;

@@ -20,7 +20,7 @@ final class TransferCommand {
       @Mixin Target.Json target)
       throws InterruptedException {
     String request =
-        "/cluster/transfer?partition=%d&to=%s"
+        "/cluster/transfer?partition=%s&to=%s"
             .formatted(partition.value(), ClusterCommands.nodeId(to));
     Conversation cluster = new Conversation(target);
     return cluster.show(cluster.post(request), body -> List.of(words(body, partition)));

@@ -168,7 +168,7 @@ final class AdminServer implements OperatorServer {
     } catch (CompletionException e) {
       var unused = binding.thenCompose(ServerBinding::unbind);
       throw new IllegalArgumentException(
-          "the server for operators cannot listen at %s:%d: %s".formatted(host, port, e.getCause()),
+          "the server for operators cannot listen at %s:%s: %s".formatted(host, port, e.getCause()),
           e);
     }
   }

@@ -220,7 +220,7 @@ final class PartitionRoutes {
                             AdminRoutes.error(
                                 StatusCodes.NOT_FOUND,
                                 "no-plan",
-                                "node %s has not heard of plan %d".formatted(node.id(), plan))));
+                                "node %s has not heard of plan %s".formatted(node.id(), plan))));
   }
 
   private CompletionStage<HttpResponse> placement() {

@@ -33,7 +33,7 @@ public final class PortCheck {
       throw new IllegalArgumentException("the host " + host + " is not known to this machine", e);
     } catch (IOException e) {
       throw new IllegalArgumentException(
-          "cannot listen at %s:%d (%s). Choose another %s, or stop what listens there"
+          "cannot listen at %s:%s (%s). Choose another %s, or stop what listens there"
               .formatted(host, port, e.getMessage(), argument),
           e);
     }

@@ -37,8 +37,8 @@ final class DeleteSnapshotsCommand extends EntityCommand {
     boolean hasOwnData = from <= 0 && newestUpTo(0, journal) == 0;
     if (hasOwnData || events.deletedTo() > kept || events.highest() < newest) {
       String text =
-          "nothing was deleted, because the stored events cannot rebuild the snapshot %d from"
-              + " number %d on. Use a higher --from, or the command repair";
+          "nothing was deleted, because the stored events cannot rebuild the snapshot %s from"
+              + " number %s on. Use a higher --from, or the command repair";
       return fail(text.formatted(newest, kept));
     }
     var range = new SnapshotSelectionCriteria(newest, Long.MAX_VALUE, from, Long.MIN_VALUE);

@@ -42,7 +42,7 @@ final class EventsCommand extends EntityCommand {
         return failAsUnknown("events");
       } else if (page.deletedTo() >= next) {
         tool.remark(
-            "the events of %s up to %d are deleted".formatted(LogText.key(id), page.deletedTo()));
+            "the events of %s up to %s are deleted".formatted(LogText.key(id), page.deletedTo()));
       }
       last = Math.min(last, page.highest()); // A busy entity must not keep the command running.
       for (Stored event : page.events()) {
@@ -52,6 +52,6 @@ final class EventsCommand extends EntityCommand {
     } while (page.more() && !tool.out().checkError());
     return lines.failures() == 0
         || fail(
-            "%d of the events cannot be read: see their field error".formatted(lines.failures()));
+            "%s of the events cannot be read: see their field error".formatted(lines.failures()));
   }
 }
