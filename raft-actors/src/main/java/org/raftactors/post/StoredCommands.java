@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.post.Letter;
-import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ShellWord;
 
 /**
  * Encoded commands that a replica's state keeps in order to apply them later. Each has a
@@ -62,9 +62,7 @@ public interface StoredCommands {
 
     /** Cuts a long text, so that a finding has room for its cause. */
     private static String quoted(String text) {
-      return text.length() > LONGEST_TEXT
-          ? LogText.key(text.substring(0, LONGEST_TEXT)) + "..."
-          : LogText.key(text);
+      return ShellWord.upTo(LONGEST_TEXT, text);
     }
   }
 
