@@ -456,6 +456,11 @@ public final class CborCodec<T> implements Codec<T> {
 
   @Override
   public T decode(byte[] bytes, int offset, int length) {
+    boolean isLong = type == Long.class && migration == null;
+    Long number = isLong ? CborLongs.read(bytes, offset, length) : null;
+    if (number != null) {
+      return type.cast(number);
+    }
     return LargeStack.FOR_STORED_VALUES.call(
         CborDepth.isDeep(bytes, offset, length), () -> decodeOnThisStack(bytes, offset, length));
   }
@@ -490,10 +495,7 @@ public final class CborCodec<T> implements Codec<T> {
     JacksonMigration known = migration;
     int current = known == null ? CborVersion.FIRST : known.currentVersion();
     if (version == current) {
-      Long number = type == Long.class ? CborLongs.read(bytes, offset, length) : null;
-      return number != null
-          ? type.cast(number)
-          : read(chosen -> chosen.readValue(bytes, offset, length));
+      return read(chosen -> chosen.readValue(bytes, offset, length));
     }
     int newest = known == null ? current : Math.max(current, known.supportedForwardVersion());
     if (known == null || version > newest) {
