@@ -104,21 +104,29 @@ final class KeyRows implements Rows {
 
   @Override
   public void send(String to, Object command) {
-    call.send(key, Objects.requireNonNull(to, "to"), Objects.requireNonNull(command, "command"));
+    Objects.requireNonNull(to, "to");
+    Objects.requireNonNull(command, "command");
+    call.post.withCommand(command, () -> call.send(key, to, command));
   }
 
   @Override
   public void send(Object command) {
-    send(call.post.targetOf(Objects.requireNonNull(command, "command")), command);
+    Objects.requireNonNull(command, "command");
+    call.post.withCommand(command, () -> call.send(key, call.post.targetOf(command), command));
   }
 
   @Override
   public void schedule(String name, Instant time, Object command) {
+    Objects.requireNonNull(command, "command");
+    call.post.withCommand(command, () -> store(name, time, command));
+  }
+
+  private void store(String name, Instant time, Object command) {
     long earliest = call.earliestSchedule();
     call.checkOwnKey(key);
     byte[] named = Text.encode(Objects.requireNonNull(name, "name"));
     long millis = ScheduledRows.millisOf(Objects.requireNonNull(time, "time"));
-    byte[] body = call.post.encodeScheduled(call, key, Objects.requireNonNull(command, "command"));
+    byte[] body = call.post.encodeScheduled(call, key, command);
     checkSize("name of a scheduled command", named.length, 1024);
     long weight = new ScheduledRows(call, key).weightOf(body);
     checkSize("message of a scheduled command", weight, Letter.MAX_WEIGHT);

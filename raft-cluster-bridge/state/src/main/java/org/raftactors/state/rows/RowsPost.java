@@ -15,8 +15,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
+import org.raftactors.Codecs;
 import org.raftactors.KeyNotOwnedException;
 import org.raftactors.KeyRange;
+import org.raftactors.PlainCodecs;
 import org.raftactors.RejectCause;
 import org.raftactors.ReplicaContext;
 import org.raftactors.actor.machine.applying.BatchContext;
@@ -152,6 +154,28 @@ final class RowsPost implements Post {
   String targetOf(Object command) {
     String rule = "Rows.send(command) needs Codecs.withKeys: add that, or use send(to, command)";
     return host().keyOf(command).orElseThrow(() -> new IllegalStateException(rule));
+  }
+
+  /**
+   * Runs a step that takes a command. The compiler accepts any object for that, and the key
+   * function or the codec would not say what is wrong with an object of another type.
+   */
+  void withCommand(Object command, Runnable step) {
+    try {
+      step.run();
+    } catch (ClassCastException | IllegalArgumentException e) {
+      Class<?> type =
+          new Codecs<>(host().commands(), PlainCodecs.BYTES, PlainCodecs.BYTES)
+              .commandType()
+              .orElse(Object.class);
+      if (type.isInstance(command) || type.isPrimitive()) {
+        throw e;
+      }
+      String advice =
+          "a key can send and schedule only commands of its state machine, but %s is no %s"
+              .formatted(command.getClass().getName(), type.getName());
+      throw new CodecException(advice, advice, e);
+    }
   }
 
   /** A draft only notes the change, because an earlier entry of its round may send the command. */
