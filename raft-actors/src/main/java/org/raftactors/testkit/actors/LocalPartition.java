@@ -1,14 +1,22 @@
 package org.raftactors.testkit.actors;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
 import org.raftactors.Codecs;
 import org.raftactors.ReadBack;
+import org.raftactors.SnapshotView;
 import org.raftactors.StateMachine;
 import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.actor.machine.applying.EntryContext;
+import org.raftactors.actor.machine.host.DecodingFailure;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.EntryKind;
@@ -20,6 +28,7 @@ import org.raftactors.memory.HeapShare;
 import org.raftactors.post.Changes;
 import org.raftactors.post.Post;
 import org.raftactors.post.Recorder;
+import org.raftactors.post.StoredCommands;
 
 /**
  * Drives a recording state machine on disk as a leader does, but without Raft, actors or a log. Its
@@ -47,6 +56,8 @@ public final class LocalPartition<C, Q, R> {
    */
   private int delivered;
 
+  private @Nullable Letter lastDelivered;
+
   /** Drives an empty instance that an {@link OfflineStorage} has made, from a log time on. */
   public LocalPartition(Codecs<C, Q, R> codecs, StateMachine<C, Q, R> machine, long millis) {
     this.codecs = codecs;
@@ -54,6 +65,42 @@ public final class LocalPartition<C, Q, R> {
     this.post = OfflineStorage.postOf(machine);
     this.millis = millis;
     machine.onKeyRange(States.ALL_KEYS);
+  }
+
+  /** Copies the state, the index and the time into an empty instance of another build. */
+  public <C2, Q2, R2> LocalPartition<C2, Q2, R2> copyTo(
+      Codecs<C2, Q2, R2> otherCodecs, StateMachine<C2, Q2, R2> empty) {
+    ByteArrayOutputStream state = new ByteArrayOutputStream();
+    try (SnapshotView view = machine.snapshot()) {
+      view.writeTo(state);
+      empty.restore(new RoundTrip.Kept(index, 1, new ByteArrayInputStream(state.toByteArray())));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    var copy = new LocalPartition<>(otherCodecs, empty, millis);
+    copy.index = index;
+    return copy;
+  }
+
+  /** Throws a {@link Mistake} if a node would report that it cannot read a command that waits. */
+  public void checkWaitingCommands() {
+    StoredCommands stored = post.stored();
+    List<StoredCommands.Item> page = stored.after(StoredCommands.start());
+    for (; !page.isEmpty(); page = stored.after(page.get(page.size() - 1).place())) {
+      for (StoredCommands.Item item : page) {
+        Optional<String> cause =
+            DecodingFailure.of(codecs.command(), item).map(DecodingFailure::inFull);
+        if (cause.isPresent()) {
+          throw new Mistake(
+              "the new build cannot read " + item.description().get() + ": " + cause.get(), null);
+        }
+      }
+    }
+  }
+
+  /** Shows the message or scheduled command that has run last. */
+  public String lastDelivered() {
+    return lastDelivered == null ? "none" : String.valueOf(commandOf(lastDelivered));
   }
 
   public long millis() {
@@ -106,9 +153,11 @@ public final class LocalPartition<C, Q, R> {
           "keys send or schedule commands without end: "
               + MOST_MESSAGES
               + " have arrived at one instant, and the next is "
-              + commandOf(letter),
+              + commandOf(letter)
+              + ". If it is scheduled for later, compute that time from context.timestamp()",
           null);
     }
+    lastDelivered = letter;
     EntryContext entry = nextEntry();
     Body body = Body.carrying(Packet.Kind.DELIVER, List.of(letter));
     R result = evaluate((BatchContext) entry.of(body, 0), letter.body());

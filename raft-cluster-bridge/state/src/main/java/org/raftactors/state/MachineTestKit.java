@@ -6,12 +6,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
+import org.raftactors.StateMachine;
 import org.raftactors.core.post.Letter;
 import org.raftactors.state.simulation.RuleCheck;
 import org.raftactors.state.simulation.SimulatedStore;
 import org.raftactors.state.storage.MemoryDisk;
 import org.raftactors.testkit.actors.LocalPartition;
+import org.raftactors.testkit.actors.Mistake;
 import org.raftactors.testkit.actors.OfflineStorage;
 
 /**
@@ -46,16 +50,21 @@ public final class MachineTestKit<C, Q, R> {
 
   private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
 
-  private final LocalPartition<C, Q, R> partition;
+  /** Null once a deployment has passed the state on to another kit. */
+  private @Nullable LocalPartition<C, Q, R> partition;
+
   private final Set<Letter> thrown = new HashSet<>();
   private final MemoryDisk disk;
   private boolean paused;
 
-  private MachineTestKit(Codecs<C, Q, R> codecs, DiskMachine<C, Q, R> machine, Instant start) {
-    var store = new SimulatedStore.Recording<>(new RuleCheck<>(codecs, machine, false)).apply(0);
-    var rows = new OfflineStorage<>(store, codecs).create();
+  private MachineTestKit(
+      Codecs<C, Q, R> codecs,
+      DiskMachine<C, Q, R> machine,
+      Function<StateMachine<C, Q, R>, LocalPartition<C, Q, R>> begin) {
+    var checked = new RuleCheck<>(codecs, Objects.requireNonNull(machine, "machine"), false);
+    var store = new SimulatedStore.Recording<>(checked).apply(0);
     this.disk = store.disk();
-    this.partition = new LocalPartition<>(codecs, rows, start.toEpochMilli());
+    this.partition = begin.apply(new OfflineStorage<>(store, codecs).create());
   }
 
   /**
@@ -89,7 +98,46 @@ public final class MachineTestKit<C, Q, R> {
     if (start.isBefore(Instant.EPOCH) || start.isAfter(LATEST)) {
       throw new IllegalArgumentException("start = " + start + ": must be from 1970 to 9999");
     }
-    return new MachineTestKit<>(codecs, Objects.requireNonNull(machine, "machine"), start);
+    return new MachineTestKit<>(
+        codecs, machine, rows -> new LocalPartition<>(codecs, rows, start.toEpochMilli()));
+  }
+
+  /**
+   * Deploys another build, whose types may differ. It takes over the rows, the scheduled commands,
+   * the waiting messages with their numbers, the log index and the time. Messages that have thrown
+   * are offered to it at once, unless messages are paused.
+   *
+   * <p>As a node does after its start, this decodes all commands that wait. Rows are decoded only
+   * when the machine reads them, so query them afterwards. If this method throws, nothing is
+   * deployed, and this kit goes on.
+   *
+   * @param codecs of the new build
+   * @param machine of the new build
+   * @param <C2> its commands
+   * @param <Q2> its queries
+   * @param <R2> its results
+   * @return the kit of the new build. All later calls of this kit throw an {@link
+   *     IllegalStateException}
+   * @throws AssertionError if the codecs cannot read a scheduled command or a waiting message, or
+   *     name another key for it than its target
+   */
+  public <C2, Q2, R2> MachineTestKit<C2, Q2, R2> deploy(
+      Codecs<C2, Q2, R2> codecs, DiskMachine<C2, Q2, R2> machine) {
+    var next = new MachineTestKit<>(codecs, machine, rows -> partition().copyTo(codecs, rows));
+    next.partition().checkWaitingCommands();
+    next.paused = paused;
+    next.thrown.addAll(thrown);
+    next.deliverAll();
+    partition = null;
+    return next;
+  }
+
+  private LocalPartition<C, Q, R> partition() {
+    if (partition == null) {
+      throw new IllegalStateException(
+          "this kit has been replaced by a deployment: use the kit that deploy has returned");
+    }
+    return partition;
   }
 
   /**
@@ -99,7 +147,7 @@ public final class MachineTestKit<C, Q, R> {
    * @return its result
    */
   public R run(C command) {
-    R result = partition.run(Objects.requireNonNull(command, "command"));
+    R result = partition().run(Objects.requireNonNull(command, "command"));
     deliverAll();
     return result;
   }
@@ -111,12 +159,12 @@ public final class MachineTestKit<C, Q, R> {
    * @return its answer
    */
   public R query(Q query) {
-    return partition.query(Objects.requireNonNull(query, "query"));
+    return partition().query(Objects.requireNonNull(query, "query"));
   }
 
   /** {@return the time that the next command sees, which only {@link #advance} changes} */
   public Instant now() {
-    return Instant.ofEpochMilli(partition.millis());
+    return Instant.ofEpochMilli(partition().millis());
   }
 
   /**
@@ -124,16 +172,28 @@ public final class MachineTestKit<C, Q, R> {
    * way. If one throws, the time stays there.
    *
    * @param time not negative; counts in whole milliseconds
+   * @throws AssertionError after some seconds, if commands keep scheduling themselves by the real
+   *     clock instead of {@code context.timestamp()}
    */
   public void advance(Duration time) {
     if (time.isNegative() || time.compareTo(Duration.between(now(), LATEST)) > 0) {
       throw new IllegalArgumentException(
           "time = " + time + ": must not be negative, or lead beyond the year 9999");
     }
-    long end = partition.millis() + time.toMillis();
+    long end = partition().millis() + time.toMillis();
     deliverAll();
-    while (partition.millis() < end) {
-      partition.advanceTo(Math.min(end, partition.nextDue()));
+    var realClock = new RealClockWatch(() -> Instant.now().toEpochMilli());
+    while (partition().millis() < end) {
+      long next = Math.min(end, partition().nextDue());
+      if (next < end && realClock.isFollowedBy(next)) {
+        throw new Mistake(
+            "advance would take as long in reality, because commands keep scheduling themselves by"
+                + " the real clock. Compute their times from context.timestamp(), and not from"
+                + " Instant.now(). The last command was "
+                + partition().lastDelivered(),
+            null);
+      }
+      partition().advanceTo(next);
       deliverAll();
     }
   }
@@ -144,6 +204,7 @@ public final class MachineTestKit<C, Q, R> {
    * any more.
    */
   public void pauseMessages() {
+    var unused = partition();
     paused = true;
   }
 
@@ -156,10 +217,10 @@ public final class MachineTestKit<C, Q, R> {
   private void deliverAll() {
     boolean any;
     do {
-      partition.sendDue();
+      partition().sendDue();
       any = false;
-      for (Letter letter : paused ? List.<Letter>of() : partition.waiting()) {
-        any |= partition.isNext(letter) && deliver(letter);
+      for (Letter letter : paused ? List.<Letter>of() : partition().waiting()) {
+        any |= partition().isNext(letter) && deliver(letter);
       }
       disk.flush();
     } while (any);
@@ -167,7 +228,7 @@ public final class MachineTestKit<C, Q, R> {
 
   private boolean deliver(Letter letter) {
     try {
-      partition.deliver(letter);
+      partition().deliver(letter);
       return true;
     } catch (Exception e) {
       if (thrown.add(letter.mark())) {

@@ -6,9 +6,14 @@ import static org.raftactors.PlainCodecs.TEXT;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.ApplyContext;
+import org.raftactors.Codec;
 import org.raftactors.Codecs;
 
 class MachineTestKitTest {
@@ -117,6 +122,35 @@ class MachineTestKitTest {
 
   record Boxed(Object value) {}
 
+  record Mistaken(String call) {}
+
+  @ParameterizedTest
+  @ValueSource(strings = {"send", "send to a key", "schedule"})
+  void objectThatIsNoCommand_isRefusedWithBothTypes(String call) {
+    var sending =
+        new DiskMachine<Mistaken, String, String>() {
+          @Override
+          public String apply(ApplyContext context, Mistaken command, DiskState state) {
+            Rows rows = state.of("a");
+            switch (command.call()) {
+              case "send" -> rows.send(new Boxed(1));
+              case "schedule" -> rows.schedule("later", context.timestamp(), new Boxed(1));
+              default -> rows.send("b", new Boxed(1));
+            }
+            return "sent";
+          }
+
+          @Override
+          public String query(String key, DiskState state) {
+            return key;
+          }
+        };
+    var codecs = Codecs.of(Mistaken.class, String.class, String.class).withKeys(any -> "a");
+
+    assertThatThrownBy(() -> MachineTestKit.of(codecs, sending).run(new Mistaken(call)))
+        .hasMessageContainingAll("only commands of its state machine", "Boxed is no", "Mistaken");
+  }
+
   @Test
   void result_isRefusedAsOnANode_ifItWouldArriveChanged() {
     var boxing =
@@ -152,6 +186,100 @@ class MachineTestKitTest {
   @Tag("long")
   void endlessCommands_failTheTest() {
     assertThatThrownBy(() -> kit.run("a loop")).hasMessageContainingAll("without end", "a loop");
+  }
+
+  @Test
+  @Tag("long")
+  void commandsThatFollowTheRealClock_failTheTest() {
+    var present = MachineTestKit.of(Scripted.CODECS, new Scripted());
+    present.run("a renew");
+
+    assertThatThrownBy(() -> present.advance(Duration.ofDays(65)))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContainingAll("context.timestamp()", "a renew");
+  }
+
+  @Test
+  void deploy_isNotNoticedByTheSameBuild() {
+    var deployed = MachineTestKit.of(Scripted.CODECS, new Scripted(), Instant.EPOCH);
+    for (String command :
+        List.of("a tick", "b place", "b draw", "c send b place", "d later d draw")) {
+      kit.run(command);
+      kit.advance(Duration.ofSeconds(25));
+      deployed = deployed.deploy(Scripted.CODECS, new Scripted());
+      deployed.run(command);
+      deployed = deployed.deploy(Scripted.CODECS, new Scripted());
+      deployed.advance(Duration.ofSeconds(25));
+    }
+
+    assertThat(deployed.now()).isEqualTo(kit.now());
+    assertThat(deployed.query("all")).isEqualTo(kit.query("all"));
+  }
+
+  @Test
+  void deploy_keepsPausedMessages_inTheirOrder() {
+    kit.run("a send b note 1");
+    kit.pauseMessages();
+    kit.run("a send b note 2");
+    var next = kit.deploy(Scripted.CODECS, new Scripted());
+    next.run("a send b note 3");
+    assertThat(next.query("b")).isEqualTo("1");
+
+    next.resumeMessages();
+    assertThat(next.query("b")).isEqualTo("123");
+    assertThatThrownBy(() -> kit.query("b")).hasMessageContaining("deploy has returned");
+  }
+
+  private static Codecs<String, String, String> reading(UnaryOperator<String> change) {
+    var commands =
+        new Codec<String>() {
+          @Override
+          public byte[] encode(String command) {
+            return TEXT.encode(command);
+          }
+
+          @Override
+          public String decode(byte[] bytes, int offset, int length) {
+            return change.apply(TEXT.decode(bytes, offset, length));
+          }
+        };
+    return new Codecs<>(commands, TEXT, TEXT).withKeys(command -> command.split(" ", 2)[0]);
+  }
+
+  @Test
+  void deploy_deliversTheMessagesThatItsBuildAccepts() {
+    assertThatThrownBy(() -> kit.run("a send b needs x")).isInstanceOf(Scripted.Refused.class);
+    kit.run("a send b note y");
+    var same = kit.deploy(Scripted.CODECS, new Scripted());
+    assertThat(same.query("b")).isEmpty();
+
+    var fixed = same.deploy(reading(command -> command.replace("needs", "note")), new Scripted());
+
+    assertThat(fixed.query("b")).isEqualTo("xy");
+  }
+
+  @Test
+  void deploy_failsAndChangesNothing_ifOneWaitingCommandIsUnreadable() {
+    for (int key = 0; key < 200; key++) {
+      kit.run("%s later %s note x".formatted(key, key));
+    }
+    kit.pauseMessages();
+    kit.run("a send b note x");
+    UnaryOperator<String> refusing =
+        command -> {
+          if (command.startsWith("150 ")) {
+            throw new IllegalArgumentException("unknown form");
+          }
+          return command;
+        };
+
+    assertThatThrownBy(() -> kit.deploy(reading(refusing), new Scripted()))
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContainingAll("'later'", "'150'", "unknown form");
+    assertThatThrownBy(() -> kit.deploy(reading(it -> it.replace("b ", "c ")), new Scripted()))
+        .hasMessageContainingAll("message 1", "'a'", "another key");
+    kit.resumeMessages();
+    assertThat(kit.query("b")).isEqualTo("x");
   }
 
   @Test

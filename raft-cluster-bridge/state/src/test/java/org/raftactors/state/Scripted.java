@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.raftactors.PlainCodecs.TEXT;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.UUID;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codecs;
@@ -40,6 +41,11 @@ final class Scripted implements DiskMachine<String, String, String> {
       case "cancel" -> rows.cancel("later");
       case "clear" -> rows.deleteRange(RowRange.all());
       case "loop" -> rows.schedule("loop", context.timestamp(), command);
+      case "renew" -> rows.schedule("renew", Instant.now().plus(Duration.ofDays(30)), command);
+      case "place" -> {
+        note(rows, context.index() + "/" + state.clock() + ";");
+        state.raiseClock(state.clock() + 1);
+      }
       case "tick" -> {
         note(rows, context.timestamp().getEpochSecond() + ";");
         rows.schedule("tick", context.timestamp().plus(Duration.ofSeconds(10)), command);

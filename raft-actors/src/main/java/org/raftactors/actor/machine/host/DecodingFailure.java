@@ -15,12 +15,12 @@ import org.raftactors.post.StoredCommands;
  * The reason why a leader with this build would refuse a stored command.
  *
  * @param forLog quotes no data, and is the same for all commands with one mistake
- * @param inFull may quote the stored bytes, and is only for {@code explain}
+ * @param inFull may quote the stored bytes, and is only for {@code explain} and the test kit
  */
-record DecodingFailure(String forLog, String inFull) {
+public record DecodingFailure(String forLog, String inFull) {
 
   /** Does with each command of an item what a leader does before it admits a delivery. */
-  static Optional<DecodingFailure> of(Codec<?> codec, StoredCommands.Item item) {
+  public static Optional<DecodingFailure> of(Codec<?> codec, StoredCommands.Item item) {
     try {
       for (Command each : item.commands()) {
         Object command = CodecCalls.decodeNew(codec, each.bytes(), each.offset(), each.length());
