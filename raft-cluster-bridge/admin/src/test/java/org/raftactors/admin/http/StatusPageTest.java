@@ -49,6 +49,7 @@ import org.raftactors.cluster.explain.ServiceFacts.Period;
 import org.raftactors.core.post.Letter;
 import org.raftactors.fixtures.Await;
 import org.raftactors.monitoring.Histogram.Bucket;
+import org.raftactors.monitoring.ShellWord;
 
 /** The status page in a real browser. Pictures of it are left in {@code target/screenshots}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -214,7 +215,7 @@ class StatusPageTest {
     shows("#plans", "merge p3 into p2");
     shows("#nodes", "eu-1b");
     shows("#verdict", "The newest restore point is 2026-03-01T14:05:00Z");
-    shows("#partitions", MARKUP);
+    shows("#partitions", ShellWord.of(MARKUP));
     assertThat(browser.findElements(By.cssSelector("#plans tbody tr"))).hasSize(2);
     assertThat(browser.findElements(By.cssSelector("#ranges a")))
         .extracting(WebElement::getText)
