@@ -70,8 +70,8 @@ class LimitsPageTest {
       The library's codecs stop encoding soon after a value has exceeded its size. Your own codec is measured only when it
       returns. A deep value is encoded, checked and decoded on a thread with a large stack, so a new JVM can read it, too.
 
-      Set `max-depth` and `max-key-bytes`, which are in `raft-actors.codecs`, in nodes and clients.
-      For rows, messages and results they need `StateStore.recording`. You can lower them at any time, because
+      Set `max-depth` and `max-key-bytes`, which are in `raft-actors.codecs`, in nodes and clients. `MachineTestKit` takes them from
+      your `application.conf`. For rows, messages and results they need `StateStore.recording`. You can lower them at any time, because
       stored values and keys stay readable. But a command is then refused if it has a longer key, or writes a deeper row again.
 
       ## Requests in progress

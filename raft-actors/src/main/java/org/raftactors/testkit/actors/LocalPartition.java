@@ -17,7 +17,10 @@ import org.raftactors.StateMachine;
 import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.actor.machine.applying.EntryContext;
 import org.raftactors.actor.machine.host.DecodingFailure;
+import org.raftactors.codec.CodecException;
 import org.raftactors.codec.ValueCheck;
+import org.raftactors.codec.bounded.CodecCalls;
+import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
@@ -46,6 +49,7 @@ public final class LocalPartition<C, Q, R> {
   private final Codecs<C, Q, R> codecs;
   private final StateMachine<C, Q, R> machine;
   private final Post post;
+  private final ValueCheck limits;
   private final HeapShare memory = HeapShare.of(4 << 20);
   private long millis;
   private long index;
@@ -60,6 +64,13 @@ public final class LocalPartition<C, Q, R> {
 
   /** Drives an empty instance that an {@link OfflineStorage} has made, from a log time on. */
   public LocalPartition(Codecs<C, Q, R> codecs, StateMachine<C, Q, R> machine, long millis) {
+    this(codecs, machine, millis, ValueCheck.REFUSE);
+  }
+
+  /** The same with an application's limits of depth and keys. */
+  public LocalPartition(
+      Codecs<C, Q, R> codecs, StateMachine<C, Q, R> machine, long millis, ValueCheck limits) {
+    this.limits = limits;
     this.codecs = codecs;
     this.machine = machine;
     this.post = OfflineStorage.postOf(machine);
@@ -77,7 +88,7 @@ public final class LocalPartition<C, Q, R> {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    var copy = new LocalPartition<>(otherCodecs, empty, millis);
+    var copy = new LocalPartition<>(otherCodecs, empty, millis, limits);
     copy.index = index;
     return copy;
   }
@@ -100,7 +111,7 @@ public final class LocalPartition<C, Q, R> {
 
   /** Shows the message or scheduled command that has run last. */
   public String lastDelivered() {
-    return lastDelivered == null ? "none" : String.valueOf(commandOf(lastDelivered));
+    return lastDelivered == null ? "none" : CodecCalls.show(commandOf(lastDelivered));
   }
 
   public long millis() {
@@ -120,13 +131,20 @@ public final class LocalPartition<C, Q, R> {
   /** Runs the command of a caller, which changes nothing if it throws. */
   public R run(C command) {
     delivered = 0;
+    String excess = limits.excessOfKey(codecs.keyOfCommand(command).orElse(""));
+    if (excess != null) {
+      throw new CodecException("the key of the command " + excess);
+    }
+    var unused = limits.encode(codecs.command(), command, CodecCalls.MAX_LOCAL_BYTES);
     R result = evaluate(nextEntry(), ReadBack.encodeExactly(codecs.command(), command));
     endBatch();
     return copy(codecs.result(), result);
   }
 
   public R query(Q query) {
-    return copy(codecs.result(), machine.query(copy(codecs.query(), query)));
+    Q asked =
+        decode(codecs.query(), encode(codecs.query(), query, limits, CodecCalls.MAX_LOCAL_BYTES));
+    return copy(codecs.result(), machine.query(asked));
   }
 
   /** Returns the waiting messages. Those of one pair of keys are in their order. */
@@ -153,7 +171,7 @@ public final class LocalPartition<C, Q, R> {
           "keys send or schedule commands without end: "
               + MOST_MESSAGES
               + " have arrived at one instant, and the next is "
-              + commandOf(letter)
+              + CodecCalls.show(commandOf(letter))
               + ". If it is scheduled for later, compute that time from context.timestamp()",
           null);
     }
@@ -185,11 +203,13 @@ public final class LocalPartition<C, Q, R> {
   private R evaluate(BatchContext context, byte[] bytes) {
     C command = decode(codecs.command(), bytes);
     Changes changes = new Changes();
-    Recorder.Draft draft = post.recorder().draft();
+    Recorder.Draft draft = post.recorder().draft(limits);
     draft.beginEntry();
     boolean hasCaller = context.sender().isEmpty();
     R result = (R) draft.run(ObservedRecorder.repeatable(context), command, hasCaller, changes);
-    encode(codecs.result(), result, context);
+    if (result != null || hasCaller) {
+      encode(codecs.result(), result, limits, Changes.MAX_BYTES);
+    }
     post.recorder().redo(context, changes.endCommand());
     return result;
   }
@@ -210,15 +230,22 @@ public final class LocalPartition<C, Q, R> {
   }
 
   private static <T> byte[] encode(Codec<T> codec, T value) {
+    return encode(codec, value, ValueCheck.REFUSE, CodecCalls.MAX_LOCAL_BYTES);
+  }
+
+  private static <T> byte[] encode(Codec<T> codec, T value, ValueCheck limits, int maxBytes) {
     try {
-      byte[] bytes = codec.encode(value);
+      byte[] bytes = limits.encode(codec, value, maxBytes);
       decode(codec, bytes);
       if (value != null) {
         ValueCheck.REFUSE.verify(codec, value, bytes);
       }
       return bytes;
+    } catch (ValueTooLargeException e) {
+      throw new Mistake(String.valueOf(e.getMessage()), e); // Its text could exhaust the heap.
     } catch (RuntimeException e) {
-      throw new Mistake(value + " does not come back from its codec: " + e.getMessage(), e);
+      throw new Mistake(
+          CodecCalls.show(value) + " does not come back from its codec: " + e.getMessage(), e);
     }
   }
 
@@ -227,6 +254,6 @@ public final class LocalPartition<C, Q, R> {
   }
 
   private static <T> T decode(Codec<T> codec, byte[] bytes) {
-    return codec.decode(bytes, 0, bytes.length);
+    return CodecCalls.decode(codec, bytes);
   }
 }

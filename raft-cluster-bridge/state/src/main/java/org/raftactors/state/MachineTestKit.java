@@ -1,5 +1,8 @@
 package org.raftactors.state;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -10,6 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codecs;
 import org.raftactors.StateMachine;
+import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.post.Letter;
 import org.raftactors.state.simulation.RuleCheck;
 import org.raftactors.state.simulation.SimulatedStore;
@@ -31,7 +35,9 @@ import org.raftactors.testkit.actors.OfflineStorage;
  * }</pre>
  *
  * <p>The kit runs the code of {@link StateStore#recording} on a store in memory. Commands, queries,
- * results and rows all pass through their codecs, and must come back unchanged.
+ * results and rows all pass through their codecs, and must come back unchanged. They and the keys
+ * must also keep the limits {@code raft-actors.codecs.max-depth} and {@code max-key-bytes}, which
+ * the kit takes from {@code application.conf}.
  *
  * <p>An exception of the machine reaches the test unchanged, and its command has no effect. If a
  * message or a scheduled command throws, the call that delivers it ends with that exception. As in
@@ -99,7 +105,19 @@ public final class MachineTestKit<C, Q, R> {
       throw new IllegalArgumentException("start = " + start + ": must be from 1970 to 9999");
     }
     return new MachineTestKit<>(
-        codecs, machine, rows -> new LocalPartition<>(codecs, rows, start.toEpochMilli()));
+        codecs,
+        machine,
+        rows -> new LocalPartition<>(codecs, rows, start.toEpochMilli(), limits()));
+  }
+
+  /** Other settings may stay unresolved, because a test lacks the variables of production. */
+  private static ValueCheck limits() {
+    Config own =
+        ConfigFactory.defaultOverrides()
+            .withFallback(ConfigFactory.defaultApplication())
+            .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+    Config defaults = ConfigFactory.defaultReference().withOnlyPath("raft-actors.codecs");
+    return ValueCheck.of(own.withFallback(defaults)).withRefusals(true);
   }
 
   /**
