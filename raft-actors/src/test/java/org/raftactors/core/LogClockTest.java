@@ -165,6 +165,18 @@ class LogClockTest {
   }
 
   @Test
+  void report_hasTheTimeOfTheNextEntry_whileTheLeaderIsIdle() {
+    Cluster cluster = new Cluster(ZERO + HOUR, 0, 0, 0);
+    cluster.after(0);
+    long later = TimeUnit.HOURS.toNanos(2);
+
+    ClockReport idle = cluster.clock.report(cluster.voters, later);
+
+    assertThat(idle.logAheadMillis()).isEqualTo(HOUR - 2 * HOUR / 10);
+    assertThat(idle.logMillis()).isEqualTo(cluster.clock.advance(cluster.voters, later));
+  }
+
+  @Test
   void logTime_neverFallsBelowThatOfAnEarlierEntry() {
     Cluster cluster = new Cluster(0, 0, 0, 0);
     List<Long> seen = List.of(ZERO + HOUR, ZERO, ZERO + HOUR - 1);
