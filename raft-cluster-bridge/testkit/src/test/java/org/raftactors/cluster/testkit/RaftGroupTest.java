@@ -109,6 +109,22 @@ class RaftGroupTest {
   }
 
   @Test
+  void group_rejectsLongKeysAndLargeCommands(@TempDir Path data) {
+    ActorTestKit kit =
+        kit(
+            ConfigFactory.parseString("raft-actors.codecs.max-key-bytes = 3")
+                .withFallback(directory(data)));
+    var group = RaftGroup.of(kit.system(), "notes", 1, APPLICATION);
+    kit.spawn(group.replica(1));
+    write(kit, group, "a");
+
+    assertThat(group.client().propose("long", "key:b").toCompletableFuture().join().toString())
+        .contains("key-too-long", "has 4 bytes");
+    assertThat(group.client().propose("x".repeat(2 << 20)).toCompletableFuture().join().toString())
+        .contains("command-too-large", "has 2097152 bytes");
+  }
+
+  @Test
   void group_followsTheLeaderAndFindsReplicasThatAreSpawnedAgain(@TempDir Path data) {
     ActorTestKit kit = kit(directory(data));
     var group = RaftGroup.of(kit.system(), "notes", 3, APPLICATION);
