@@ -260,7 +260,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
             });
   }
 
-  /** A repair releases all waiting letters, so each that reuses a number must be confirmed. */
+  /** A repair releases all waiting letters, so each that is in doubt must be confirmed. */
   private CompletionStage<?> refuseDoubt(Standing now, long confirmed) {
     if (now.reusesNumber()) {
       return lastSent(now.next)
@@ -273,10 +273,26 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                               Math.max(now.next.number(), confirmed + 1), now.mark.number()));
                 }
               });
-    } else if (isInDoubt(now.mark, now.next) && now.next.number() > confirmed) {
-      throw inDoubt("message %s is so old that the target may have".formatted(now.next.number()));
+    } else if (isInDoubt(now.mark, now.next) && confirmed < Long.MAX_VALUE - 1) {
+      return firstAbove(confirmed, now.next)
+          .thenAccept(
+              first -> {
+                if (isInDoubt(now.mark, first)) {
+                  throw inDoubt(
+                      "message %s is so old that the target may have".formatted(first.number()));
+                }
+              });
     }
     return completedStage(now);
+  }
+
+  /** Gives the first waiting letter above a number, or else the letter that is yet to be sent. */
+  private CompletionStage<Letter> firstAbove(long number, Letter next) {
+    if (next.number() > number) {
+      return completedStage(next);
+    }
+    Letter above = new Letter(next.from(), next.to(), number + 1, Long.MAX_VALUE, 0, 0);
+    return ask(Kind.NEXT, List.of(above)).thenApply(found -> found.get(0));
   }
 
   private static IllegalArgumentException inDoubt(String beginning) {

@@ -114,6 +114,26 @@ class ForgettingScenariosTest {
   }
 
   @Test
+  void oldMessages_areDeliveredOnlyIfAllAreConfirmed() throws IOException {
+    try (var node = start(1, "1s")) {
+      SteeredCluster cluster = node.cluster;
+      StalledPair all = tooOldPair(node, "stock add,stock add,stock add");
+      StalledPair firstTwo =
+          new StalledPair(all.partition(), all.from(), all.to(), false, 2, 0, 0, 1, all.command());
+
+      assertThatThrownBy(() -> cluster.ask(node.machine, at -> at.cluster().redeliverOld(firstTwo)))
+          .hasMessageContaining("message 3 is so old");
+      cluster.pass(10);
+      assertThat(node.countOf("stock")).isZero();
+
+      node.propose("early", "send stock add").resultOrThrow(); // This message is not in doubt.
+      cluster.ask(node.machine, at -> at.cluster().redeliverOld(all));
+      cluster.pass(10);
+      assertThat(node.countOf("stock")).isEqualTo(4);
+    }
+  }
+
+  @Test
   void oldMessage_needsAnExplicitConfirmation_afterARecovery() throws IOException {
     try (var node = start(1, "1s")) {
       SteeredCluster cluster = node.cluster;
