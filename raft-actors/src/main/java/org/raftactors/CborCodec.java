@@ -22,6 +22,7 @@ import org.raftactors.codec.cbor.CborExactReader;
 import org.raftactors.codec.cbor.CborLanguage;
 import org.raftactors.codec.cbor.CborLongs;
 import org.raftactors.codec.cbor.CborMappers;
+import org.raftactors.codec.cbor.CborMigratedItems;
 import org.raftactors.codec.cbor.CborMissingFields;
 import org.raftactors.codec.cbor.CborRemedies;
 import org.raftactors.codec.cbor.CborSealedTypes;
@@ -504,9 +505,26 @@ public final class CborCodec<T> implements Codec<T> {
               .formatted(type.getName(), version, newest));
     }
     JsonNode tree = known.transform(version, reader.readTree(bytes, offset, length));
+    try {
+      return read(inputOf(tree));
+    } catch (CodecException refusal) {
+      Object converted = exactReader == null ? null : exactReader.readConverting(inputOf(tree));
+      if (converted == null) {
+        throw refusal;
+      }
+      JsonNode stored = reader.readTree(bytes, offset, length);
+      JsonNode own = reader.readTree(writer.writeValueAsBytes(converted));
+      // This only looks for other refusals. Its value may be mixed up if a collection sorts itself.
+      var unused = read(inputOf(CborMigratedItems.inOwnForm(tree, stored, own)));
+      @SuppressWarnings("unchecked") // The reader was made for this type.
+      T value = (T) converted;
+      return value;
+    }
+  }
+
+  private static CborExactReader.Input inputOf(JsonNode tree) {
     // Kotlin's module reads a value class as if it were the whole input.
-    return read(
-        chosen -> chosen.without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readValue(tree));
+    return chosen -> chosen.without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readValue(tree);
   }
 
   @SuppressWarnings("unchecked") // Each reader was made for this type.

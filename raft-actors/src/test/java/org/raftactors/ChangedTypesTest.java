@@ -34,6 +34,7 @@ import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.EnumSet;
 import java.util.HexFormat;
@@ -44,6 +45,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.apache.pekko.serialization.jackson.JacksonMigration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -317,6 +320,98 @@ class ChangedTypesTest {
         .isEqualTo(1999);
     assertThatThrownBy(() -> read(CborCodec.forJava(Whole.class, toVersion2(false)), bytes))
         .hasMessageContaining("\"amount\"");
+  }
+
+  private static <T> T migrate(Object written, Class<T> type, Consumer<ObjectNode> change) {
+    JacksonMigration migration =
+        new JacksonMigration() {
+          @Override
+          public int currentVersion() {
+            return 2;
+          }
+
+          @Override
+          public JsonNode transform(int version, JsonNode old) {
+            change.accept((ObjectNode) old);
+            return old;
+          }
+        };
+    return read(CborCodec.forJava(type, migration), write(written));
+  }
+
+  @Test
+  void migration_mayFillFieldsInAnyFormThatJacksonReads() {
+    record Term(Duration length) {}
+    record Loan(long amount, Instant since, BigDecimal fee, float rate, List<Term> terms) {}
+    Loan loan =
+        migrate(
+            new Whole(0),
+            Loan.class,
+            old -> {
+              old.put("since", 0).put("fee", "0.50").put("rate", 0.1);
+              old.putArray("terms").addObject().put("length", "PT90S");
+            });
+    List<Term> terms = List.of(new Term(Duration.ofSeconds(90)));
+    assertThat(loan).isEqualTo(new Loan(0, Instant.EPOCH, new BigDecimal("0.50"), 0.1f, terms));
+  }
+
+  @Test
+  void migration_keepsEachItemWithItsElement_whenACollectionSortsItself() {
+    record Term(String name, Duration length) {}
+    record Terms(List<Term> amount) {
+      Terms {
+        amount = amount.stream().sorted(Comparator.comparing(Term::name)).toList();
+      }
+    }
+    Object old = new Any(List.of(Map.of("name", "b"), Map.of("name", "a")));
+    Terms terms =
+        migrate(
+            old,
+            Terms.class,
+            tree -> {
+              ((ObjectNode) tree.at("/amount/0")).put("length", 2);
+              ((ObjectNode) tree.at("/amount/1")).put("length", 1);
+            });
+    assertThat(terms.amount())
+        .containsExactly(
+            new Term("a", Duration.ofSeconds(1)), new Term("b", Duration.ofSeconds(2)));
+  }
+
+  @Test
+  void migration_excusesNeitherStoredItemsNorLostDigits() {
+    record Kept(Status amount, Duration grace) {}
+    record Moved(Instant at) {}
+    assertThatThrownBy(() -> migrate(new Whole(1), Kept.class, old -> old.put("grace", 1)))
+        .hasMessageContaining("\"amount\"");
+    assertThatThrownBy(
+            () -> migrate(new Whole(5), Moved.class, old -> old.set("at", old.remove("amount"))))
+        .hasMessageContaining("\"at\"");
+    assertThatThrownBy(() -> migrate(new Whole(5), Whole.class, old -> old.put("amount", 19.99)))
+        .hasMessageContaining("\"amount\"");
+  }
+
+  @Test
+  void keysOfALenientField_areConverted() {
+    record Exact(Map<Integer, Long> amount) {}
+    record Lenient(@JsonFormat(lenient = OptBoolean.TRUE) Map<Integer, Long> amount) {}
+    assertFieldRefuses(Exact.class, Map.of("007", 1));
+    assertThat(readAs(Lenient.class, new Any(Map.of("007", 1))).amount()).containsOnlyKeys(7);
+  }
+
+  @Test
+  void wholeNumberAsKey_becomesAFloatingNumberThatHoldsIt() {
+    record Prices(Map<Double, Long> amount) {}
+    assertThat(readAs(Prices.class, new Any(Map.of(5L, 1))).amount()).containsOnlyKeys(5.0);
+    assertFieldRefuses(Prices.class, Map.of((1L << 53) + 1, 1), Map.of("05", 1));
+  }
+
+  @Test
+  void oneConvertedItem_isFoundAmongManyOfTheClassesOwnForm() {
+    record Texts(@JsonFormat(shape = Shape.STRING) List<Long> amount) {}
+    List<String> stored = LongStream.range(0, 1000).mapToObj(it -> "" + (it % 700)).toList();
+    assertThat(readAs(Texts.class, new Any(stored)).amount()).hasSize(1000);
+    assertFieldRefuses(
+        Texts.class, stored.stream().map(it -> it.equals("500") ? "0500" : it).toList());
   }
 
   @Test

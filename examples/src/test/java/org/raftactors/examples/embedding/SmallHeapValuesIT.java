@@ -1,10 +1,14 @@
 package org.raftactors.examples.embedding;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +17,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.raftactors.Codec;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.cluster.NodeId;
@@ -59,7 +64,30 @@ class SmallHeapValuesIT {
   static final class Node {
     private Node() {}
 
+    enum Seat {
+      FREE;
+
+      @JsonValue
+      int code() {
+        return 1;
+      }
+    }
+
+    record Hall(List<Seat> seats) {}
+
+    record ChangedHall(List<String> seats) {}
+
+    /** The codec has to look twice at each of these items, because a number is rarely an enum. */
+    private static void tryManyDoubtfulItems() {
+      int seats = 1_000_000;
+      byte[] bytes = Codec.of(Hall.class).encode(new Hall(Collections.nCopies(seats, Seat.FREE)));
+      assertThat(Codec.of(Hall.class).decode(bytes, 0, bytes.length).seats()).hasSize(seats);
+      assertThatThrownBy(() -> Codec.of(ChangedHall.class).decode(bytes, 0, bytes.length))
+          .hasMessageContaining("\"seats\"");
+    }
+
     public static void main(String[] args) {
+      tryManyDoubtfulItems();
       try (TestCluster cluster =
           TestCluster.builderPerSystem(Sizes::application)
               .nodes(1)

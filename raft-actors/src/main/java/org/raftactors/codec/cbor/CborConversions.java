@@ -165,7 +165,9 @@ final class CborConversions extends BeanDeserializerModifier {
           reader instanceof ContextualKeyDeserializer it
               ? it.createContextual(context, property)
               : reader;
-      return new KeyGuard(own, CborDoubt.placeOf(property), type);
+      return CborGuard.asksForConversions(property)
+          ? own
+          : new KeyGuard(own, CborDoubt.placeOf(property), type);
     }
 
     @Override

@@ -2,8 +2,6 @@ package org.raftactors.codec.cbor;
 
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanProperty;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param item the stored data, which no message may show
  */
 record CborDoubt(String place, String problem, Object item) {
-
-  /** Holds only classes of the JDK between two calls, so that it keeps no class loader alive. */
-  private static final ThreadLocal<ArrayList<CborDoubt>> NOTED =
-      ThreadLocal.withInitial(ArrayList::new);
 
   static String placeOf(@Nullable BeanProperty property) {
     if (property == null || property.getMember() == null) {
@@ -32,8 +26,12 @@ record CborDoubt(String place, String problem, Object item) {
   }
 
   static String conversion(String stored, Class<?> declared) {
-    return "the stored value is %s, which the type %s would not keep: declare the old type again, and add a new field or row for the new type, or convert it with a migration"
-        .formatted(stored, declared.getTypeName());
+    return "the stored value is "
+        + stored
+        + ", which the type "
+        + declared.getTypeName()
+        + " would not keep: declare the old type again, and add a new field or row for the new"
+        + " type, or convert it with a migration";
   }
 
   static String conversion(JsonToken stored, Class<?> declared) {
@@ -44,22 +42,6 @@ record CborDoubt(String place, String problem, Object item) {
   }
 
   void note() {
-    NOTED.get().add(this);
-  }
-
-  String advice() {
-    return place + problem;
-  }
-
-  /** Returns the doubts of this thread. A codec that another codec calls adds to their end. */
-  static List<CborDoubt> noted() {
-    return NOTED.get();
-  }
-
-  /** Forgets the doubts after the first so many. */
-  static void forgetAfter(int count) {
-    ArrayList<CborDoubt> noted = NOTED.get();
-    noted.subList(count, noted.size()).clear();
-    noted.trimToSize();
+    CborDoubts.note(this);
   }
 }

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** Counts the elements of a stored list, or the values of a stored map, while Jackson reads it. */
 final class CborElements extends JsonParserDelegate {
 
+  /** The parser below all enclosing counters. Asking through them costs a call for each level. */
+  private final JsonParser source;
+
   private final JsonStreamContext container;
   private final CborItems.Rule expected;
   private int count;
@@ -18,7 +21,8 @@ final class CborElements extends JsonParserDelegate {
   /** The parser must stand at the start of the list or map. */
   CborElements(JsonParser in, CborItems.Rule expected) {
     super(in);
-    this.container = in.getParsingContext();
+    this.source = in instanceof CborElements outer ? outer.source : in;
+    this.container = source.getParsingContext();
     this.expected = expected;
   }
 
@@ -27,10 +31,10 @@ final class CborElements extends JsonParserDelegate {
   public @Nullable JsonToken nextToken() throws IOException {
     JsonToken token = delegate.nextToken();
     if (token != null && (token.isScalarValue() || token.isStructStart())) {
-      JsonStreamContext context = delegate.getParsingContext();
+      JsonStreamContext context = source.getParsingContext();
       if ((token.isStructStart() ? context.getParent() : context) == container) {
         count++;
-        unexpected = unexpected != null || expected.admits(delegate) ? unexpected : token;
+        unexpected = unexpected != null || expected.admits(source) ? unexpected : token;
       }
     }
     return token;

@@ -6,9 +6,6 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -157,6 +154,16 @@ public final class CborExactReader {
     return input.readWith(lenient);
   }
 
+  /** Reads a value with all its fields, but lets Jackson convert its items. */
+  public @Nullable Object readConverting(Input input) throws IOException {
+    return readWithAllFields(
+        reader -> {
+          Object value = input.readWith(reader);
+          CborDoubts.exchange(null);
+          return value;
+        });
+  }
+
   private void warn(String text) {
     if (warned.add(text)) {
       LOG.warn("{}", text);
@@ -181,33 +188,29 @@ public final class CborExactReader {
   }
 
   private @Nullable Object readExactly(Input input, ObjectReader reader) throws IOException {
-    List<CborDoubt> noted = CborDoubt.noted();
-    int before = noted.size();
+    CborDoubts ofCaller = CborDoubts.exchange(null); // One codec may call another.
     try {
       Object value = input.readWith(reader);
-      if (noted.size() > before) {
-        List<CborDoubt> doubts = new ArrayList<>(noted.subList(before, noted.size()));
-        doubts.removeAll(value == null ? Set.of() : doubtsOfOwnForm(value, reader, noted));
-        if (!doubts.isEmpty()) {
-          throw new CodecException("cannot read " + type.getName() + ": " + doubts.get(0).advice());
+      CborDoubts doubts = CborDoubts.exchange(null);
+      if (doubts != null) {
+        String advice = doubts.firstNotIn(value == null ? null : doubtsOfOwnForm(value, reader));
+        if (advice != null) {
+          throw new CodecException("cannot read " + type.getName() + ": " + advice);
         }
       }
       return value;
     } finally {
-      if (noted.size() > before) {
-        CborDoubt.forgetAfter(before);
-      }
+      CborDoubts.exchange(ofCaller);
     }
   }
 
   /** Returns the doubts about the bytes that the present classes write for a value. */
-  private Set<CborDoubt> doubtsOfOwnForm(Object value, ObjectReader reader, List<CborDoubt> noted) {
-    int before = noted.size();
+  private @Nullable CborDoubts doubtsOfOwnForm(Object value, ObjectReader reader) {
     try {
       var unused = reader.readValue(writer.writeValueAsBytes(value));
     } catch (IOException e) {
-      return Set.of(); // So the first doubt stands, and is reported.
+      return null; // So the first doubt stands, and is reported.
     }
-    return new HashSet<>(noted.subList(before, noted.size()));
+    return CborDoubts.exchange(null);
   }
 }

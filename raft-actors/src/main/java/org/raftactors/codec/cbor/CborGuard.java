@@ -44,9 +44,12 @@ abstract class CborGuard extends DelegatingDeserializer {
         Objects.requireNonNullElseGet(
             context.getContextualType(), () -> context.constructType(handledType()));
     JsonDeserializer<?> reader = context.handlePrimaryContextualization(_delegatee, property, type);
+    return asksForConversions(property) ? reader : around(reader, CborDoubt.placeOf(property));
+  }
+
+  static boolean asksForConversions(@Nullable BeanProperty property) {
     JsonFormat format = property == null ? null : property.getAnnotation(JsonFormat.class);
-    boolean asksForConversions = format != null && format.lenient() == OptBoolean.TRUE;
-    return asksForConversions ? reader : around(reader, CborDoubt.placeOf(property));
+    return format != null && format.lenient() == OptBoolean.TRUE;
   }
 
   @Override

@@ -133,6 +133,10 @@ final class CborItems {
       return text.indexOf('T') < 0;
     } else if (read instanceof Date || read instanceof Calendar) {
       return MILLISECONDS_IN_UTC.matcher(text).matches();
+    } else if (read instanceof Double || read instanceof Float) { // the key of a map
+      double number = ((Number) read).doubleValue();
+      return text.equals(read.toString())
+          || (Double.isFinite(number) && text.equals(new BigDecimal(number).toPlainString()));
     } else if (read instanceof Locale locale && text.equals(locale.toLanguageTag())) {
       return true;
     }
