@@ -155,6 +155,17 @@ class ChangedTypesTest {
     assertFieldRefuses(Days.class, 14);
   }
 
+  /** Release 0.6.0 stored such a value, which cannot be told from a LocalDate. */
+  @Test
+  void dateOfSqlInAFieldOfDate_isReadByTheRemedyOfItsRefusal() {
+    record Wrong(Date amount) {}
+    record Right(@JsonFormat(lenient = OptBoolean.TRUE) Date amount) {}
+    Wrong written = new Wrong(java.sql.Date.valueOf("2027-01-02"));
+    assertRefused(written, Wrong.class, "java.sql.Date", "lenient = TRUE");
+    assertThat(readAs(Right.class, written).amount())
+        .isEqualTo(Instant.parse("2027-01-02T00:00:00Z"));
+  }
+
   @Test
   void contentOfAnotherType_isRefused() {
     record Many(List<Long> amount) {}

@@ -2,6 +2,7 @@ package org.raftactors.codec.cbor;
 
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanProperty;
+import java.util.Date;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,9 @@ record CborDoubt(String place, String problem, Object item) {
 
   static String conversion(JsonToken stored, Class<?> declared) {
     String text = conversion(CborItems.kindOf(stored), declared);
+    if (stored == JsonToken.VALUE_STRING && declared == Date.class) {
+      return text + ". If it was a java.sql.Date, add @JsonFormat(lenient = TRUE)";
+    }
     return CborItems.isOldFormOf(declared, stored)
         ? text + ". If CborCodec.of wrote this time, add @JsonFormat(lenient = TRUE)"
         : text;

@@ -3,6 +3,7 @@ package org.raftactors.codec.cbor;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanProperty;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JavaType;
@@ -11,7 +12,9 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,9 @@ abstract class CborGuard extends DelegatingDeserializer {
 
   /** As in {@link CborDoubt}. */
   final String place;
+
+  /** The text for each kind of item, because a list can have a doubt about each of its elements. */
+  private final transient Map<JsonToken, String> problems = new ConcurrentHashMap<>();
 
   CborGuard(JsonDeserializer<?> reader, String place) {
     super(reader);
@@ -61,7 +67,12 @@ abstract class CborGuard extends DelegatingDeserializer {
 
   /** Returns a doubt about the item at which the parser stands. */
   final CborDoubt doubtOf(JsonParser in, Class<?> declared) throws IOException {
-    String problem = CborDoubt.conversion(in.currentToken(), declared);
-    return new CborDoubt(place, problem, CborItems.contentOf(in));
+    return doubtOf(in.currentToken(), CborItems.contentOf(in), declared);
+  }
+
+  /** One guard must always name the same declared type. */
+  final CborDoubt doubtOf(JsonToken kind, Object item, Class<?> declared) {
+    String problem = problems.computeIfAbsent(kind, it -> CborDoubt.conversion(it, declared));
+    return new CborDoubt(place, problem, item);
   }
 }

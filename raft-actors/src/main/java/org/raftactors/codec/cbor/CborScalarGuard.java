@@ -87,7 +87,7 @@ final class CborScalarGuard extends CborGuard {
     String text = in.getText();
     Object read = _delegatee.deserialize(in, context);
     if (read == null || !CborItems.keepsText(text, read)) {
-      new CborDoubt(place, CborDoubt.conversion("a text", type), text).note();
+      doubtOf(JsonToken.VALUE_STRING, text, type).note();
     }
     return read;
   }
