@@ -88,7 +88,8 @@ class DeterminismTest {
               "java.lang.Thread.(<init>|sleep|join)",
               "java.util.Timer.",
               "java.util.concurrent.(Executors.|TimeUnit.sleep|CountDownLatch.await)",
-              "java.util.concurrent.locks.LockSupport.park"));
+              "java.util.concurrent.locks.LockSupport.park"),
+          "codec.bounded.LargeStack"); // its caller waits, so nothing runs at the same time
 
   @ArchTest
   static final ArchRule nothingRunsInTheCommonPool =
@@ -122,7 +123,8 @@ class DeterminismTest {
               "java.lang.Runtime.",
               "java.lang.System.exit",
               "java.util.(Weak|Identity)HashMap.<init>",
-              "org.apache.pekko.actor.(typed.)?ActorSystem.create"));
+              "org.apache.pekko.actor.(typed.)?ActorSystem.create"),
+          "codec.bounded.CodecCalls"); // the heap decides only about values above 16 MiB
 
   /** Even the synchronous methods of such a stage use the common pool. */
   private static boolean takesStageFromPekko(JavaCodeUnitAccess<?> call) {
