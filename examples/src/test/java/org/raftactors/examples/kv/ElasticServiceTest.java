@@ -165,7 +165,7 @@ class ElasticServiceTest {
     assertThat(admin(0, "create a&b=ü%")).endsWith("is p4");
     assertThat(admin(0, "partitions"))
         .containsSubsequence(
-            "p1", "0000000000000000..", "p3", "..ffffffffffffffff", "p4", "a&b=ü%");
+            "p1", "0000000000000000..", "p3", "..ffffffffffffffff", "p4", "$'a&b=\\xc3\\xbc%'");
     awaitAnswer("GET /kv-digest?partition=4", "\"keys\":0");
     assertThat(admin(0, "remove a&b=ü% --yes --watch")).endsWith("p4 is removed");
   }
