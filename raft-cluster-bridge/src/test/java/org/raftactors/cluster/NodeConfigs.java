@@ -61,7 +61,7 @@ public final class NodeConfigs {
                   }
                 }
                 raft-actors.node { node-id = %s, initial-nodes = [%s], partitions = 2 }
-                raft-actors.node { hello-interval = 100ms, split-grace = 1s, describe-timeout = 20s }
+                raft-actors.node { hello-interval = 100ms, describe-timeout = 20s }
                 raft-actors.node.founding-delay = 0s
                 raft-actors.node.begin-at-newest-level = off # The tests cover the rises of the level.
                 raft-actors.leader-balancing.enabled = off
