@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.ReplicaLookup;
+import org.raftactors.actor.machine.DecodingPace;
 import org.raftactors.actor.machine.ReplicaClock;
 import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.actor.machine.Tenancies;
@@ -30,6 +31,7 @@ final class RealEnvironments {
         limits,
         links,
         Tenancies.of(ProcessEnvironment.real()),
+        new DecodingPace(clock::nanos),
         ReplicaLookup.NONE);
   }
 }

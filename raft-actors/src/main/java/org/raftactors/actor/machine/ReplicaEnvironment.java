@@ -21,6 +21,7 @@ import org.raftactors.snapshot.SnapshotLimits;
  * @param limits shared by the snapshots of all replicas in an actor system
  * @param links the ways beside remoting
  * @param tenancies of the process, which the replica's state machine is one of
+ * @param decoding shared by the checks of waiting commands of all replicas in the process
  * @param lookup finds the other replicas
  */
 public record ReplicaEnvironment(
@@ -30,6 +31,7 @@ public record ReplicaEnvironment(
     Function<ActorSystem<?>, SnapshotLimits> limits,
     Function<ActorSystem<?>, ReplicaLinks> links,
     Tenancies tenancies,
+    DecodingPace decoding,
     ReplicaLookup lookup) {
 
   /**
@@ -39,7 +41,8 @@ public record ReplicaEnvironment(
    * @return a new environment
    */
   public ReplicaEnvironment with(ReplicaLookup other) {
-    return new ReplicaEnvironment(clock, electionRandom, ends, limits, links, tenancies, other);
+    return new ReplicaEnvironment(
+        clock, electionRandom, ends, limits, links, tenancies, decoding, other);
   }
 
   /** Hears of each incarnation of a replica that ended without having been told to. */
@@ -73,6 +76,7 @@ public record ReplicaEnvironment(
         SnapshotLimits::get,
         LinksOfSystem::get,
         Tenancies.of(process),
+        new DecodingPace(ReplicaClock.of(process)::nanos),
         ReplicaLookup.NONE);
   }
 }

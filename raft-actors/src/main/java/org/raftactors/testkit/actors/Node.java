@@ -23,6 +23,7 @@ import org.raftactors.ReplicaSpec;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.actor.PartitionParent;
+import org.raftactors.actor.machine.DecodingPace;
 import org.raftactors.actor.machine.ReplicaBlueprint;
 import org.raftactors.actor.machine.ReplicaEnvironment;
 import org.raftactors.actor.machine.Tenancies;
@@ -198,6 +199,7 @@ final class Node<C, Q, R, M extends StateMachine<C, Q, R>> {
             system -> limits,
             system -> ReplicaLinks.NONE,
             new Tenancies(),
+            new DecodingPace(clock::nanos),
             cluster.sleepWatches().started(this)));
   }
 

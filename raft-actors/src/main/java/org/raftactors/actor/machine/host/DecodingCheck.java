@@ -11,6 +11,7 @@ import org.apache.pekko.actor.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.PartitionId;
+import org.raftactors.actor.machine.DecodingPace;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LastingProblems.Kind;

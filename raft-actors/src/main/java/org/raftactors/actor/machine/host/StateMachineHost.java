@@ -195,7 +195,7 @@ public final class StateMachineHost<C, Q, R> {
         new DecodingCheck(
             blueprint.spec().partition(),
             blueprint.codecs().command(),
-            DecodingPace.ID.apply(actor.getSystem()),
+            blueprint.environment().decoding(),
             LastingProblems.get(actor.getSystem()),
             tasks::after);
     this.replica = replica;

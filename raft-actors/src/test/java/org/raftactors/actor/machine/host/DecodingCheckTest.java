@@ -16,6 +16,7 @@ import org.apache.pekko.actor.Cancellable;
 import org.junit.jupiter.api.Test;
 import org.raftactors.Codec;
 import org.raftactors.PartitionId;
+import org.raftactors.actor.machine.DecodingPace;
 import org.raftactors.codec.CodecException;
 import org.raftactors.codec.KeyedCodec;
 import org.raftactors.core.hosted.Command;

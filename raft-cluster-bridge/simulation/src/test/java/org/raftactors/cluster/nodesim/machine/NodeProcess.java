@@ -172,6 +172,7 @@ public final class NodeProcess implements Caller {
         standard.limits(),
         any -> endpoint.links(),
         standard.tenancies(),
+        standard.decoding(),
         standard.lookup());
   }
 
