@@ -46,7 +46,7 @@ public final class ReadBack {
    * @param <C> commands
    * @return the bytes
    * @throws IllegalArgumentException if the codec cannot write it, or not read what it has written,
-   *     or if the command exceeds both 16 MiB and a tenth of the heap
+   *     or if the command exceeds both 16 MiB and a sixteenth of the heap
    */
   public static <C> byte[] encode(Codec<C> codec, C command) {
     return ValueCheck.WARN.encodeCommand(codec, command);

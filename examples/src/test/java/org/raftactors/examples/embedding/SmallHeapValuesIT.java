@@ -23,6 +23,7 @@ import org.raftactors.ReadLevel;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.testkit.TestCluster;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.examples.embedding.Sizes.Make;
 import org.raftactors.examples.embedding.Sizes.Value;
 
@@ -132,7 +133,7 @@ class SmallHeapValuesIT {
       Make tooLarge = new Make("k", "make", 1, chars);
       assertThat(cluster.await(client.read(tooLarge, ReadLevel.LINEARIZABLE)).toString())
           .contains("answer-too-large");
-      Make largest = new Make("k", "make", 1, (int) (Runtime.getRuntime().maxMemory() / 11));
+      Make largest = new Make("k", "make", 1, CodecCalls.MAX_LOCAL_BYTES - 100);
       cluster.await(client.read(largest, ReadLevel.LINEARIZABLE)).resultOrThrow();
     }
   }

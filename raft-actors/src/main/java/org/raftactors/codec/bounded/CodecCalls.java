@@ -15,14 +15,15 @@ import org.raftactors.codec.PayloadLimit;
 public final class CodecCalls {
 
   /**
-   * Limits a value that has no tighter limit, such as an answer that stays in its process. Encoding
-   * and decoding a text take several times its size, so this is a small part of the heap.
+   * Limits a value that has no tighter limit, such as an answer that stays in its process.
+   * Encoding, checking and decoding a text take several times its size, so this is a small part of
+   * the heap.
    */
   public static final int MAX_LOCAL_BYTES =
       (int)
           Math.min(
               Integer.MAX_VALUE - 8,
-              Math.max(PayloadLimit.MAX_BYTES, Runtime.getRuntime().maxMemory() / 10));
+              Math.max(PayloadLimit.MAX_BYTES, Runtime.getRuntime().maxMemory() / 16));
 
   /** An encoding goes on for so many bytes beyond its limit, so that most errors name the size. */
   private static final long MEASURED_EXCESS = 1 << 20;
