@@ -72,7 +72,7 @@ final class NativeLibrary {
           built,
           running.isBefore(RocksDbVersion.ABORTS_COMPACTIONS)
               ? "That works, but on a nearly full disk a running compaction can use up"
-                    + " min-free-disk"
+                  + " min-free-disk"
               : "That should work, but it is not tested",
           built.remedy());
     }
