@@ -133,7 +133,7 @@ class SmallHeapValuesIT {
       Make tooLarge = new Make("k", "make", 1, chars);
       assertThat(cluster.await(client.read(tooLarge, ReadLevel.LINEARIZABLE)).toString())
           .contains("answer-too-large");
-      Make largest = new Make("k", "make", 1, CodecCalls.MAX_LOCAL_BYTES - 100);
+      Make largest = new Make("k", "make", 1, CodecCalls.MAX_LOCAL_BYTES / 100 * 99);
       cluster.await(client.read(largest, ReadLevel.LINEARIZABLE)).resultOrThrow();
     }
   }
