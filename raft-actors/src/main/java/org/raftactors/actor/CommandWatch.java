@@ -14,9 +14,9 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.format.Feature;
 import org.raftactors.pekko.Children;
 import org.raftactors.post.Declined;
-import org.raftactors.post.RunningCommand;
-import org.raftactors.post.Suspension;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.recording.RunningCommand;
+import org.raftactors.recording.Suspension;
 import org.raftactors.settings.SettingsReader;
 import org.raftactors.snapshot.TimerLimit;
 

@@ -14,6 +14,7 @@ import org.raftactors.codec.KeyedCodec;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.memory.HeapShare;
+import org.raftactors.recording.Recorder;
 
 /** The letters and marks that a state machine stores. Called on the state machine's thread. */
 public interface Post {

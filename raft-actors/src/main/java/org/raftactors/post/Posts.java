@@ -22,6 +22,7 @@ import org.raftactors.memory.HeapShare;
 import org.raftactors.memory.HeapUse;
 import org.raftactors.memory.MemoryPlan;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.recording.Suspension;
 
 /** What the relays of an actor system share. Thread-safe; nothing is durable. */
 public final class Posts implements Extension {

@@ -10,9 +10,9 @@ import org.raftactors.Codec;
 import org.raftactors.Token;
 import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.hosted.Verdict;
-import org.raftactors.post.Changes;
-import org.raftactors.post.Changes.Kind;
 import org.raftactors.post.Wtf8;
+import org.raftactors.recording.Changes;
+import org.raftactors.recording.Changes.Kind;
 
 /** Decodes the parts of a command's record on demand. */
 record AppliedCommand<C, R>(FollowedCommand encoded, Codec<C> commands, Codec<R> results)

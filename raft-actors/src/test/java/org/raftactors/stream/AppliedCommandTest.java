@@ -15,7 +15,7 @@ import org.raftactors.Applied;
 import org.raftactors.Committed;
 import org.raftactors.Token;
 import org.raftactors.core.hosted.Verdict;
-import org.raftactors.post.Changes;
+import org.raftactors.recording.Changes;
 
 class AppliedCommandTest {
 

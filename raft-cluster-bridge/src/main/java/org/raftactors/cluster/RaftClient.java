@@ -26,7 +26,7 @@ import org.raftactors.cluster.client.LevelRequest;
 import org.raftactors.cluster.client.RequestKeys;
 import org.raftactors.cluster.projection.RowPages;
 import org.raftactors.codec.ValueCheck;
-import org.raftactors.post.Recorder;
+import org.raftactors.recording.Recorder;
 
 /**
  * Proposes commands to the partitions of their keys, and reads: it finds the leader, follows it,

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.raftactors.Committed;
 import org.raftactors.cluster.projection.RowPages;
 import org.raftactors.cluster.projection.Target;
-import org.raftactors.post.Changes;
 import org.raftactors.post.RowPage;
+import org.raftactors.recording.Changes;
 import org.raftactors.stream.FollowedCommand;
 
 /** Turns pages and recorded changes into calls of a {@link RaftProjection.RowHandler}. */

@@ -57,7 +57,7 @@ class LimitsPageTest {
       | Size of a result that stays in its process, and of a value in `Propose` or `Read` | a sixteenth of the heap, but at least {PayloadLimit#MAX_BYTES bytes} | A write gets `RESULT_LOST`, a read gets `answer-too-large`, and `Propose.of` and `Read.of` throw. |
       | Large results on their way to other nodes | the [share](#the-heap) `large_results`; reads may use a quarter of that | A write gets `RESULT_LOST`, and a read is retried. |
       | Results that fit a frame and wait for the network | the share `queued_results`, and half of it for each receiving process | A plain write gets `RESULT_LOST`, and a request with an id or in a session is retried. |
-      | Changes that one recorded request makes | {post/Changes#MAX_CHANGES}, and {post/Changes#MAX_BYTES bytes} together with its results | The request is rejected as `command-failed`. |
+      | Changes that one recorded request makes | {recording/Changes#MAX_CHANGES}, and {recording/Changes#MAX_BYTES bytes} together with its results | The request is rejected as `command-failed`. |
       | Size of a message between keys, with both keys | {post/Letter#MAX_WEIGHT bytes} | The sending command is rejected as `message-too-large`. |
       | Size of a row without recording | {state/Rows#MAX_VALUE_BYTES bytes}, for which the heap needs up to five times as much | `put` throws. |
       | Levels of nested objects and collections in a new value of `CborCodec` | {raft-actors.codecs.max-depth} (`max-depth`), which the starter lowers to 64 | The client refuses a command or query. A row, message or result fails its command. |

@@ -33,7 +33,7 @@ import org.raftactors.examples.released.Depots.Parcel;
 import org.raftactors.examples.released.Depots.Shelf;
 import org.raftactors.post.Carrier;
 import org.raftactors.post.Posts;
-import org.raftactors.post.Suspension;
+import org.raftactors.recording.Suspension;
 import org.raftactors.state.StateStore;
 import org.raftactors.testkit.ports.FreePorts;
 

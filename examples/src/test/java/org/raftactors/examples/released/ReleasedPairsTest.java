@@ -25,7 +25,7 @@ import org.raftactors.examples.released.Depots.Close;
 import org.raftactors.examples.released.Depots.Note;
 import org.raftactors.examples.released.Depots.Open;
 import org.raftactors.examples.released.Depots.Shelf;
-import org.raftactors.post.Suspension;
+import org.raftactors.recording.Suspension;
 
 /**
  * The pairs, messages, suspended keys, checkpoint and read model of a release remain and go on. All

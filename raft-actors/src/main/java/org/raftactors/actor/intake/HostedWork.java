@@ -18,7 +18,7 @@ import org.raftactors.core.Role;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.monitoring.TableBudget;
 import org.raftactors.post.IdLifetime;
-import org.raftactors.post.Recordings;
+import org.raftactors.recording.Recordings;
 import org.raftactors.settings.BackgroundWork;
 
 /**

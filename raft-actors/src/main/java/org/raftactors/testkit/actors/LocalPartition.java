@@ -28,10 +28,10 @@ import org.raftactors.core.log.Payload;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.memory.HeapShare;
-import org.raftactors.post.Changes;
 import org.raftactors.post.Post;
-import org.raftactors.post.Recorder;
 import org.raftactors.post.StoredCommands;
+import org.raftactors.recording.Changes;
+import org.raftactors.recording.Recorder;
 
 /**
  * Drives a recording state machine on disk as a leader does, but without Raft, actors or a log. Its

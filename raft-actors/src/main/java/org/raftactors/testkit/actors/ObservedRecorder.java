@@ -10,9 +10,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.actor.machine.applying.BatchContext;
-import org.raftactors.post.Changes;
 import org.raftactors.post.Post;
-import org.raftactors.post.Recorder;
+import org.raftactors.recording.Changes;
+import org.raftactors.recording.Recorder;
 
 /**
  * Shows recorded commands to the checks, since they bypass {@link ObservedMachine#apply}. It notes

@@ -3,7 +3,7 @@ package org.raftactors.metrics;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.post.Forwarding;
 import org.raftactors.post.Posts;
-import org.raftactors.post.Suspension;
+import org.raftactors.recording.Suspension;
 
 /** The messages between keys and the scheduled commands, in the partitions that a node leads. */
 final class MessageMeters {

@@ -40,7 +40,7 @@ import org.raftactors.format.Feature;
 import org.raftactors.post.Carrier;
 import org.raftactors.post.Post;
 import org.raftactors.post.Posts;
-import org.raftactors.post.Suspension;
+import org.raftactors.recording.Suspension;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

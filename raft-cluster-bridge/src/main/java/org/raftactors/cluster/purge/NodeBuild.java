@@ -8,8 +8,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.cluster.archive.ArchiveWatch;
 import org.raftactors.cluster.state.NodeApplications;
 import org.raftactors.core.log.LogPosition;
-import org.raftactors.post.Recorder;
-import org.raftactors.post.Recordings;
+import org.raftactors.recording.Recorder;
+import org.raftactors.recording.Recordings;
 
 /**
  * Tells which applications of a node are known to record.

@@ -61,8 +61,8 @@ import org.raftactors.persistence.rocksdb.StoreVerdict;
 import org.raftactors.post.IdLifetime;
 import org.raftactors.post.Post;
 import org.raftactors.post.Posts;
-import org.raftactors.post.Suspension;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.recording.Suspension;
 import org.raftactors.security.Security;
 import org.raftactors.security.SecurityStatus;
 

@@ -53,7 +53,7 @@ class ArchitectureTest {
 
   /**
    * The internal types that exist for storage adapters and their test kits, besides the packages
-   * post and memory.
+   * post, recording and memory.
    */
   private static final Set<String> HOOKS =
       Set.of(
@@ -119,6 +119,7 @@ class ArchitectureTest {
     return isOfAnotherModule(type)
         && !HOOKS.contains(type.getName())
         && !type.getPackageName().endsWith(".post")
+        && !type.getPackageName().endsWith(".recording")
         && !type.getPackageName().endsWith(".memory")
         && (type.isAnnotatedWith(InternalApi.class)
             || !(Api.FILES.contains(file + ".java") || Api.FILES.contains(folder + "/*.java")));

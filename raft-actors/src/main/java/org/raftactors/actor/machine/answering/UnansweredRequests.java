@@ -13,7 +13,7 @@ import org.raftactors.core.ApplyBatch;
 import org.raftactors.core.DrainRate;
 import org.raftactors.core.RaftCore;
 import org.raftactors.core.Uncertainty;
-import org.raftactors.post.RunningCommand;
+import org.raftactors.recording.RunningCommand;
 
 /**
  * Requests that the state machine's host has not answered. Each client gets exactly one answer,

@@ -42,12 +42,12 @@ import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.monitoring.ApplicationFailures;
-import org.raftactors.post.Changes;
 import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
-import org.raftactors.post.Recorder;
-import org.raftactors.post.RunningCommand;
-import org.raftactors.post.Suspension;
+import org.raftactors.recording.Changes;
+import org.raftactors.recording.Recorder;
+import org.raftactors.recording.RunningCommand;
+import org.raftactors.recording.Suspension;
 
 /**
  * Runs the commands of one {@link Round} at a leader, and returns their records. The commands run

@@ -40,8 +40,8 @@ import org.raftactors.post.PairSweep;
 import org.raftactors.post.Post;
 import org.raftactors.post.Posts;
 import org.raftactors.post.Relay;
-import org.raftactors.post.Suspension;
 import org.raftactors.process.Stages;
+import org.raftactors.recording.Suspension;
 import org.raftactors.settings.BackgroundWork;
 import org.slf4j.LoggerFactory;
 

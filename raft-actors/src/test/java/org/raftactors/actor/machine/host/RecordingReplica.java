@@ -46,12 +46,12 @@ import org.raftactors.core.membership.Configuration;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.core.post.IdRows;
 import org.raftactors.core.write.DurableState;
-import org.raftactors.post.Changes;
 import org.raftactors.post.Post;
-import org.raftactors.post.Recorder;
-import org.raftactors.post.RunningCommand;
-import org.raftactors.post.Suspension;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.recording.Changes;
+import org.raftactors.recording.Recorder;
+import org.raftactors.recording.RunningCommand;
+import org.raftactors.recording.Suspension;
 
 /**
  * The real evaluation and the real table on the test's thread. The rows are a counter, which each

@@ -9,7 +9,7 @@ import org.raftactors.ReplicaContext;
 import org.raftactors.StateMachine;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.post.Post;
-import org.raftactors.post.Recorder;
+import org.raftactors.recording.Recorder;
 import org.raftactors.state.DiskMachine;
 
 /**

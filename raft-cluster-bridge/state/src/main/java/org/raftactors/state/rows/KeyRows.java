@@ -13,7 +13,7 @@ import org.raftactors.PlainCodecs;
 import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.core.post.Letter;
-import org.raftactors.post.Changes;
+import org.raftactors.recording.Changes;
 import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;

@@ -27,12 +27,12 @@ import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.step.StepBound;
-import org.raftactors.post.Changes;
 import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
-import org.raftactors.post.Recorder;
 import org.raftactors.post.RowPage;
-import org.raftactors.post.Suspension;
+import org.raftactors.recording.Changes;
+import org.raftactors.recording.Recorder;
+import org.raftactors.recording.Suspension;
 
 /**
  * The rules by which a partition sends, receives and settles letters. Everything durable is in

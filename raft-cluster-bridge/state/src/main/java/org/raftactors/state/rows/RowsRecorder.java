@@ -8,10 +8,10 @@ import org.raftactors.ApplyContext;
 import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.post.IdRows;
-import org.raftactors.post.Changes;
-import org.raftactors.post.Recorder;
-import org.raftactors.post.RunningCommand;
-import org.raftactors.post.Suspension;
+import org.raftactors.recording.Changes;
+import org.raftactors.recording.Recorder;
+import org.raftactors.recording.RunningCommand;
+import org.raftactors.recording.Suspension;
 import org.raftactors.state.DiskMachine;
 
 /**

@@ -8,7 +8,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StateMachineFactory;
 import org.raftactors.memory.HeapShare;
-import org.raftactors.post.Recorder;
+import org.raftactors.recording.Recorder;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.rows.DiskMachineFactory;
 import org.raftactors.state.storage.MemoryDisk;

@@ -12,9 +12,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.raftactors.ApplyContext;
 import org.raftactors.codec.ValueCheck;
-import org.raftactors.post.Changes;
 import org.raftactors.post.OfflinePost;
-import org.raftactors.post.Recorder;
+import org.raftactors.recording.Changes;
+import org.raftactors.recording.Recorder;
 
 /** What a leader with tight limits does with new values and keys, and with stored ones. */
 class LoweredLimitsTest {

@@ -20,8 +20,8 @@ import org.raftactors.core.post.Packet.Kind;
 import org.raftactors.post.Declined;
 import org.raftactors.post.OfflinePost;
 import org.raftactors.post.Post;
-import org.raftactors.post.Suspension;
-import org.raftactors.post.Suspension.Stage;
+import org.raftactors.recording.Suspension;
+import org.raftactors.recording.Suspension.Stage;
 
 /** The rules of the messages between keys, with the test in the place of the relay. */
 class RowsPostTest {

@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.raftactors.KeyRange;
 import org.raftactors.SnapshotView;
-import org.raftactors.post.Changes;
-import org.raftactors.post.Recorder;
+import org.raftactors.recording.Changes;
+import org.raftactors.recording.Recorder;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
 

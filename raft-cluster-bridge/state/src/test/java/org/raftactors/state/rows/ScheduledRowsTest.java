@@ -19,9 +19,9 @@ import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
 import org.raftactors.memory.HeapShare;
-import org.raftactors.post.Changes;
 import org.raftactors.post.OfflinePost;
 import org.raftactors.post.Post;
+import org.raftactors.recording.Changes;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 

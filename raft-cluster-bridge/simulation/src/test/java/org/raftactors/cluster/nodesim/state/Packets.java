@@ -16,7 +16,7 @@ import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
-import org.raftactors.post.Suspension;
+import org.raftactors.recording.Suspension;
 
 /**
  * Counts rare deliveries and the steps of suspensions when they first reach a disk. It judges

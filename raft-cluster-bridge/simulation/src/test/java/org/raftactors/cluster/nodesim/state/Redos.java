@@ -15,9 +15,9 @@ import org.raftactors.StateMachineFactory;
 import org.raftactors.cluster.nodesim.machine.Ledger;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Booking;
-import org.raftactors.post.Changes;
 import org.raftactors.post.Post;
-import org.raftactors.post.Recorder;
+import org.raftactors.recording.Changes;
+import org.raftactors.recording.Recorder;
 
 /**
  * Tells the judges of each recorded command that one state machine applies. No code of the

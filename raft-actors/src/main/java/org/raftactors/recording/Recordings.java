@@ -1,4 +1,4 @@
-package org.raftactors.post;
+package org.raftactors.recording;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,4 +1,4 @@
-package org.raftactors.post;
+package org.raftactors.recording;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -1,4 +1,4 @@
-package org.raftactors.post;
+package org.raftactors.recording;
 
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package org.raftactors.post;
+package org.raftactors.recording;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
