@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -34,6 +35,7 @@ class SmallVolumeTest {
   private static final long MIB = 1 << 20;
   private static final long FLOOR = 64 * MIB;
   private static final int JOURNALS = 9;
+  private static final int EVENT_BYTES = 100_000;
 
   private static final String SETTINGS =
       """
@@ -151,7 +153,12 @@ class SmallVolumeTest {
             db.rocks().setOptions(db.journal(), never);
             return true;
           });
-      fill(store, 100 * MIB);
+      // Files that wait for their deletion take room, too, so the free space does not measure the
+      // data.
+      while ((long) rounds * JOURNALS * EVENT_BYTES < 165 * MIB) {
+        await().pollDelay(Duration.ZERO).atMost(TestSystems.CEILING).until(() -> free() > 90 * MIB);
+        writeRound(store);
+      }
     }
     try (TestStore store = open("rocksdb")) {
       for (int file = 1; file <= 40; file++) { // RocksDB stops all writes at 36 new files.
@@ -186,17 +193,22 @@ class SmallVolumeTest {
   }
 
   private static byte[] event(int journal, long sequenceNr) {
-    byte[] event = new byte[100_000];
+    byte[] event = new byte[EVENT_BYTES];
     new SplittableRandom(sequenceNr * JOURNALS + journal).nextBytes(event);
     return event;
   }
 
   private void fill(TestStore store, long leftFree) {
-    for (; free() > leftFree; rounds++) {
-      for (int journal = 0; journal < JOURNALS; journal++) {
-        store.written("p" + journal, "w", rounds + 1, (Object) event(journal, rounds + 1));
-      }
+    while (free() > leftFree) {
+      writeRound(store);
     }
+  }
+
+  private void writeRound(TestStore store) {
+    for (int journal = 0; journal < JOURNALS; journal++) {
+      store.written("p" + journal, "w", rounds + 1, (Object) event(journal, rounds + 1));
+    }
+    rounds++;
   }
 
   private static void delete(TestStore store, int journal) {
