@@ -22,6 +22,7 @@ import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.Recorded;
+import org.raftactors.core.hosted.Refusal;
 import org.raftactors.core.hosted.ResultChanges;
 import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.hosted.Verdict;
@@ -126,9 +127,9 @@ public final class HostedState {
   }
 
   /** Notes that the state machine has refused the present entry. */
-  public void refused(LogEntry entry, NotOwned reason) {
+  public void refused(LogEntry entry, Refusal reason) {
     writes = writes.refused(partition.value(), entry.index());
-    refused.add(entry.index(), reason.position());
+    refused.add(entry.index(), reason.code());
     if (entry.kind() != EntryKind.HOSTED) { // the table has noted a hosted entry
       skipRefused(entry);
     }
@@ -260,23 +261,23 @@ public final class HostedState {
   /**
    * Applies an entry with a record.
    *
-   * @return an {@link Outcome} or a {@link Declined}; null if the request needs no verdict, and
-   *     must now be applied like a bare request
+   * @return null if the request needs no verdict, and must now be applied like a bare request
    */
-  public @Nullable Object applyRecorded(LogEntry entry, Recorded record, RecordedStep.Rows rows) {
+  public <R> @Nullable Applied<R> applyRecorded(
+      LogEntry entry, Recorded record, RecordedStep.Rows rows) {
     boolean isVoid = writes.lastRefused() >= entry.index() - record.placeInRound();
-    RecordedStep step = begin(entry, record, isVoid, rows);
+    RecordedStep<R> step = begin(entry, record, isVoid, rows);
     if (step == null) {
       return null;
     }
-    Object answer = step.apply(log());
+    Applied<R> answer = step.apply(log());
     if (!step.wasAdmitted() && record.verdict() != Verdict.Empty.NOT_RUN) {
       declined(entry);
     }
     return answer;
   }
 
-  private @Nullable RecordedStep begin(
+  private <R> @Nullable RecordedStep<R> begin(
       LogEntry entry, Recorded record, boolean isVoid, RecordedStep.Rows rows) {
     lastIndex = entry.index();
     if (record.dropped() != 0) {
@@ -285,7 +286,7 @@ public final class HostedState {
     }
     return record.verdict() == Verdict.Empty.PASSED
         ? null
-        : new RecordedStep(table, partition.value(), entry, record, isVoid, rows);
+        : new RecordedStep<>(table, partition.value(), entry, record, isVoid, rows);
   }
 
   /** Begins the forecast for entries that follow at once, and all have the given time. */
@@ -313,10 +314,10 @@ public final class HostedState {
    * @param result the encoded result, or null if it is lost
    */
   public void replay(LogEntry entry, byte @Nullable [] result) {
-    OptionalLong refusedKey = refused.positionAt(entry.index());
+    OptionalLong refusal = refused.codeAt(entry.index());
     // The digest is ahead of this entry, so only the list can tell whether a record was void.
     Recorded record = Recorded.of(entry);
-    RecordedStep step =
+    RecordedStep<?> step =
         record == null
             ? null
             : begin(entry, record, refused.isDeclined(entry.index()), new RecordedStep.Rows() {});
@@ -329,12 +330,12 @@ public final class HostedState {
       replayDeclined(entry);
     } else if (entry.kind() != EntryKind.HOSTED) {
       pass(entry);
-      refusedKey.ifPresent(position -> skipRefused(entry));
-    } else if (refusedKey.isPresent()) {
+      refusal.ifPresent(code -> skipRefused(entry));
+    } else if (refusal.isPresent()) {
       apply(
           entry,
           hosted -> {
-            throw new EntryRefused(new NotOwned(partition.value(), refusedKey.getAsLong()));
+            throw new EntryRefused(Refusal.decode(partition.value(), refusal.getAsLong()));
           });
     } else if (result != null) {
       apply(entry, hosted -> result);

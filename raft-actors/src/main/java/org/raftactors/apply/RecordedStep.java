@@ -7,11 +7,14 @@ import org.raftactors.RejectCause;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.EntryRefused;
 import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.Failure;
+import org.raftactors.core.hosted.FailureCause;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedTable;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.Recorded;
+import org.raftactors.core.hosted.Refusal;
 import org.raftactors.core.hosted.StoredIds;
 import org.raftactors.core.hosted.Verdict;
 import org.raftactors.core.log.LogEntry;
@@ -27,9 +30,11 @@ import org.raftactors.post.Post;
  * on writes that never happened. All these entries are <i>void</i>: they count as not run, and
  * their proposers retry. Only void entries are noted as refused. A failure can be read from its
  * entry, so no number of failures makes a start rebuild the rows.
+ *
+ * @param <R> results
  */
 @InternalApi
-public final class RecordedStep {
+public final class RecordedStep<R> {
 
   /** The rows of the state machine. The defaults suit rows that already include the entry. */
   public interface Rows {
@@ -53,8 +58,17 @@ public final class RecordedStep {
   private final Rows rows;
   private boolean admitted;
 
-  /** The rejection of a request that has left its refusal in the table. */
-  private @Nullable Declined rejection;
+  /** The rejection that the proposer gets instead of an outcome of the table. */
+  private Applied.@Nullable Rejected<R> rejection;
+
+  /** Stops the table before it keeps anything of the request. */
+  private static final class NoTrace extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    NoTrace() {
+      super(null, null, false, false);
+    }
+  }
 
   RecordedStep(
       HostedTable table,
@@ -73,20 +87,18 @@ public final class RecordedStep {
   }
 
   /**
-   * Returns an {@link Outcome} or a {@link Declined}.
+   * Applies the entry.
    *
    * @param log as {@link StoredIds} describes it
    */
-  Object apply(long log) {
-    Object answer;
+  Applied<R> apply(long log) {
+    Applied<R> answer;
     try {
       Outcome outcome = table.apply(entry, request, idSlot, this::follow);
-      answer = rejection != null ? rejection : admitted ? keepId(outcome, log) : outcome;
-    } catch (Declined e) {
       answer =
-          admitted || request.entry() instanceof HostedEntry.Plain
-              ? e
-              : Outcome.of(Outcome.Kind.EARLY);
+          rejection != null ? rejection : Applied.of(admitted ? keepId(outcome, log) : outcome);
+    } catch (NoTrace e) {
+      answer = rejection != null ? rejection : Applied.of(Outcome.of(Outcome.Kind.EARLY));
     }
     if (!(admitted && verdict instanceof Verdict.Done) && !request.entry().body().isEmpty()) {
       table.skip(entry);
@@ -115,34 +127,47 @@ public final class RecordedStep {
     if (!admitted && delivers) {
       return Post.answer(Post.MISFIT, false);
     } else if (!admitted) {
-      throw new Declined(RejectCause.STATE_MACHINE_UNAVAILABLE);
+      // Any other request is retried by its client, which the outcome EARLY asks for.
+      throw hosted instanceof HostedEntry.Plain
+          ? reject(new Declined(RejectCause.STATE_MACHINE_UNAVAILABLE))
+          : new NoTrace();
     } else if (verdict instanceof Verdict.Done done) {
       rows.redo(body, done);
       return delivers ? Post.answer(Post.DONE, false) : done.outcome(entry, body).result();
     } else if (verdict instanceof Verdict.Failed failed) {
       if (delivers) {
-        return Post.answer(failed.place(), failed.exception().equals(Verdict.Failed.TOO_SLOW));
+        return Post.answer(failed.place(), failed.failure() instanceof Failure.TooSlow);
       }
-      throw refusal(hosted, failed);
+      throw refusal(hosted, failed.failure());
     }
     return null; // The leader has answered.
   }
 
   /** Only a session's command, and a foreign key as the reason, leave a trace in the table. */
-  private RuntimeException refusal(HostedEntry hosted, Verdict.Failed failed) {
-    NotOwned reason = new NotOwned(partition, failed.reason());
-    RejectCause cause = Declined.causeIn(reason);
+  private RuntimeException refusal(HostedEntry hosted, Failure failure) {
     if (hosted instanceof HostedEntry.Fire timer) {
       table.setAside(timer);
-      return new Declined(RejectCause.COMMAND_FAILED);
-    } else if (failed.exception().startsWith(Verdict.Failed.FOREIGN_KEY)) {
-      String position = failed.exception().substring(Verdict.Failed.FOREIGN_KEY.length());
-      return new Declined(new NotOwned(partition, Long.parseLong(position)));
-    } else if (cause != null && !(hosted instanceof HostedEntry.Numbered)) {
-      return new Declined(cause, failed.exception());
-    } else if (RejectCause.COMMAND_FAILED.equals(cause)) {
-      rejection = new Declined(RejectCause.COMMAND_FAILED, failed.exception());
+      return reject(new Declined(RejectCause.COMMAND_FAILED));
+    } else if (failure instanceof Failure.ForeignKey foreign) {
+      NotOwned reason = new NotOwned(partition, foreign.position());
+      if (foreign.isKept()) {
+        return new EntryRefused(reason);
+      }
+      rejection = new Applied.Rejected<>(reason);
+      return new NoTrace();
     }
-    return new EntryRefused(reason);
+    Failure.Caused caused = (Failure.Caused) failure; // Only a delivery can be too slow.
+    Declined declined = Declined.of(caused.cause(), caused.exception());
+    if (!(hosted instanceof HostedEntry.Numbered)) {
+      return reject(declined);
+    } else if (caused.cause() == FailureCause.COMMAND_FAILED) {
+      rejection = new Applied.Rejected<>(declined); // The table does not keep the exception.
+    }
+    return new EntryRefused(new Refusal.Failed(partition, caused.cause()));
+  }
+
+  private NoTrace reject(Declined declined) {
+    rejection = new Applied.Rejected<>(declined);
+    return new NoTrace();
   }
 }

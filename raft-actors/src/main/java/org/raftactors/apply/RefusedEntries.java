@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An entry that was declined for the sake of messages between keys is listed with its negated
  * index. If it belongs to a timer or a session, it must leave a trace. It is then listed as a
- * refusal whose position stands for its cause; see {@code Declined}.
+ * refusal with the code of its cause.
  */
 @InternalApi
 public final class RefusedEntries {
@@ -23,8 +23,8 @@ public final class RefusedEntries {
   /** Keeps the stored digest within 1 KiB. */
   public static final int MAX_ENTRIES = 60;
 
-  /** The position of the refused key by the entry's index. Null while there is none. */
-  private @Nullable NavigableMap<Long, OptionalLong> positions;
+  /** The code of the refusal by the entry's index. Null while there is none. */
+  private @Nullable NavigableMap<Long, OptionalLong> codes;
 
   private long completeAfter;
 
@@ -37,48 +37,47 @@ public final class RefusedEntries {
     return completeAfter;
   }
 
-  /** Returns the position of the key for which an entry was refused, if the entry is listed. */
-  public OptionalLong positionAt(long index) {
+  /** Returns the code of an entry's {@code Refusal}, if the entry is listed. */
+  public OptionalLong codeAt(long index) {
     OptionalLong none = OptionalLong.empty();
-    return positions == null ? none : positions.getOrDefault(index, none);
+    return codes == null ? none : codes.getOrDefault(index, none);
   }
 
   /** Tells whether an entry was declined, which names no key. It is stored as its negated index. */
   boolean isDeclined(long index) {
-    return positions != null && OptionalLong.empty().equals(positions.get(index));
+    return codes != null && OptionalLong.empty().equals(codes.get(index));
   }
 
   void addDeclined(long index) {
     add(-index, 0);
   }
 
-  void add(long index, long position) {
-    if (positions == null) {
-      positions = new TreeMap<>();
+  void add(long index, long code) {
+    if (codes == null) {
+      codes = new TreeMap<>();
     }
-    positions.put(Math.abs(index), index < 0 ? OptionalLong.empty() : OptionalLong.of(position));
-    if (positions.size() > MAX_ENTRIES) {
-      forgetThrough(positions.firstKey());
+    codes.put(Math.abs(index), index < 0 ? OptionalLong.empty() : OptionalLong.of(code));
+    if (codes.size() > MAX_ENTRIES) {
+      forgetThrough(codes.firstKey());
     }
   }
 
   /** Drops the entries up to an index, such as those that have left the log. */
   void forgetThrough(long index) {
-    while (positions != null && positions.firstKey() <= index) {
-      completeAfter = Objects.requireNonNull(positions.pollFirstEntry()).getKey();
-      positions = positions.isEmpty() ? null : positions;
+    while (codes != null && codes.firstKey() <= index) {
+      completeAfter = Objects.requireNonNull(codes.pollFirstEntry()).getKey();
+      codes = codes.isEmpty() ? null : codes;
     }
   }
 
   int bytes() {
-    return positions == null ? 0 : 2 * Long.BYTES * positions.size();
+    return codes == null ? 0 : 2 * Long.BYTES * codes.size();
   }
 
   void writeTo(ByteBuffer out) {
-    if (positions != null) {
-      positions.forEach(
-          (index, position) ->
-              out.putLong(position.isPresent() ? index : -index).putLong(position.orElse(0)));
+    if (codes != null) {
+      codes.forEach(
+          (index, code) -> out.putLong(code.isPresent() ? index : -index).putLong(code.orElse(0)));
     }
   }
 

@@ -1,10 +1,10 @@
 package org.raftactors.post;
 
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Arrays;
+import java.util.Objects;
 import org.raftactors.RejectCause;
+import org.raftactors.core.hosted.FailureCause;
 import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.NotOwned;
 
 /**
  * Says that a request had no effect. A state machine throws it as it throws a {@code
@@ -13,15 +13,6 @@ import org.raftactors.core.hosted.NotOwned;
  */
 public final class Declined extends RuntimeException {
   private static final long serialVersionUID = 1L;
-
-  /** The positions that stand for the causes in a recorded refusal. They are part of the format. */
-  private static final Map<Long, RejectCause> CAUSES =
-      Map.of(
-          0x4261636b6c6f6721L, RejectCause.MESSAGE_BACKLOG_FULL,
-          0x4974546872657721L, RejectCause.COMMAND_FAILED,
-          0x53757370656e6421L, RejectCause.KEY_SUSPENDED,
-          0x4e6f745265616421L, RejectCause.COMMAND_UNREADABLE,
-          0x546f6f4c61726765L, RejectCause.MESSAGE_TOO_LARGE);
 
   private final transient RejectCause rejection;
 
@@ -40,10 +31,24 @@ public final class Declined extends RuntimeException {
     this.rejection = rejection;
   }
 
-  /** Rejects a request that has touched a key of another partition. */
-  public Declined(NotOwned reason) {
-    super(reason.detail(), null, false, false);
-    this.rejection = RejectCause.KEY_NOT_OWNED;
+  /** Makes the exception for a cause that was recorded. */
+  public static Declined of(FailureCause cause, String exception) {
+    return new Declined(rejectionOf(cause), exception);
+  }
+
+  private static RejectCause rejectionOf(FailureCause cause) {
+    return switch (cause) {
+      case MESSAGE_BACKLOG_FULL -> RejectCause.MESSAGE_BACKLOG_FULL;
+      case COMMAND_FAILED -> RejectCause.COMMAND_FAILED;
+      case KEY_SUSPENDED -> RejectCause.KEY_SUSPENDED;
+      case COMMAND_UNREADABLE -> RejectCause.COMMAND_UNREADABLE;
+      case MESSAGE_TOO_LARGE -> RejectCause.MESSAGE_TOO_LARGE;
+    };
+  }
+
+  /** Returns the text for the caller. */
+  public String detail() {
+    return Objects.requireNonNull(getMessage());
   }
 
   public RejectCause rejection() {
@@ -58,22 +63,11 @@ public final class Declined extends RuntimeException {
     return entry instanceof HostedEntry.Fire || entry instanceof HostedEntry.Numbered;
   }
 
-  /** Returns the reason to record for an entry that must leave a trace. */
-  public NotOwned recorded(long partition) {
-    return new NotOwned(partition, positionOf(rejection));
-  }
-
-  /** Returns the position that stands for a cause. */
-  public static long positionOf(RejectCause cause) {
-    return CAUSES.entrySet().stream()
-        .filter(each -> each.getValue().equals(cause))
-        .map(Map.Entry::getKey)
+  /** Returns the cause to record, which each exception of a state machine has. */
+  public FailureCause recorded() {
+    return Arrays.stream(FailureCause.values())
+        .filter(each -> rejectionOf(each).equals(rejection))
         .findFirst()
         .orElseThrow();
-  }
-
-  /** Returns the cause that {@link #recorded} has put into a reason, or null for a real key. */
-  public static @Nullable RejectCause causeIn(NotOwned reason) {
-    return CAUSES.get(reason.position());
   }
 }

@@ -41,6 +41,7 @@ import org.raftactors.core.hosted.HostedEntry.SetTimer;
 import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.LaneId;
 import org.raftactors.core.hosted.NotOwned;
+import org.raftactors.core.hosted.Refusal;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.WriteAlarms;
 
@@ -86,7 +87,7 @@ class RefusedCommandsTest {
   }
 
   private void assertRefused(HostedEntry entry) {
-    assertThat(NotOwned.of(client.send(entry))).as("%s", entry).isEqualTo(REASON);
+    assertThat(Refusal.of(client.send(entry))).as("%s", entry).isEqualTo(REASON);
   }
 
   private static void assertRejected(Object answer) {

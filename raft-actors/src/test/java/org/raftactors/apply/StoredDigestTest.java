@@ -60,7 +60,7 @@ class StoredDigestTest {
 
     assertThat(in.get(0)).as("version").isOne();
     assertThat(read.completeAfter()).isEqualTo(5);
-    assertThat(read.positionAt(6)).hasValue(7);
+    assertThat(read.codeAt(6)).hasValue(7);
   }
 
   @Test

@@ -26,6 +26,7 @@ import org.raftactors.apply.HostedView;
 import org.raftactors.apply.RecordedStep;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
+import org.raftactors.core.hosted.Failure;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedEntry.Close;
 import org.raftactors.core.hosted.HostedEntry.Decide;
@@ -209,7 +210,7 @@ class HostedSnapshotsTest {
     for (Verdict verdict :
         List.of(
             Verdict.Empty.NOT_RUN,
-            new Verdict.Failed(0, 5, ""),
+            new Verdict.Failed(0, new Failure.ForeignKey(5, true)),
             new Verdict.Answered(Outcome.of(Kind.ABSENT)))) {
       LogEntry applied = applyRecorded(done);
       LogEntry skipped = applyRecorded(verdict);

@@ -7,15 +7,15 @@ import org.apache.pekko.annotation.InternalApi;
 public final class EntryRefused extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final transient NotOwned reason;
+  private final transient Refusal reason;
 
   /** Carries the reason to the table. */
-  public EntryRefused(NotOwned reason) {
+  public EntryRefused(Refusal reason) {
     super(null, null, false, false);
     this.reason = reason;
   }
 
-  NotOwned reason() {
+  Refusal reason() {
     return reason;
   }
 }

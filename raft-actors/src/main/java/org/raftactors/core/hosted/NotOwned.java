@@ -1,10 +1,7 @@
 package org.raftactors.core.hosted;
 
-import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import org.apache.pekko.annotation.InternalApi;
-import org.jspecify.annotations.Nullable;
-import org.raftactors.core.log.LogEntry;
 
 /**
  * The reason why a state machine has refused an entry or a query: it touched a key that the
@@ -20,24 +17,11 @@ import org.raftactors.core.log.LogEntry;
  * @param position the position of the key
  */
 @InternalApi
-public record NotOwned(long partition, long position) {
+public record NotOwned(long partition, long position) implements Refusal {
 
-  static final int BYTES = 2 * Long.BYTES;
-
-  /** Returns the reason in the outcome of a refused entry, and null for any other outcome. */
-  public static @Nullable NotOwned of(Outcome outcome) {
-    byte[] bytes = outcome.result();
-    if (bytes == null || outcome.kind() != Outcome.Kind.ROLLED_BACK) {
-      return null;
-    }
-    ByteBuffer in = ByteBuffer.wrap(bytes);
-    return new NotOwned(in.getLong(), in.getLong());
-  }
-
-  /** Returns the outcome of the refused entry. */
-  public Outcome at(LogEntry entry) {
-    byte[] bytes = ByteBuffer.allocate(BYTES).putLong(partition).putLong(position).array();
-    return new Outcome(Outcome.Kind.ROLLED_BACK, bytes, entry.index(), entry.term());
+  @Override
+  public long code() {
+    return position;
   }
 
   /** Returns the text for a rejection or a log line. */

@@ -42,8 +42,7 @@ public record Outcome(Kind kind, byte @Nullable [] result, long index, long term
     DONE(7),
     /**
      * The ticket was rolled back. If the outcome has a result, the state machine has refused the
-     * commands with a {@code KeyNotOwnedException}, and has rolled their changes back. The result
-     * then holds the partition and the position of the key (big-endian longs).
+     * commands, and has rolled their changes back. The result then holds the {@link Refusal}.
      */
     ROLLED_BACK(8),
     /** The id belongs to another request. */
@@ -93,7 +92,7 @@ public record Outcome(Kind kind, byte @Nullable [] result, long index, long term
    * @param term term of that entry, or 0
    */
   public Outcome {
-    boolean refusal = kind == Kind.ROLLED_BACK && result != null && result.length == NotOwned.BYTES;
+    boolean refusal = kind == Kind.ROLLED_BACK && result != null && result.length == Refusal.BYTES;
     if (!refusal && (kind == Kind.RESULT) != (result != null)) {
       throw new IllegalArgumentException(
           kind + (result == null ? " needs a result" : " has no result"));
@@ -135,7 +134,7 @@ public record Outcome(Kind kind, byte @Nullable [] result, long index, long term
     Kind kind = Kind.of(in.get());
     long index = in.getLong();
     long term = in.getLong();
-    boolean refusal = kind == Kind.ROLLED_BACK && in.remaining() == NotOwned.BYTES;
+    boolean refusal = kind == Kind.ROLLED_BACK && in.remaining() == Refusal.BYTES;
     byte[] result = kind == Kind.RESULT || refusal ? Buffers.take(in, in.remaining()) : null;
     Buffers.requireEnd(in);
     return new Outcome(kind, result, index, term);

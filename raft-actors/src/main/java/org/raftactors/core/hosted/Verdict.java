@@ -17,7 +17,7 @@ import org.raftactors.core.log.LogEntry;
  * not run:  1
  * done:     2, and for each command the length of its result or -1 (4 bytes), the result, the
  *           length of its changes (4), and the changes
- * failed:   3, place of the command (4), reason (8), class of the exception in UTF-8
+ * failed:   3, place of the command (4), position of a key or {@link FailureCause} (8), text in UTF-8
  * answered: 4, {@link Outcome}
  * </pre>
  */
@@ -35,9 +35,7 @@ public sealed interface Verdict {
       case 0 -> Empty.PASSED;
       case 1 -> Empty.NOT_RUN;
       case 2 -> Done.read(in);
-      case 3 ->
-          new Failed(
-              in.getInt(), in.getLong(), new String(Buffers.take(in, in.remaining()), UTF_8));
+      case 3 -> Failed.read(in);
       case 4 -> new Answered(Outcome.decode(Buffers.take(in, in.remaining())));
       default -> throw new IllegalArgumentException("the verdict " + code + " is unknown");
     };
@@ -128,34 +126,63 @@ public sealed interface Verdict {
   }
 
   /**
-   * The command at a place has thrown, so no command of the entry has any effect.
+   * The command at a place has failed, so no command of the entry has any effect.
    *
-   * @param reason the position of a foreign key, or a position that stands for a cause; see {@code
-   *     Declined}
-   * @param exception the name of its class, with the library's advice if a codec has failed, or
-   *     empty. A message could quote data, and is not stored
+   * @param place for a delivery that is too slow, the number of commands that fit into one delivery
    */
-  record Failed(int place, long reason, String exception) implements Verdict {
-    /**
-     * Stands for the exception of a delivery that would take too long. The place is then the number
-     * of commands that fit into one delivery.
-     */
-    public static final String TOO_SLOW = "too-slow";
+  record Failed(int place, Failure failure) implements Verdict {
+    /** The text of a {@link Failure.TooSlow}. */
+    private static final String TOO_SLOW = "too-slow";
 
     /**
-     * Stands for the exception of a request that has touched a foreign key, whose position follows
-     * as a decimal number. As the reason, that position would use up the request's id or ticket.
+     * The text of a foreign key whose refusal is not kept. The position follows as a decimal
+     * number. In the field for the reason, it would make release 0.5.0 use up the request's id or
+     * ticket.
      */
-    public static final String FOREIGN_KEY = "key-not-owned:";
+    private static final String FOREIGN_KEY = "key-not-owned:";
+
+    private static Failed read(ByteBuffer in) {
+      int place = in.getInt();
+      long reason = in.getLong();
+      String text = new String(Buffers.take(in, in.remaining()), UTF_8);
+      if (text.equals(TOO_SLOW)) {
+        return new Failed(place, new Failure.TooSlow());
+      } else if (text.startsWith(FOREIGN_KEY)) {
+        long position = Long.parseLong(text.substring(FOREIGN_KEY.length()));
+        return new Failed(place, new Failure.ForeignKey(position, false));
+      }
+      FailureCause cause = FailureCause.of(reason);
+      return new Failed(
+          place,
+          cause == null ? new Failure.ForeignKey(reason, true) : new Failure.Caused(cause, text));
+    }
+
+    private long reason() {
+      if (failure instanceof Failure.Caused caused) {
+        return caused.cause().code;
+      }
+      return failure instanceof Failure.ForeignKey foreign && foreign.isKept()
+          ? foreign.position()
+          : FailureCause.COMMAND_FAILED.code;
+    }
+
+    private String text() {
+      if (failure instanceof Failure.Caused caused) {
+        return caused.exception();
+      } else if (failure instanceof Failure.ForeignKey foreign) {
+        return foreign.isKept() ? "" : FOREIGN_KEY + foreign.position();
+      }
+      return TOO_SLOW;
+    }
 
     @Override
     public int size() {
-      return 1 + Integer.BYTES + Long.BYTES + exception.getBytes(UTF_8).length;
+      return 1 + Integer.BYTES + Long.BYTES + text().getBytes(UTF_8).length;
     }
 
     @Override
     public void writeTo(ByteBuffer out) {
-      out.put((byte) 3).putInt(place).putLong(reason).put(exception.getBytes(UTF_8));
+      out.put((byte) 3).putInt(place).putLong(reason()).put(text().getBytes(UTF_8));
     }
   }
 

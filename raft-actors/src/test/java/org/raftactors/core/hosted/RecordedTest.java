@@ -1,7 +1,9 @@
 package org.raftactors.core.hosted;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,7 +25,12 @@ class RecordedTest {
               0,
               0,
               Recorded.ID_ON_HEAP),
-          new Recorded(new Verdict.Failed(1, 9, "E"), 3, 0, 0, Recorded.NO_ID),
+          new Recorded(
+              new Verdict.Failed(1, new Failure.Caused(FailureCause.COMMAND_FAILED, "E")),
+              3,
+              0,
+              0,
+              Recorded.NO_ID),
           new Recorded(new Verdict.Answered(Outcome.of(Outcome.Kind.LOST)), 4, 0, 0, 7));
 
   @Test
@@ -36,7 +43,7 @@ class RecordedTest {
             04 05 ff 00000000 00000011 00000001 00
             04 00 ff 00000001 00000000 00000001 01
             04 00 fe 00000002 00000000 0000000d 02 ffffffff 00000004 02016100
-            04 00 ff 00000003 00000000 0000000e 03 00000001 0000000000000009 45
+            04 00 ff 00000003 00000000 0000000e 03 00000001 4974546872657721 45
             04 00 07 00000004 00000000 00000012 04 01 0000000000000000 0000000000000000
             """
                 .replace(" ", "")
@@ -46,6 +53,27 @@ class RecordedTest {
         each ->
             assertThat(HostedEntry.decode(each.around(REQUEST)))
                 .isEqualTo(HostedEntry.decode(REQUEST)));
+  }
+
+  @Test
+  void failures_haveTheirReleasedBytes() {
+    assertBytes(new Failure.TooSlow(), "ItThrew!too-slow");
+    assertBytes(new Failure.ForeignKey(-7, false), "ItThrew!key-not-owned:-7");
+    assertBytes(new Failure.ForeignKey(0x3132333435363738L, true), "12345678");
+    assertBytes(new Failure.Caused(FailureCause.COMMAND_FAILED, "E"), "ItThrew!E");
+    assertBytes(new Failure.Caused(FailureCause.MESSAGE_BACKLOG_FULL, ""), "Backlog!");
+    assertBytes(new Failure.Caused(FailureCause.KEY_SUSPENDED, ""), "Suspend!");
+    assertBytes(new Failure.Caused(FailureCause.COMMAND_UNREADABLE, ""), "NotRead!");
+    assertBytes(new Failure.Caused(FailureCause.MESSAGE_TOO_LARGE, ""), "TooLarge");
+  }
+
+  private static void assertBytes(Failure failure, String reasonAndText) {
+    Verdict verdict = new Verdict.Failed(1, failure);
+    ByteBuffer bytes = ByteBuffer.allocate(verdict.size());
+    verdict.writeTo(bytes);
+
+    assertThat(bytes.array()).isEqualTo(("\3\0\0\0\1" + reasonAndText).getBytes(US_ASCII));
+    assertThat(Verdict.read(bytes.flip())).isEqualTo(verdict);
   }
 
   @Test

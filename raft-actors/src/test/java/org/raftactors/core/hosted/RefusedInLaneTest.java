@@ -34,7 +34,7 @@ class RefusedInLaneTest {
 
   @Test
   void copy_isAnsweredNever_whenTheRecordWasDropped() {
-    assertThat(NotOwned.of(apply(table, request))).isEqualTo(REASON);
+    assertThat(Refusal.of(apply(table, request))).isEqualTo(REASON);
 
     table.trimResults(0);
 
@@ -47,7 +47,7 @@ class RefusedInLaneTest {
 
     HostedTable child = restored(table.split(2, position -> true));
 
-    assertThat(NotOwned.of(apply(child, request))).isEqualTo(REASON);
+    assertThat(Refusal.of(apply(child, request))).isEqualTo(REASON);
     assertThat(apply(table, request).kind()).isEqualTo(Kind.NEVER);
     child.trimResults(0);
     assertThat(apply(child, request).kind()).isEqualTo(Kind.NEVER);
@@ -72,7 +72,7 @@ class RefusedInLaneTest {
 
       for (HostedTable at : List.of(restored(table), table)) {
         Outcome again = at.apply(log.append(entry.encode()), hosted -> fail("applied " + hosted));
-        assertThat(NotOwned.of(again)).isEqualTo(REASON);
+        assertThat(Refusal.of(again)).isEqualTo(REASON);
       }
     }
   }

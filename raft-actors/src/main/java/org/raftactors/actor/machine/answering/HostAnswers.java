@@ -3,9 +3,9 @@ package org.raftactors.actor.machine.answering;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
@@ -21,11 +21,11 @@ import org.raftactors.Token;
 import org.raftactors.UnknownReason;
 import org.raftactors.actor.machine.MachineTraits;
 import org.raftactors.actor.machine.ReplicaBlueprint;
+import org.raftactors.apply.Applied;
 import org.raftactors.codec.CodecException;
 import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
-import org.raftactors.core.log.EntryKind;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.LogPosition;
 import org.raftactors.core.log.Payload;
@@ -34,7 +34,6 @@ import org.raftactors.core.post.Packet;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
-import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.remoting.LargeMessages;
@@ -51,12 +50,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class HostAnswers<Q, R> {
 
-  /** Has the outcome, or else the result that is encoded after the end of the batch. */
-  private record Prepared(
-      Object waiter,
-      LogEntry entry,
-      @Nullable ProposalResult<?> outcome,
-      @Nullable Object result) {}
+  /** Has the outcome, or else null if the result is encoded after the end of the batch. */
+  private record Prepared<R>(
+      Object waiter, LogEntry entry, @Nullable ProposalResult<?> outcome, Applied<R> applied) {}
 
   private static final Logger logger = LoggerFactory.getLogger(HostAnswers.class);
 
@@ -72,7 +68,7 @@ public final class HostAnswers<Q, R> {
   private final ReadAnswers reads;
   private final boolean completesResults;
   private final ProcessEnvironment process;
-  private List<Prepared> prepared = new ArrayList<>();
+  private List<Prepared<R>> prepared = new ArrayList<>();
   private Fence fence = Fence.INITIAL;
 
   /** The mean size of the results in the last batch whose results were encoded after its end. */
@@ -109,13 +105,13 @@ public final class HostAnswers<Q, R> {
    *
    * @return the size of the encoded result, or an estimate if the encoding has to wait
    */
-  public long prepare(Object waiter, @Nullable Object result, LogEntry entry) {
+  public long prepare(Object waiter, Applied<R> applied, LogEntry entry) {
     if (completesResults && !(waiter instanceof HostedRequest)) {
-      prepared.add(new Prepared(waiter, entry, null, result));
-      return Math.max(allocatedSinceLastResult(), Math.max(usualBytes, evidentSize(result)));
+      prepared.add(new Prepared<>(waiter, entry, null, applied));
+      return Math.max(allocatedSinceLastResult(), Math.max(usualBytes, evidentSize(applied)));
     }
-    ProposalResult<?> outcome = outcome(waiter, result, entry);
-    prepared.add(new Prepared(waiter, entry, outcome, null));
+    ProposalResult<?> outcome = outcome(waiter, applied, entry);
+    prepared.add(new Prepared<>(waiter, entry, outcome, applied));
     return encodedSize(outcome);
   }
 
@@ -129,7 +125,8 @@ public final class HostAnswers<Q, R> {
     return before == NOT_MEASURED ? 0 : allocatedBefore - before;
   }
 
-  private static int evidentSize(@Nullable Object result) {
+  private static int evidentSize(Applied<?> applied) {
+    Object result = applied instanceof Applied.Returned<?> returned ? returned.result() : null;
     if (result instanceof String text) {
       return text.length();
     }
@@ -152,10 +149,10 @@ public final class HostAnswers<Q, R> {
     try {
       long bytes = 0;
       int encoded = 0;
-      for (Prepared answer : prepared) {
+      for (Prepared<R> answer : prepared) {
         ProposalResult<?> outcome = answer.outcome();
         if (outcome == null) {
-          outcome = outcome(answer.waiter(), answer.result(), answer.entry());
+          outcome = outcome(answer.waiter(), answer.applied(), answer.entry());
           bytes += encodedSize(outcome);
           encoded++;
         }
@@ -174,24 +171,27 @@ public final class HostAnswers<Q, R> {
     }
   }
 
-  // Results of apply() are of type R, and null only if R allows it.
-  @SuppressWarnings({"unchecked", "NullAway"})
-  private ProposalResult<?> outcome(Object waiter, @Nullable Object result, LogEntry entry) {
+  private ProposalResult<?> outcome(Object waiter, Applied<R> applied, LogEntry entry) {
+    if (applied instanceof Applied.Returned<R> returned) {
+      return resultOf((WaitingCommand) waiter, returned.result(), entry);
+    } else if (applied instanceof Applied.Rejected<R> rejected) {
+      return rejected.answer();
+    }
+    Outcome outcome = Objects.requireNonNull(applied.outcome());
+    if (waiter instanceof HostedRequest) {
+      return new ProposalResult.Committed<>(outcome.encode(), tokenOf(entry.position()));
+    }
+    return applied instanceof Applied.Refused<R> refused
+        ? Applied.Rejected.of(refused.reason()).answer()
+        : recordedOutcome(waiter, outcome, entry);
+  }
+
+  @SuppressWarnings("NullAway") // A result is null only if R allows it.
+  private ProposalResult<?> resultOf(WaitingCommand waiter, @Nullable R result, LogEntry entry) {
     Object value = result;
-    if (result instanceof Declined declined) {
-      RejectCause cause = declined.rejection();
-      Duration pause = Duration.ofSeconds(cause.retryCanHelp() ? 1 : 0);
-      return ProposalResult.Rejected.of(cause, declined.getMessage(), Optional.empty(), pause);
-    } else if (waiter instanceof HostedRequest) {
-      value = ((Outcome) result).encode();
-    } else if (entry.kind() == EntryKind.HOSTED) {
-      return recordedOutcome(waiter, (Outcome) result, entry);
-    } else if (result instanceof NotOwned refusal) {
-      return rejection(refusal);
-    } else if (!(waiter instanceof SingleCommand single) || single.propose().resultEncoded()) {
+    if (!(waiter instanceof SingleCommand single) || single.propose().resultEncoded()) {
       try {
-        ActorRef<?> replyTo = ((WaitingCommand) waiter).replyTo();
-        value = results.encode((R) result, ResultWriter.Kind.COMMAND, replyTo);
+        value = results.encode(result, ResultWriter.Kind.COMMAND, waiter.replyTo());
       } catch (Throwable e) {
         ApplicationFailures.rethrowIfFatal(e);
         // The entry is applied, here as everywhere: nothing is wrong with this replica.
@@ -205,11 +205,8 @@ public final class HostAnswers<Q, R> {
 
   /** Answers a plain command whose result comes from its record. */
   private ProposalResult<?> recordedOutcome(Object waiter, Outcome outcome, LogEntry entry) {
-    NotOwned refusal = NotOwned.of(outcome);
     byte[] bytes = outcome.result();
-    if (refusal != null) {
-      return rejection(refusal);
-    } else if (bytes != null) {
+    if (bytes != null) {
       try {
         boolean decodes = waiter instanceof SingleCommand one && !one.propose().resultEncoded();
         return new ProposalResult.Committed<>(
@@ -221,11 +218,6 @@ public final class HostAnswers<Q, R> {
       }
     }
     return new ProposalResult.Unknown<>(UnknownReason.RESULT_LOST);
-  }
-
-  private static ProposalResult.Rejected<?> rejection(NotOwned refusal) {
-    return ProposalResult.Rejected.of(
-        RejectCause.KEY_NOT_OWNED, refusal.detail(), Optional.empty(), Duration.ZERO);
   }
 
   /** Encodes a result of a hosted entry, behind so many bytes of others; null if it is lost. */
@@ -289,7 +281,7 @@ public final class HostAnswers<Q, R> {
       decoded = true;
       return new ReadResult.Answered<>(query(machine, query, read), tokenOf(position));
     } catch (KeyNotOwnedException e) {
-      return rejection(notOwned.apply(e)).asReadResult();
+      return new Applied.Rejected<>(notOwned.apply(e)).answer().asReadResult();
     } catch (ResultWriter.TooLarge e) {
       repeated.warn("{} cannot answer a query at {}: {}", label, position, e.getMessage());
       return CoreAnswers.refused(RejectCause.ANSWER_TOO_LARGE, Duration.ZERO);

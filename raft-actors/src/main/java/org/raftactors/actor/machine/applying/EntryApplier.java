@@ -14,6 +14,7 @@ import org.raftactors.KeyRange;
 import org.raftactors.PartitionId;
 import org.raftactors.StateMachine;
 import org.raftactors.actor.machine.answering.HostedRequest;
+import org.raftactors.apply.Applied;
 import org.raftactors.apply.HostedState;
 import org.raftactors.apply.RecordedStep;
 import org.raftactors.codec.Replaying;
@@ -23,6 +24,7 @@ import org.raftactors.core.hosted.EntryRefused;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Recorded;
+import org.raftactors.core.hosted.Refusal;
 import org.raftactors.core.hosted.ResultList;
 import org.raftactors.core.hosted.Verdict;
 import org.raftactors.core.log.LogEntry;
@@ -96,18 +98,18 @@ public abstract class EntryApplier<C, R, X extends Exception> {
   /** Tells a replica that a timer has ended without effect. */
   void droppedTimer(LogEntry entry, Declined cause) {}
 
-  /** Applies a plain command. Returns its result, a {@link NotOwned}, or a {@link Declined}. */
-  public final @Nullable Object applyPlain(
+  /** Applies a plain command. */
+  public final Applied<R> applyPlain(
       StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, C command) {
     try {
       R result = call(machine, at, entry, command);
       noteWrites(at, entry);
-      return result;
+      return new Applied.Returned<>(result);
     } catch (KeyNotOwnedException e) {
-      return refuse(entry, e, false);
+      return new Applied.Rejected<>(refuse(entry, e, false));
     } catch (Declined e) {
       decline(entry);
-      return e;
+      return new Applied.Rejected<>(e);
     }
   }
 
@@ -133,24 +135,25 @@ public abstract class EntryApplier<C, R, X extends Exception> {
     return reason;
   }
 
-  /** Applies a hosted entry. Returns its {@link Outcome}, or a {@link Declined}. */
-  protected final Object applyHosted(
+  /** Applies a hosted entry. */
+  protected final Applied<R> applyHosted(
       StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, @Nullable Object waiter)
       throws X {
     Recorded record = Recorded.of(entry);
-    Object answer = record == null ? null : applyRecorded(at, entry, record);
+    Applied<R> answer = record == null ? null : applyRecorded(at, entry, record);
     if (answer != null) {
       return answer;
     }
     try {
-      return state().<X>apply(entry, hosted -> applyAdmitted(machine, at, entry, hosted, waiter));
+      return Applied.of(
+          state().<X>apply(entry, hosted -> applyAdmitted(machine, at, entry, hosted, waiter)));
     } catch (Declined e) {
       decline(entry);
-      return e;
+      return new Applied.Rejected<>(e);
     }
   }
 
-  private @Nullable Object applyRecorded(EntryContext at, LogEntry entry, Recorded record) {
+  private @Nullable Applied<R> applyRecorded(EntryContext at, LogEntry entry, Recorded record) {
     Post post = posts.get();
     if (post == null) {
       throw cannotRedo(
@@ -159,7 +162,7 @@ public abstract class EntryApplier<C, R, X extends Exception> {
               + " has a recorded outcome, which needs a factory of StateStore. A wrapper of that"
               + " factory must pass the ReplicaContext on unchanged");
     }
-    Object answer = state().applyRecorded(entry, record, new Redo(post, at));
+    Applied<R> answer = state().applyRecorded(entry, record, new Redo(post, at));
     noteWrites(at, entry);
     recorded(entry, state().writes().lastRefused() == entry.index());
     return answer;
@@ -226,7 +229,7 @@ public abstract class EntryApplier<C, R, X extends Exception> {
       } else if (ofTimer) {
         droppedTimer(entry, e);
       }
-      NotOwned reason = e.recorded(partition);
+      Refusal reason = new Refusal.Failed(partition, e.recorded());
       state().refused(entry, reason);
       throw new EntryRefused(reason);
     }

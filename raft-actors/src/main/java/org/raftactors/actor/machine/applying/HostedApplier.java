@@ -16,13 +16,13 @@ import org.raftactors.actor.machine.StateMachineFailure;
 import org.raftactors.actor.machine.answering.HostAnswers;
 import org.raftactors.actor.machine.answering.UnansweredRequests;
 import org.raftactors.actor.machine.starting.RecoveredStateMachine;
+import org.raftactors.apply.Applied;
 import org.raftactors.apply.HostedProgress;
 import org.raftactors.apply.HostedState;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.NotOwned;
-import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.core.log.LogEntry;
 import org.raftactors.format.Feature;
@@ -172,20 +172,18 @@ public final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     return readable;
   }
 
-  /** Applies a hosted entry. Returns its {@link Outcome}, or a {@link Declined}. */
-  public Object apply(
+  /** Applies a hosted entry. */
+  public Applied<R> apply(
       StateMachine<C, ?, R> machine, EntryContext at, LogEntry entry, @Nullable Object waiter)
       throws Undecodable {
     if (HostedEntry.isNewer(entry.payload())) {
       throw new Undecodable(entry);
     }
     changed = true;
-    Object answer = applyHosted(machine, at, entry, waiter);
-    if (answer instanceof Outcome outcome) {
-      byte[] result = outcome.result();
-      if (result != null && result.length > SMALL_RESULT_BYTES) {
-        trimResults();
-      }
+    Applied<R> answer = applyHosted(machine, at, entry, waiter);
+    if (answer instanceof Applied.Answered<R> answered
+        && answered.outcome().resultBytes() > SMALL_RESULT_BYTES) {
+      trimResults();
     }
     return answer;
   }

@@ -27,6 +27,8 @@ import org.raftactors.core.Round;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.Failure;
+import org.raftactors.core.hosted.FailureCause;
 import org.raftactors.core.hosted.Forecast;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.HostedTable;
@@ -69,8 +71,6 @@ public final class Evaluation<C, R> {
   private static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final long LONGEST_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-  private static final long COMMAND_FAILED = Declined.positionOf(RejectCause.COMMAND_FAILED);
 
   private final Round round;
   private final ReplicaClock clock;
@@ -304,7 +304,7 @@ public final class Evaluation<C, R> {
 
   private Verdict divide(Packet delivery, int fitting) {
     applier.pace.divided(delivery, fitting);
-    return new Verdict.Failed(fitting, COMMAND_FAILED, Verdict.Failed.TOO_SLOW);
+    return new Verdict.Failed(fitting, new Failure.TooSlow());
   }
 
   private Verdict.Run runCommand(Request request, int place, Changes changes) {
@@ -412,16 +412,15 @@ public final class Evaluation<C, R> {
       NotOwned reason = applier.notOwned(foreign);
       applier.refused(request.entry, reason, foreign, false);
       HostedEntry hosted = request.read.entry();
-      return hosted instanceof HostedEntry.Once || hosted instanceof HostedEntry.Decide
-          ? new Verdict.Failed(
-              place, COMMAND_FAILED, Verdict.Failed.FOREIGN_KEY + reason.position())
-          : new Verdict.Failed(place, reason.position(), "");
+      boolean staysFree =
+          hosted instanceof HostedEntry.Once || hosted instanceof HostedEntry.Decide;
+      return new Verdict.Failed(place, new Failure.ForeignKey(reason.position(), !staysFree));
     } else if (thrown instanceof Declined declined) {
       if (request.read.entry() instanceof HostedEntry.Fire) { // No caller learns the cause.
         applier.failed(
             new IllegalStateException("a timer stays pending. " + declined.getMessage()), running);
       }
-      return new Verdict.Failed(place, Declined.positionOf(declined.rejection()), "");
+      return new Verdict.Failed(place, new Failure.Caused(declined.recorded(), ""));
     }
     // A relay divides the messages that are too large only together, so none of them has failed.
     boolean isDivisible = request.body().packet() != null && place > 0;
@@ -431,8 +430,12 @@ public final class Evaluation<C, R> {
     String exception = thrown.getClass().getName();
     return CodecException.adviceIn(thrown)
         .map(CodecException::withSimpleNames)
-        .map(advice -> new Verdict.Failed(place, COMMAND_FAILED, exception + ": " + advice))
+        .map(advice -> threw(place, exception + ": " + advice))
         .filter(request::fits)
-        .orElseGet(() -> new Verdict.Failed(place, COMMAND_FAILED, exception));
+        .orElseGet(() -> threw(place, exception));
+  }
+
+  private static Verdict threw(int place, String exception) {
+    return new Verdict.Failed(place, new Failure.Caused(FailureCause.COMMAND_FAILED, exception));
   }
 }

@@ -45,6 +45,7 @@ import org.raftactors.actor.machine.starting.HostedReplay;
 import org.raftactors.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.actor.machine.starting.ReplayCheck;
 import org.raftactors.actor.machine.starting.StoredResults;
+import org.raftactors.apply.Applied;
 import org.raftactors.apply.HostedState;
 import org.raftactors.codec.Replaying;
 import org.raftactors.core.ApplyBatch;
@@ -353,11 +354,12 @@ public final class StateMachineHost<C, Q, R> {
         }
         LogEntry entry = entries.get(count);
         Object waiter = batch.waiters()[count];
-        Object result = apply(machine, context.at(entry), entry, waiter);
+        Applied<R> result = apply(machine, context.at(entry), entry, waiter);
         if (waiter != null) {
           produced.addResult(answers.prepare(waiter, result, entry));
         }
-        if (result instanceof Outcome outcome && tenancy.results() != null) {
+        Outcome outcome = result.outcome();
+        if (outcome != null && tenancy.results() != null) {
           produced.addResult(outcome.resultBytes()); // The store gets a copy.
         }
         count++;
@@ -382,7 +384,7 @@ public final class StateMachineHost<C, Q, R> {
     }
   }
 
-  private @Nullable Object apply(
+  private Applied<R> apply(
       StateMachine<C, Q, R> machine, EntryContext at, LogEntry entry, @Nullable Object waiter)
       throws Undecodable {
     count(entry);
@@ -392,7 +394,7 @@ public final class StateMachineHost<C, Q, R> {
     hosted.state().pass(entry);
     return entry.kind() == EntryKind.COMMAND
         ? hosted.applyPlain(machine, at, entry, command(entry, waiter))
-        : null;
+        : new Applied.Returned<>(null);
   }
 
   private void applied(LogEntry entry) {

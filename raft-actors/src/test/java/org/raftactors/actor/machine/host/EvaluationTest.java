@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.StorageFailure;
+import org.raftactors.apply.Applied;
 import org.raftactors.core.hosted.Body;
 import org.raftactors.core.hosted.Command;
 import org.raftactors.core.hosted.Envelope;
@@ -24,7 +25,6 @@ import org.raftactors.core.hosted.Outcome;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
-import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
 
 /** Failures, and request ids in rows. A result is the number of the commands that took effect. */
@@ -62,12 +62,13 @@ class EvaluationTest {
   }
 
   private String apply(Payload entry) {
-    Object answer = replica.apply(entry);
-    if (answer instanceof Outcome outcome) {
+    Applied<String> answer = replica.apply(entry);
+    Outcome outcome = answer.outcome();
+    if (outcome != null) {
       byte[] result = outcome.kind() == Outcome.Kind.RESULT ? outcome.result() : null;
       return result == null ? outcome.kind().name() : TEXT.decode(result, 0, result.length);
     }
-    return ((Declined) answer).rejection().code();
+    return ((Applied.Rejected<String>) answer).cause().code();
   }
 
   @Test
@@ -94,9 +95,10 @@ class EvaluationTest {
     assertThat(round(once(1, batch), once(1, ADD), once(2, body("foreign")), once(2, ADD)))
         .containsExactly("command-failed", "1", "key-not-owned", "2");
     assertThat(round(once(2, ADD))).containsExactly("2");
-    assertThat((Declined) replica.apply(replica.evaluate(List.of(once(3, batch))).get(0)))
-        .hasMessageContaining("ArithmeticException")
-        .hasMessageNotContaining("secret");
+    var rejected = replica.apply(replica.evaluate(List.of(once(3, batch))).get(0));
+    assertThat(((Applied.Rejected<String>) rejected).detail())
+        .contains("ArithmeticException")
+        .doesNotContain("secret");
   }
 
   @Test
@@ -283,7 +285,8 @@ class EvaluationTest {
   private byte[] deliver(Letter... letters) {
     Body body = Body.carrying(Packet.Kind.DELIVER, List.of(letters));
     Payload request = Payload.of(new HostedEntry.Plain(0, body).encode());
-    Outcome outcome = (Outcome) replica.apply(replica.evaluate(List.of(request)).get(0));
+    Outcome outcome =
+        Objects.requireNonNull(replica.apply(replica.evaluate(List.of(request)).get(0)).outcome());
     return Objects.requireNonNull(outcome.result());
   }
 

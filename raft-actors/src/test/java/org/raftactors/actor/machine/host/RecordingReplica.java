@@ -35,6 +35,7 @@ import org.raftactors.actor.machine.applying.HostedApplier;
 import org.raftactors.actor.machine.applying.Undecodable;
 import org.raftactors.actor.machine.evaluating.Evaluation;
 import org.raftactors.actor.machine.starting.RecoveredStateMachine;
+import org.raftactors.apply.Applied;
 import org.raftactors.apply.HostedState;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.Round;
@@ -153,8 +154,7 @@ final class RecordingReplica implements Recorder {
     return new LogEntry(log.size() + 1L + ahead, 1, millis, EntryKind.HOSTED, payload);
   }
 
-  /** Returns an outcome or a rejection. */
-  Object apply(Payload payload) {
+  Applied<String> apply(Payload payload) {
     LogEntry entry = entry(0, payload);
     log.add(entry);
     quietMillis = 0;

@@ -18,18 +18,18 @@ import org.raftactors.RejectCause;
 import org.raftactors.RejectReason;
 import org.raftactors.Token;
 import org.raftactors.UnknownReason;
+import org.raftactors.apply.Applied;
 import org.raftactors.cluster.client.routing.Rejections;
 import org.raftactors.cluster.client.routing.Retries;
 import org.raftactors.core.hosted.HostedEntry;
-import org.raftactors.core.hosted.NotOwned;
 import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.Refusal;
 import org.raftactors.core.hosted.client.Channel;
 import org.raftactors.core.hosted.client.Copy;
 import org.raftactors.core.hosted.client.Ending;
 import org.raftactors.core.hosted.client.Lane;
 import org.raftactors.core.hosted.client.Listener;
 import org.raftactors.core.hosted.client.Request;
-import org.raftactors.post.Declined;
 
 /**
  * The open calls of one sender to one partition, with their deadlines. Turns the answers of
@@ -252,19 +252,12 @@ final class HostedCalls implements Listener<HostedCall> {
     }
     open.remove(call);
     finalRefusals.remove(call);
-    NotOwned refusal = rollsBack ? null : NotOwned.of(outcome);
+    Refusal refusal = rollsBack ? null : Refusal.of(outcome);
     ends.accept(
         call,
         refusal == null
             ? new HostedEnd.Answered(outcome, at, position)
-            : new HostedEnd.Unanswered(rejectionOf(refusal)));
-  }
-
-  private static Rejected<byte[]> rejectionOf(NotOwned refusal) {
-    RejectCause declined = Declined.causeIn(refusal);
-    return declined != null
-        ? Rejected.of(declined, Duration.ofSeconds(declined.retryCanHelp() ? 1 : 0))
-        : Rejected.of(RejectCause.KEY_NOT_OWNED, refusal.detail(), Optional.empty(), Duration.ZERO);
+            : new HostedEnd.Unanswered(Applied.Rejected.of(refusal).answer()));
   }
 
   @Override

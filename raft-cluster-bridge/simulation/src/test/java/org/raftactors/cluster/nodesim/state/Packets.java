@@ -10,6 +10,7 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.store.Change;
 import org.raftactors.codec.StoredFormats;
 import org.raftactors.core.hosted.Envelope;
+import org.raftactors.core.hosted.Failure;
 import org.raftactors.core.hosted.Recorded;
 import org.raftactors.core.hosted.Verdict;
 import org.raftactors.core.log.EntryKind;
@@ -99,7 +100,7 @@ public final class Packets {
           .filter(each -> each.number() == 1)
           .forEach(each -> countFirst(at, each));
     } else if (record.verdict() instanceof Verdict.Failed failed
-        && failed.exception().equals(Verdict.Failed.TOO_SLOW)) {
+        && failed.failure() instanceof Failure.TooSlow) {
       world.count(DIVIDED);
     }
   }
