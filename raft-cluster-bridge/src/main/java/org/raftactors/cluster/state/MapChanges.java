@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -99,19 +100,31 @@ public final class MapChanges {
           new SystemAnswer.Refused(SystemAnswer.Reason.LEVEL_TOO_LOW, refusal.get()));
     }
     long began = process.nanoTime();
-    return change(present -> gate.next(present, level), within)
+    AtomicBoolean lacksAddress = new AtomicBoolean();
+    return change(
+            present -> {
+              Optional<SystemCommand> next = gate.next(present, level);
+              lacksAddress.set(next.filter(MapChanges::putsNodeWithoutAddress).isPresent());
+              return next;
+            },
+            within)
         .thenCompose(
             step ->
                 step instanceof SystemAnswer.Done
                     ? raise(level, features, within.minusNanos(process.nanoTime() - began))
-                    : CompletableFuture.completedStage(explained(step)));
+                    : CompletableFuture.completedStage(
+                        lacksAddress.get() ? explained(step) : step));
   }
 
   /** A restored map has no addresses, and takes a node's level only together with its address. */
-  private SystemAnswer explained(SystemAnswer answer) {
+  private static boolean putsNodeWithoutAddress(SystemCommand step) {
+    return step instanceof SystemCommand.PutNode put && put.node().host().isEmpty();
+  }
+
+  /** Gives the remedy if the rules have found such a node invalid. */
+  private static SystemAnswer explained(SystemAnswer answer) {
     return answer instanceof SystemAnswer.Refused refused
             && refused.reason() == SystemAnswer.Reason.INVALID
-            && refused.text().contains("its host")
         ? new SystemAnswer.Refused(
             refused.reason(),
             "a node has not reported its address since the restore or recovery. Try again when all"
