@@ -5,13 +5,18 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.KeySpace;
 import org.raftactors.ReplicaSpec;
+import org.raftactors.recording.Recorder;
 
-/** The context of a replica that does not run, which notes the post of its state machine. */
+/**
+ * The context of a replica that does not run, which notes the post and the recorder of its state
+ * machine.
+ */
 public final class OfflinePost implements Post.Context {
   private final ReplicaSpec spec;
   private final Supplier<KeySpace> keySpace;
   private final Codec<?> commands;
   private @Nullable Post post;
+  private @Nullable Recorder recorder;
 
   /** Makes a context that finds its key space only when it is asked. */
   public OfflinePost(ReplicaSpec spec, Supplier<KeySpace> keySpace, Codec<?> commands) {
@@ -39,11 +44,16 @@ public final class OfflinePost implements Post.Context {
   }
 
   @Override
-  public void attach(Post attached) {
-    post = attached;
+  public void attach(Post letters, Recorder changes) {
+    post = letters;
+    recorder = changes;
   }
 
   public @Nullable Post post() {
     return post;
+  }
+
+  public @Nullable Recorder recorder() {
+    return recorder;
   }
 }

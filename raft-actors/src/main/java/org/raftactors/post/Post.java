@@ -29,7 +29,10 @@ public interface Post {
    */
   int MISFIT = -2;
 
-  /** The context through which a state machine offers its post, also from within a wrapper. */
+  /**
+   * The context through which a state machine offers its post and its recorder, also from within a
+   * wrapper.
+   */
   interface Context extends ReplicaContext {
     /** Returns the codec of the application's commands. */
     Codec<?> commands();
@@ -40,8 +43,8 @@ public interface Post {
       return KeyedCodec.keyOf((Codec<Object>) commands(), command);
     }
 
-    /** Notes the post of the instance that is being created. */
-    void attach(Post post);
+    /** Notes the post and the recorder of the instance that is being created. */
+    void attach(Post post, Recorder recorder);
   }
 
   /**
@@ -117,8 +120,8 @@ public interface Post {
   /** Returns null as long as the state has neither sent nor received a letter. */
   @Nullable Backlog backlog();
 
-  /** Returns the recorder of the same state machine. */
-  Recorder recorder();
+  /** Tells whether the state machine records, as {@link Recorder#records} does. */
+  boolean records();
 
   /**
    * Applies the packet of an entry as a whole, or not at all.

@@ -163,7 +163,7 @@ public final class Relay {
    * frequent changes of the leader would postpone the retry for ever.
    */
   private void planRetry(Post.Backlog backlog, boolean takesOver) {
-    if (retry == null && backlog.stalledPairs() > 0 && post.recorder().records()) {
+    if (retry == null && backlog.stalledPairs() > 0 && post.records()) {
       retry = new Retry();
       long age = takesOver ? host.wallClockMillis() - backlog.oldestMillis() : 0;
       long passed = Math.floorMod(age, RETRY_PAUSE.toMillis());

@@ -311,7 +311,7 @@ public final class Replay<C, Q, R> implements Closeable {
   private final class Applier extends EntryApplier<C, R, IOException> {
 
     Applier(PartitionId partition) {
-      super(partition, context::post, initialRange);
+      super(partition, context::post, context::recorder, initialRange);
     }
 
     void apply(LogEntry entry) throws IOException {

@@ -18,6 +18,7 @@ import org.raftactors.core.hosted.ResultMemory;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.post.Post;
+import org.raftactors.recording.Recorder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +64,7 @@ public final class Tenancy {
   private @Nullable StateMachine<?, ?, ?> machine;
   private volatile @Nullable ResultStore results;
   private volatile @Nullable Post post;
+  private volatile @Nullable Recorder recorder;
   private @Nullable TrackedView view;
   private boolean open;
   private volatile boolean left;
@@ -279,14 +281,20 @@ public final class Tenancy {
     return resultMemory;
   }
 
-  /** Notes the post of the state machine that is being made. */
-  public void attach(Post letters) {
+  /** Notes the post and the recorder of the state machine that is being made. */
+  public void attach(Post letters, Recorder changes) {
     post = letters;
+    recorder = changes;
   }
 
   /** Returns the post of the present state machine, to be called only within a use. */
   public @Nullable Post post() {
     return post;
+  }
+
+  /** Returns the recorder of the present state machine, to be called only within a use. */
+  public @Nullable Recorder recorder() {
+    return recorder;
   }
 
   /** Takes an instance that another replica has made as its first. Only within a use. */
@@ -324,6 +332,7 @@ public final class Tenancy {
     machine = null;
     results = null;
     post = null;
+    recorder = null;
     return present;
   }
 

@@ -49,6 +49,7 @@ public final class LocalPartition<C, Q, R> {
   private final Codecs<C, Q, R> codecs;
   private final StateMachine<C, Q, R> machine;
   private final Post post;
+  private final Recorder recorder;
   private final ValueCheck limits;
   private final HeapShare memory = HeapShare.of(4 << 20);
   private long millis;
@@ -74,6 +75,7 @@ public final class LocalPartition<C, Q, R> {
     this.codecs = codecs;
     this.machine = machine;
     this.post = OfflineStorage.postOf(machine);
+    this.recorder = OfflineStorage.recorderOf(machine);
     this.millis = millis;
     machine.onKeyRange(States.ALL_KEYS);
   }
@@ -203,14 +205,14 @@ public final class LocalPartition<C, Q, R> {
   private R evaluate(BatchContext context, byte[] bytes) {
     C command = decode(codecs.command(), bytes);
     Changes changes = new Changes();
-    Recorder.Draft draft = post.recorder().draft(limits);
+    Recorder.Draft draft = recorder.draft(limits);
     draft.beginEntry();
     boolean hasCaller = context.sender().isEmpty();
     R result = (R) draft.run(ObservedRecorder.repeatable(context), command, hasCaller, changes);
     if (result != null || hasCaller) {
       encode(codecs.result(), result, limits, Changes.MAX_BYTES);
     }
-    post.recorder().redo(context, changes.endCommand());
+    recorder.redo(context, changes.endCommand());
     return result;
   }
 

@@ -7,15 +7,19 @@ import org.raftactors.KeySpace;
 import org.raftactors.ReplicaSpec;
 import org.raftactors.ResultStore;
 import org.raftactors.post.Post;
+import org.raftactors.recording.Recorder;
 
 /**
  * The context of a replica, which tells when the storage offers to keep results.
  *
  * @param codecs as the application has given them, with their keys
- * @param observer may wrap the post of the state machine
+ * @param observer may wrap the recorder of the state machine
  */
 record ObservedContext(
-    Post.Context real, Codecs<?, ?, ?> codecs, Runnable keepsResults, UnaryOperator<Post> observer)
+    Post.Context real,
+    Codecs<?, ?, ?> codecs,
+    Runnable keepsResults,
+    UnaryOperator<Recorder> observer)
     implements Post.Context {
 
   @Override
@@ -24,8 +28,8 @@ record ObservedContext(
   }
 
   @Override
-  public void attach(Post post) {
-    real.attach(observer.apply(post));
+  public void attach(Post post, Recorder recorder) {
+    real.attach(post, observer.apply(recorder));
   }
 
   @Override

@@ -10,7 +10,6 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.actor.machine.applying.BatchContext;
-import org.raftactors.post.Post;
 import org.raftactors.recording.Changes;
 import org.raftactors.recording.Recorder;
 
@@ -38,11 +37,10 @@ final class ObservedRecorder<C, Q, R> {
     return observed;
   }
 
-  Post around(Post post) {
-    Recorder real = post.recorder();
+  Recorder around(Recorder real) {
     Recorder drafting = replacing(Recorder.class, real, "draft", none -> around(real.draft()));
     Recorder observed = replacing(Recorder.class, drafting, "redo", given -> redo(real, given));
-    return real.records() ? replacing(Post.class, post, "recorder", none -> observed) : post;
+    return real.records() ? observed : real;
   }
 
   private Recorder.Draft around(Recorder.Draft draft) {

@@ -16,6 +16,7 @@ import org.raftactors.StateMachineFactory;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.post.OfflinePost;
 import org.raftactors.post.Post;
+import org.raftactors.recording.Recorder;
 import org.raftactors.testkit.SimulatedStorage;
 
 /**
@@ -59,13 +60,18 @@ public final class OfflineStorage<C, Q, R> {
   }
 
   private StateMachine<C, Q, R> open(OfflinePost context) {
-    var withKeys = new ObservedContext(context, codecs, () -> {}, post -> post);
+    var withKeys = new ObservedContext(context, codecs, () -> {}, recorder -> recorder);
     return new Instance(factory.create(withKeys), context);
   }
 
   /** Returns the post of an instance that {@link #create} has made of a state machine on disk. */
   static Post postOf(StateMachine<?, ?, ?> machine) {
     return Objects.requireNonNull(((OfflineStorage<?, ?, ?>.Instance) machine).post);
+  }
+
+  /** Returns the recorder of such an instance. */
+  static Recorder recorderOf(StateMachine<?, ?, ?> machine) {
+    return Objects.requireNonNull(((OfflineStorage<?, ?, ?>.Instance) machine).recorder);
   }
 
   /** Makes the instance that restores the source of a merge. */
@@ -103,12 +109,14 @@ public final class OfflineStorage<C, Q, R> {
     private final StateMachine<C, Q, R> machine;
     private final @Nullable OfflinePost context;
     private final @Nullable Post post;
+    private final @Nullable Recorder recorder;
     private long openBatchUpTo;
 
     Instance(StateMachine<C, Q, R> machine, @Nullable OfflinePost context) {
       this.machine = machine;
       this.context = context;
       this.post = context == null ? null : context.post(); // A merge later attaches another.
+      this.recorder = context == null ? null : context.recorder();
     }
 
     @Override

@@ -168,7 +168,7 @@ final class States<C, Q, R, M extends StateMachine<C, Q, R>> {
       R result = machine.apply(ObservedRecorder.repeatable(shown), command);
       return LocalPartition.encode(plan.codecs().result(), result, shown);
     }
-    OfflineStorage.postOf(machine).recorder().redo(shown, entry.changes());
+    OfflineStorage.recorderOf(machine).redo(shown, entry.changes());
     machine.endBatch(entry.index());
     return entry.result();
   }

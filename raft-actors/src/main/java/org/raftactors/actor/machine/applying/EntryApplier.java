@@ -1,6 +1,5 @@
 package org.raftactors.actor.machine.applying;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -32,6 +31,7 @@ import org.raftactors.core.post.IdRows;
 import org.raftactors.core.post.Packet;
 import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
+import org.raftactors.recording.Recorder;
 
 /**
  * The rules by which entries with commands change a state. Replicas and replays share them, so both
@@ -54,20 +54,24 @@ public abstract class EntryApplier<C, R, X extends Exception> {
 
   final long partition;
   private final Supplier<@Nullable Post> posts;
+  private final Supplier<@Nullable Recorder> recorders;
   private final Supplier<Optional<KeyRange>> initialRange;
 
   /**
    * Makes the applier of one partition.
    *
    * @param posts gives the messages between keys, or null if the state machine has none
+   * @param recorders gives the recorder, or null if the state machine has none
    * @param initialRange gives the range that the partition was created with, which is empty for all
    *     keys
    */
   protected EntryApplier(
       PartitionId partition,
       Supplier<@Nullable Post> posts,
+      Supplier<@Nullable Recorder> recorders,
       Supplier<Optional<KeyRange>> initialRange) {
     this.posts = posts;
+    this.recorders = recorders;
     this.initialRange = initialRange;
     this.partition = partition.value();
   }
@@ -154,22 +158,25 @@ public abstract class EntryApplier<C, R, X extends Exception> {
   }
 
   private @Nullable Applied<R> applyRecorded(EntryContext at, LogEntry entry, Recorded record) {
-    Post post = posts.get();
-    if (post == null) {
+    Recorder recorder = recorders.get();
+    if (recorder == null) {
       throw cannotRedo(
           "entry "
               + entry.position()
               + " has a recorded outcome, which needs a factory of StateStore. A wrapper of that"
               + " factory must pass the ReplicaContext on unchanged");
     }
-    Applied<R> answer = state().applyRecorded(entry, record, new Redo(post, at));
+    Applied<R> answer =
+        state()
+            .applyRecorded(
+                entry, record, new Redo(recorder, Objects.requireNonNull(posts.get()), at));
     noteWrites(at, entry);
     recorded(entry, state().writes().lastRefused() == entry.index());
     return answer;
   }
 
   /** Writes the changes of a record to the rows. */
-  private record Redo(Post post, EntryContext at) implements RecordedStep.Rows {
+  private record Redo(Recorder recorder, Post post, EntryContext at) implements RecordedStep.Rows {
     @Override
     public boolean admits(Body delivery) {
       return post.admits(at, Objects.requireNonNull(delivery.packet()));
@@ -178,7 +185,7 @@ public abstract class EntryApplier<C, R, X extends Exception> {
     @Override
     public void redo(Body body, Verdict.Done done) {
       for (int i = 0; i < body.commands().size(); i++) {
-        post.recorder().redo(at.of(body, i), done.runs().get(i).changes());
+        recorder.redo(at.of(body, i), done.runs().get(i).changes());
       }
       if (body.packet() != null) {
         post.apply(at, body.packet());
@@ -187,7 +194,7 @@ public abstract class EntryApplier<C, R, X extends Exception> {
 
     @Override
     public void changeIds(Consumer<IdRows> change) {
-      post.recorder().changeIds(at, change);
+      recorder.changeIds(at, change);
     }
   }
 
@@ -210,7 +217,7 @@ public abstract class EntryApplier<C, R, X extends Exception> {
       } else if (!commands.isEmpty()) {
         decline(entry);
       }
-      return ByteBuffer.allocate(Integer.BYTES).putInt(verdict).array();
+      return Post.answer(verdict, false);
     }
     boolean ofTimer = hosted instanceof HostedEntry.Fire;
     if (ofTimer && post != null) {

@@ -79,6 +79,7 @@ public final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     super(
         start.blueprint().spec().partition(),
         start.tenancy()::post,
+        start.tenancy()::recorder,
         start.blueprint().environment().lookup()::initialRange);
     this.calls = calls;
     this.answers = answers;

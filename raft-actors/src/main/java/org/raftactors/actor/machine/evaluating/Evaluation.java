@@ -77,6 +77,7 @@ public final class Evaluation<C, R> {
   private final EntryContext context;
   private final HostedApplier<C, R> applier;
   private final CommandCalls<C, R> calls;
+  private final Recorder recorder;
   private final Post post;
   private final Recorder.Draft draft;
   private final Forecast forecast;
@@ -112,14 +113,16 @@ public final class Evaluation<C, R> {
       EntryContext context,
       HostedApplier<C, R> applier,
       CommandCalls<C, R> calls,
+      Recorder recorder,
       Post post) {
     this.round = round;
     this.clock = clock;
     this.context = context;
     this.applier = applier;
     this.calls = calls;
+    this.recorder = recorder;
     this.post = post;
-    this.draft = post.recorder().draft(applier.values);
+    this.draft = recorder.draft(applier.values);
     this.forecast = applier.state().forecast(round.entries().get(0).timestampMillis());
     this.ids = forecast.storedIds(draft.ids(), applier.state().log());
     boolean agesIds =
@@ -220,7 +223,7 @@ public final class Evaluation<C, R> {
       return record(request, new Verdict.Answered(first), slot);
     } else if (request.body().isEmpty()) {
       return answer(request, Outcome.Kind.ABSENT);
-    } else if (!post.recorder().records()) {
+    } else if (!recorder.records()) {
       // This build records only while ids are in rows, which new rows would prolong for ever.
       return forecast.addsToHeap((HostedEntry.Once) request.read.entry())
           ? record(request, runCommands(request), Recorded.ID_ON_HEAP)
@@ -317,13 +320,13 @@ public final class Evaluation<C, R> {
     R result =
         calls.call(
             (at, same) -> runWatched(begin(body, place, same), at, same, hasCaller, changes),
-            post.recorder().records()
+            recorder.records()
                 ? context.of(body, place, () -> applier.secureRandom)
                 : context.of(body, place),
             request.entry,
             command);
     byte[] encoded = null;
-    if (result != null && post.recorder().records()) {
+    if (result != null && recorder.records()) {
       encoded = encodeChecked(result, request.entry);
     } else if (result != null || hasCaller) {
       encoded = applier.encode(result, 0, request.entry);
@@ -363,7 +366,7 @@ public final class Evaluation<C, R> {
                 .keyOf(command)
                 .filter(it -> it.length() <= Suspension.LONGEST_KEY)
                 .orElse(null);
-    Suspension known = key == null ? null : post.recorder().suspensionOf(key);
+    Suspension known = key == null ? null : recorder.suspensionOf(key);
     if (known != null && known.rejectsCommands()) {
       throw new Declined(RejectCause.KEY_SUSPENDED);
     }

@@ -120,10 +120,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
       return;
     }
     int maxEntryBytes = blueprint.settings().core().maxEntryBytes();
-    if (sweep == null
-        && forgetsAfter.isPresent()
-        && post.recorder().records()
-        && !equals(carrier)) {
+    if (sweep == null && forgetsAfter.isPresent() && post.records() && !equals(carrier)) {
       sweep = new PairSweep(this, post, carrier, shared, forgetsAfter.get(), maxEntryBytes);
       sweep.start(swept);
     }
@@ -146,7 +143,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
     if (post == null) {
       return Long.MAX_VALUE;
     }
-    show(post.recorder().suspensions());
+    show(Objects.requireNonNull(tenancy.recorder()).suspensions());
     return Math.min(post.timetable().nextMillis(), suspensions.nextMillis());
   }
 
@@ -293,7 +290,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
             HexFormat.of().toHexDigits(keys.position(letter.from())),
             HexFormat.of().toHexDigits(keys.position(letter.to())),
             reason,
-            Objects.requireNonNull(tenancy.post()).recorder().records()
+            Objects.requireNonNull(tenancy.post()).records()
                 ? "A refused message is offered again every minute, so refund it only after a"
                     + " successful drop. "
                 : "");

@@ -65,6 +65,7 @@ import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.StateSize;
 import org.raftactors.post.Post;
 import org.raftactors.post.StoredCommands;
+import org.raftactors.recording.Recorder;
 import org.raftactors.reshape.MergeSource;
 import org.raftactors.reshape.SourceStaged;
 import org.raftactors.snapshot.RestoreOutcome;
@@ -303,9 +304,9 @@ public final class StateMachineHost<C, Q, R> {
    * Evaluates nothing from a state that is in doubt, because all replicas would take the results.
    */
   private List<Payload> evaluate(Round round) {
-    Post rows = stateMachine == null ? null : tenancy.post();
+    Recorder recorder = stateMachine == null ? null : tenancy.recorder();
     LogEntry first = round.entries().get(0);
-    if (rows == null
+    if (recorder == null
         || blocked
         || disputed
         || isUnchecked()
@@ -316,7 +317,15 @@ public final class StateMachineHost<C, Q, R> {
     ReplicaClock clock = blueprint.environment().clock();
     long quietMillis = Duration.ofNanos(clock.nanos() - appliedAt).toMillis();
     var evaluation =
-        new Evaluation<>(round, clock, quietMillis, contextAt(first), hosted, calls, rows);
+        new Evaluation<>(
+            round,
+            clock,
+            quietMillis,
+            contextAt(first),
+            hosted,
+            calls,
+            recorder,
+            Objects.requireNonNull(tenancy.post()));
     List<Payload> records = evaluation.run(produced, evaluatedAt);
     evaluatedAt = clock.nanos();
     Optional.ofNullable(evaluation.returned()).ifPresent(post::commandReturned);

@@ -24,8 +24,8 @@ import org.raftactors.core.membership.Fence;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.FailureCode;
-import org.raftactors.post.Post;
 import org.raftactors.process.Stages;
+import org.raftactors.recording.Recorder;
 import org.raftactors.reshape.Birth;
 import org.raftactors.snapshot.RestoreFailedException;
 import org.raftactors.snapshot.RestoreOutcome;
@@ -543,7 +543,7 @@ public record RecoveredStateMachine<C, Q, R>(
 
   /** Tells whether the application has asked for its outcomes to be recorded. */
   public boolean records() {
-    Post post = tenancy.post();
-    return post != null && post.recorder().records();
+    Recorder recorder = tenancy.recorder();
+    return recorder != null && recorder.records();
   }
 }

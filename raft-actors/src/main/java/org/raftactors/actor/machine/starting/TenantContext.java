@@ -8,6 +8,7 @@ import org.raftactors.StorageFailure;
 import org.raftactors.actor.machine.ReplicaBlueprint;
 import org.raftactors.actor.machine.Tenancy;
 import org.raftactors.post.Post;
+import org.raftactors.recording.Recorder;
 
 /** The context that the factory gets from one incarnation of a replica. */
 record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boolean isForOwnInstance)
@@ -31,9 +32,9 @@ record TenantContext(ReplicaBlueprint<?, ?, ?> blueprint, Tenancy tenancy, boole
   }
 
   @Override
-  public void attach(Post post) {
+  public void attach(Post post, Recorder recorder) {
     if (isForOwnInstance) {
-      tenancy.attach(post);
+      tenancy.attach(post, recorder);
     }
   }
 

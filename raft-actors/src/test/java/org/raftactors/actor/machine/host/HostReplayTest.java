@@ -219,7 +219,7 @@ class HostReplayTest {
                     case "backlog" -> new Post.Backlog(1, 0, 0);
                     case "timetable" -> new NothingScheduled();
                     case "stored" -> new StoredTimers(HostedState.empty(new PartitionId(1), 0, 0));
-                    case "recorder" -> recorder;
+                    case "records" -> recorder.records();
                     case "forwarded" -> List.of();
                     case "scan" -> {
                       scans.incrementAndGet();
@@ -227,7 +227,7 @@ class HostReplayTest {
                     }
                     default -> null;
                   });
-      ((Post.Context) replica).attach((Post) post);
+      ((Post.Context) replica).attach((Post) post, recorder);
       return new Ledger();
     }
   }

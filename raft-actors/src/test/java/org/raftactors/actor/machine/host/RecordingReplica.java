@@ -87,7 +87,7 @@ final class RecordingReplica implements Recorder {
           Proxy.newProxyInstance(
               Post.class.getClassLoader(),
               new Class<?>[] {Post.class},
-              (proxy, method, arguments) -> method.getName().equals("admits") ? true : this);
+              (proxy, method, arguments) -> method.getName().equals("admits") ? true : null);
   private final Ledger bare = new Ledger();
   private final CommandCalls<String, String> calls;
   private final HostedApplier<String, String> applier;
@@ -106,7 +106,7 @@ final class RecordingReplica implements Recorder {
             blueprint,
             new Tenancies().request(system, blueprint),
             DurableState.initial(SnapshotBase.initial(Configuration.ofVoters(List.of(ONE)))));
-    start.tenancy().attach(post);
+    start.tenancy().attach(post, this);
     var progress = new UnansweredRequests().progress();
     calls =
         new CommandCalls<>(
@@ -146,6 +146,7 @@ final class RecordingReplica implements Recorder {
             new EntryContext(PARTITION, entries.get(0)),
             applier,
             calls,
+            this,
             post)
         .run(BatchBudget.withoutNode(), evaluatedAt);
   }

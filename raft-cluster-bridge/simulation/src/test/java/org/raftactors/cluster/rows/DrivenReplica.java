@@ -29,6 +29,7 @@ import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.actor.machine.applying.WriteBehind;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.post.Post;
+import org.raftactors.recording.Recorder;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
 import org.raftactors.state.simulation.SimulatedStore;
@@ -220,7 +221,7 @@ final class DrivenReplica implements Post.Context {
   }
 
   @Override
-  public void attach(Post made) {
+  public void attach(Post made, Recorder recorder) {
     post = made;
   }
 

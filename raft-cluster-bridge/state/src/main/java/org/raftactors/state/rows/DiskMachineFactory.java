@@ -84,7 +84,7 @@ public final class DiskMachineFactory<C, Q, R>
       RowsMachine<C, Q, R> made =
           new RowsMachine<>(machine, leases, replica, access, stored, secondKey, records);
       if (replica instanceof Post.Context host) {
-        host.attach(made.post());
+        host.attach(made.post(), made.recorder());
       }
       return made;
     } catch (Throwable e) {

@@ -29,7 +29,7 @@ final class RowScan {
 
   RowPage read() {
     byte[] next = query.cursor().length == 0 ? query.cursor() : scanExtents();
-    return new RowPage(call.post.recorder().records(), next, rows);
+    return new RowPage(call.post.records(), next, rows);
   }
 
   private boolean isFull() {

@@ -17,6 +17,7 @@ import org.raftactors.StorageFailure;
 import org.raftactors.actor.machine.FinalResults;
 import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.actor.machine.applying.WriteBehind;
+import org.raftactors.recording.Recorder;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.storage.Reader;
 
@@ -37,6 +38,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
   private final Access access;
   private final StoredState stored;
   private final RowsPost post;
+  private final RowsRecorder<C> recorder;
   private final SecondKeyWarning secondKey;
   private @Nullable OpenBatch batch;
 
@@ -63,17 +65,22 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     this.keySpace = replica.keySpace();
     this.access = access;
     this.stored = stored;
+    this.recorder = new RowsRecorder<>(this, machine, secondKey, records);
     this.post =
         new RowsPost(
             replica,
             this::read,
             this::write,
-            new RowsRecorder<>(this, machine, secondKey, records),
+            records,
             new Forgetting(this::floor, least -> openBatch().raiseFloor(least)));
   }
 
   RowsPost post() {
     return post;
+  }
+
+  Recorder recorder() {
+    return recorder;
   }
 
   @Override

@@ -31,7 +31,6 @@ import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
 import org.raftactors.post.RowPage;
 import org.raftactors.recording.Changes;
-import org.raftactors.recording.Recorder;
 import org.raftactors.recording.Suspension;
 
 /**
@@ -58,7 +57,7 @@ final class RowsPost implements Post {
   private final ReplicaContext replica;
   private final Reads reads;
   private final Writes writes;
-  private final Recorder recorder;
+  private final boolean records;
   private final Timetable timetable;
   private final StoredLetters stored;
   final SuspendedRows suspended;
@@ -78,13 +77,9 @@ final class RowsPost implements Post {
   private long withoutCaller;
 
   RowsPost(
-      ReplicaContext replica,
-      Reads reads,
-      Writes writes,
-      Recorder recorder,
-      Forgetting forgetting) {
+      ReplicaContext replica, Reads reads, Writes writes, boolean records, Forgetting forgetting) {
     this.forgetting = forgetting;
-    this.recorder = recorder;
+    this.records = records;
     this.replica = replica;
     this.reads = reads;
     this.writes = writes;
@@ -104,8 +99,8 @@ final class RowsPost implements Post {
   }
 
   @Override
-  public Recorder recorder() {
-    return recorder;
+  public boolean records() {
+    return records;
   }
 
   private Post.Context host() {

@@ -34,7 +34,7 @@ class LoweredLimitsTest {
   private final TestReplica replica =
       new TestNode()
           .startRecorder(new OfflinePost(TestNode.context(1).spec(), () -> TestNode.KEYS, TEXT));
-  private final Recorder recorder = ((RowsMachine<?, ?, ?>) replica.machine).post().recorder();
+  private final Recorder recorder = ((RowsMachine<?, ?, ?>) replica.machine).recorder();
 
   private Object run(ApplyContext context, TestNode.Step command) {
     return recorder.draft(TIGHT).run(context, command, true, new Changes());

@@ -96,11 +96,12 @@ class RowsPostTest {
     sender.suspension(2, Stage.HANGING, 0);
     List.of(Stage.RETURNED, Stage.RESUMED).forEach(late -> sender.suspension(1, late, 0));
     sender.suspension(2, Stage.EXPIRED, 0);
-    assertThat(target.post.recorder().suspensionOf("a")).isNull();
+    assertThat(((RowsMachine<?, ?, ?>) target.replica.machine).recorder().suspensionOf("a"))
+        .isNull();
 
     target.replica.restore(1, sender.replica.snapshot());
 
-    assertThat(target.post.recorder().suspensionOf("a"))
+    assertThat(((RowsMachine<?, ?, ?>) target.replica.machine).recorder().suspensionOf("a"))
         .isEqualTo(new Suspension("a", "Slow", 2, Stage.HANGING, Long.MAX_VALUE, 1, 0));
   }
 
@@ -109,7 +110,9 @@ class RowsPostTest {
     sender.suspension(1, Stage.HANGING, 0);
     sender.suspension(1, Stage.RESUMED, 0);
     sender.suspension(1, Stage.RETURNED, 0);
-    assertThat(sender.post.recorder().suspensions().nextMillis()).isEqualTo(3_600_000);
+    assertThat(
+            ((RowsMachine<?, ?, ?>) sender.replica.machine).recorder().suspensions().nextMillis())
+        .isEqualTo(3_600_000);
 
     sender.suspension(1, Stage.EXPIRED, 3_600_000);
 

@@ -24,7 +24,7 @@ class RowsRecorderTest {
   private final TestReplica replica = node.startSender(1);
 
   private static Recorder recorder(TestReplica of) {
-    return ((RowsMachine<?, ?, ?>) of.machine).post().recorder();
+    return ((RowsMachine<?, ?, ?>) of.machine).recorder();
   }
 
   @Test

@@ -44,12 +44,17 @@ class ScheduledRowsTest {
 
     byte[] evaluate(Consumer<DiskState> command) {
       Changes changes = new Changes();
-      post.recorder().draft().run(replica.nextEntry(), TestReplica.step(command), true, changes);
+      ((RowsMachine<?, ?, ?>) replica.machine)
+          .recorder()
+          .draft()
+          .run(replica.nextEntry(), TestReplica.step(command), true, changes);
       return changes.endCommand();
     }
 
     void run(Consumer<DiskState> command) {
-      post.recorder().redo(replica.nextEntry(), evaluate(command));
+      ((RowsMachine<?, ?, ?>) replica.machine)
+          .recorder()
+          .redo(replica.nextEntry(), evaluate(command));
       replica.end();
     }
 

@@ -76,7 +76,7 @@ public final class Redos {
         Post.Context.class,
         (Post.Context) replica,
         "attach",
-        (real, arguments) -> real.with(watched((Post) arguments[0])));
+        (real, arguments) -> real.with(arguments[0], watched((Recorder) arguments[1])));
   }
 
   void follow(StateMachine<String, String, String> made, Listener ofCommands) {
@@ -84,9 +84,8 @@ public final class Redos {
     listener = ofCommands;
   }
 
-  private Post watched(Post post) {
-    Recorder recorder = replacing(Recorder.class, post.recorder(), "redo", this::redo);
-    return replacing(Post.class, post, "recorder", (real, none) -> recorder);
+  private Recorder watched(Recorder recorder) {
+    return replacing(Recorder.class, recorder, "redo", this::redo);
   }
 
   private @Nullable Object redo(Call real, Object[] arguments) throws Throwable {
