@@ -76,6 +76,13 @@ public interface Channel<T> {
     return false;
   }
 
+  /**
+   * Takes {@link #stopRepeating} back.
+   *
+   * @param request a request of this channel
+   */
+  default void repeat(Request<T> request) {}
+
   /** Makes all open requests due again. Safe at any time. */
   void rewind();
 

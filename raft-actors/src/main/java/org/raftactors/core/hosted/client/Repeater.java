@@ -102,6 +102,13 @@ public final class Repeater<T> implements Channel<T> {
     return remove(request) && unrepeated.add(request);
   }
 
+  @Override
+  public void repeat(Request<T> request) {
+    if (unrepeated.remove(request)) {
+      due.add(request);
+    }
+  }
+
   /** Puts them behind those that wait, so that one that is always refused blocks no other. */
   @Override
   public void rewind() {

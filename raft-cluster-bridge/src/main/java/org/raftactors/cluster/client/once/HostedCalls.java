@@ -49,11 +49,11 @@ final class HostedCalls implements Listener<HostedCall> {
           RejectCause.KEY_NOT_OWNED,
           RejectCause.MESSAGE_TOO_LARGE);
 
-  /** The time after a final refusal for which the answers to other copies are awaited. */
-  private static final long LAST_WAIT = Duration.ofSeconds(10).toNanos();
+  /** The time after which a call in doubt is sent again, if a full table has refused it. */
+  private static final long PAUSE = Duration.ofSeconds(10).toNanos();
 
   /** The final refusal of a call that stays open, because another copy may still be applied. */
-  private record FinalRefusal(Rejected<byte[]> rejection, long giveUpAt) {}
+  private record FinalRefusal(Rejected<byte[]> rejection, long repeatAt) {}
 
   private final Channel<HostedCall> channel;
   private final BiConsumer<HostedCall, HostedEnd> ends;
@@ -125,7 +125,8 @@ final class HostedCalls implements Listener<HostedCall> {
   /**
    * Takes in the answer to a copy. A failed command leaves no id, so each further copy would run it
    * again. Its call therefore only waits for the copies that were sent, and is rejected if all of
-   * them are refused.
+   * them are refused. If one of them is lost, the call is unknown at its deadline, and no sooner.
+   * Until then it is repeated only after a refusal that can pass, and only after a pause.
    *
    * @return false if the pipeline should pause, and then send its open requests again
    */
@@ -138,8 +139,9 @@ final class HostedCalls implements Listener<HostedCall> {
     } else if (!(result instanceof ProposalResult.Unknown)
         && isFinal(rejection)
         && channel.stopRepeating(request)) {
-      finalRefusals.put(call, new FinalRefusal(rejection, now + LAST_WAIT));
-      earliestDeadline = Math.min(earliestDeadline, now + LAST_WAIT);
+      long repeatAt = rejection.retryCanHelp() ? now + PAUSE : Long.MAX_VALUE;
+      finalRefusals.put(call, new FinalRefusal(rejection, repeatAt));
+      earliestDeadline = Math.min(earliestDeadline, repeatAt);
       return true;
     }
     FinalRefusal earlier = finalRefusals.get(call);
@@ -197,7 +199,7 @@ final class HostedCalls implements Listener<HostedCall> {
             || rejected.cause().equals(RejectCause.MESSAGE_BACKLOG_FULL));
   }
 
-  /** Ends the calls whose deadline has come. */
+  /** Ends the calls whose deadline has come, and repeats those whose pause is over. */
   void expire(long now) {
     if (earliestDeadline > now) {
       return;
@@ -207,11 +209,15 @@ final class HostedCalls implements Listener<HostedCall> {
     open.forEach(
         (call, request) -> {
           FinalRefusal refusal = finalRefusals.get(call);
-          long end = refusal == null ? call.deadline : Math.min(call.deadline, refusal.giveUpAt());
-          if (end <= now) {
+          long repeatAt = refusal == null ? Long.MAX_VALUE : refusal.repeatAt();
+          if (call.deadline <= now) {
             due.add(request);
+          } else if (repeatAt <= now) {
+            finalRefusals.remove(call);
+            channel.repeat(request);
+            earliestDeadline = Math.min(earliestDeadline, call.deadline);
           } else {
-            earliestDeadline = Math.min(earliestDeadline, end);
+            earliestDeadline = Math.min(earliestDeadline, Math.min(call.deadline, repeatAt));
           }
         });
     rejection = obstacle;

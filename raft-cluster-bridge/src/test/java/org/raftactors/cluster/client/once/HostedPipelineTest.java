@@ -408,11 +408,15 @@ class HostedPipelineTest implements HostedEffects {
 
   /** Sends two copies of a request without a session, and lets the second copy fail. */
   private void failInDoubt() {
+    refuseInDoubt(FAILED);
+  }
+
+  private void refuseInDoubt(ProposalResult.Rejected<byte[]> refusal) {
     calls = callsOf(Repeater::new);
     pipeline = pipelineOf(calls);
     submit(1, 60_000);
     pass(1_000);
-    answer(1, any -> FAILED);
+    answer(1, any -> refusal);
     assertThat(ends).isEmpty();
   }
 
@@ -437,7 +441,7 @@ class HostedPipelineTest implements HostedEffects {
   }
 
   @Test
-  void failedRequest_holdsUpNoOtherAndIsUnknown_whenACopyIsLost() {
+  void failedRequest_holdsUpNoOtherAndIsUnknownAtItsDeadline_whenACopyIsLost() {
     failInDoubt();
     wire.clear();
 
@@ -445,9 +449,26 @@ class HostedPipelineTest implements HostedEffects {
     answer(0, this::apply);
     assertThat(applied).hasSize(50).doesNotContain(0L);
 
-    pass(10_000);
+    pass(58_000);
+    assertThat(ends).doesNotContainKey(0L);
+    assertThat(wire).isEmpty();
+
+    pass(1_000);
     assertThat(ends).containsEntry(0L, UNKNOWN);
     assertThat(awaited).isEmpty();
+  }
+
+  @Test
+  void requestInDoubt_isRepeatedAfterAPause_whenAFullTableHasRefusedIt() {
+    refuseInDoubt(ProposalResult.Rejected.of(RejectCause.TABLE_BUDGET_FULL, Duration.ofSeconds(1)));
+    wire.clear();
+    pass(9_000);
+    assertThat(wire).isEmpty();
+
+    pass(1_500);
+    answer(0, this::apply);
+
+    assertThat(ends.get(0L)).isInstanceOf(HostedEnd.Answered.class);
   }
 
   @Test
