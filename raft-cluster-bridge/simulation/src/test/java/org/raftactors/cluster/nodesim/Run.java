@@ -28,6 +28,7 @@ import org.raftactors.cluster.nodesim.judges.Copies;
 import org.raftactors.cluster.nodesim.judges.Exits;
 import org.raftactors.cluster.nodesim.judges.Expiries;
 import org.raftactors.cluster.nodesim.judges.Explanations;
+import org.raftactors.cluster.nodesim.judges.Healing;
 import org.raftactors.cluster.nodesim.judges.Maps;
 import org.raftactors.cluster.nodesim.judges.Plans;
 import org.raftactors.cluster.nodesim.judges.Progress;
@@ -230,6 +231,7 @@ final class Run {
     awaitStarts();
     progress.demand();
     new Plans(site).demandTheirEnd();
+    endureOutages();
     new Convergence(site).demand();
     clusters.clients().finish();
     applications.demandHealing(clusters.clients());
@@ -245,6 +247,14 @@ final class Run {
       Tour.make(site, clusters.current().chronicle());
     }
     world.runFor(Duration.ZERO);
+  }
+
+  private void endureOutages() {
+    if (site.network().usesTcp()) {
+      new Healing(site).demandAfterOutages(schedule, clusters.clients());
+      awaitStarts();
+      new Plans(site).demandTheirEnd();
+    }
   }
 
   /** The judge remembers the partitions of one cluster, so each cluster gets its own judge. */

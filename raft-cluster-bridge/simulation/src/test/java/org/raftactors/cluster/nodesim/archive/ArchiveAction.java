@@ -17,7 +17,7 @@ import org.raftactors.cluster.nodesim.schedule.Occasion;
 import org.raftactors.testkit.actors.Randoms;
 
 /** The operator's steps and mistakes around the log archive, and a fault of its messages. */
-enum ArchiveAction implements Action {
+public enum ArchiveAction implements Action {
   /** The nodes get the settings one by one. */
   SWITCH_ARCHIVE_ON,
   NODE_WITHOUT_ARCHIVE,

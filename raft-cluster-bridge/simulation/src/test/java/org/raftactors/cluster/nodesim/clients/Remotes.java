@@ -96,6 +96,10 @@ public final class Remotes {
     switch (random.nextInt(6)) {
       case 0 -> {
         say("crashes", target);
+        if (site.network().usesTcp() && random.nextBoolean()) {
+          say("vanishes", target);
+          target.vanish();
+        }
         target.process().kill();
         start(target.host()); // Late answers to the old process must not mislead the new process.
       }

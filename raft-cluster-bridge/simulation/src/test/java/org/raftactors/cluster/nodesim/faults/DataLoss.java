@@ -78,7 +78,8 @@ public enum DataLoss implements Action {
         && (machine.process() == null || machine.process().process().isRunning())
         && site.serving().stream()
             .anyMatch(
-                other -> other != machine && site.network().isSound(other.name(), machine.name()));
+                other ->
+                    other != machine && site.network().hasHealed(other.name(), machine.name()));
   }
 
   private static boolean putBack(Occasion on) {

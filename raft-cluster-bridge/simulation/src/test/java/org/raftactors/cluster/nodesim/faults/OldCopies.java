@@ -85,7 +85,7 @@ public final class OldCopies {
         && machine.process().isStarted()
         && machine.room().isEnoughForTheStore()
         && !site.marks(machine).contains(Mark.BAD_DISK)
-        && members.stream().allMatch(each -> site.network().isSound(machine.name(), each.name()));
+        && members.stream().allMatch(each -> site.network().hasHealed(machine.name(), each.name()));
   }
 
   private boolean haveKeptRunning(List<Machine> members) {

@@ -28,6 +28,7 @@ public final class Progress {
 
   public static final Duration PATIENCE = Duration.ofSeconds(60);
 
+  private static final String WRITE = "write and read";
   private static final Duration RETRY = Duration.ofMillis(500);
 
   /** The time in which the nodes must have noticed that a network is slow. */
@@ -78,7 +79,7 @@ public final class Progress {
 
   /** Runs until all that must serve has served, and returns the machines that had to serve. */
   public List<Machine> demand() {
-    return demand("write and read", keys, probe);
+    return demand(WRITE, keys, probe);
   }
 
   /**
@@ -105,7 +106,11 @@ public final class Progress {
     demands.forEach(each -> tryUntilDone(each, open, attempt));
     world.trace().add("progress", "demanded: " + open);
     world.count(open.isEmpty() ? "calm without a majority" : "calm with a majority");
-    if (!world.runUntil(open::isEmpty, PATIENCE)) {
+    long begun = world.now();
+    if (what.equals(WRITE) && !open.isEmpty()) {
+      demandHealing(open);
+    }
+    if (!world.runUntil(open::isEmpty, PATIENCE.minusNanos(world.now() - begun))) {
       view = View.newest(site).orElse(view);
       Majorities majorities = new Majorities(site, view);
       open.removeAll(
@@ -115,6 +120,35 @@ public final class Progress {
       }
     }
     return demands.stream().map(Demand::machine).filter(Machine::isWanted).toList();
+  }
+
+  /** A partition whose voters or keys have changed meanwhile keeps the longer patience. */
+  private void demandHealing(List<Demand> open) {
+    Healing healing = new Healing(site);
+    List<Machine> needed = open.stream().map(Demand::machine).distinct().toList();
+    if (healing.judgesTheCalm(view) && !healing.await("a storm", open::isEmpty, needed)) {
+      view = View.newest(site).orElse(view);
+      Majorities majorities = new Majorities(site, view);
+      List<Demand> late =
+          open.stream()
+              .filter(each -> isUnchanged(each, majorities) && !isExcused(each, majorities))
+              .toList();
+      if (late.isEmpty()) {
+        world.count("healing: a late partition is excused");
+      } else {
+        healing.fail(late, "a storm");
+      }
+    }
+  }
+
+  private boolean isUnchanged(Demand demand, Majorities majorities) {
+    ClusterPartition partition = demand.partition();
+    return partition.plan().filter(plan -> plan.kind() != PartitionPlan.Kind.MOVE).isEmpty()
+        && view.ownerOf(demand.key())
+            .filter(owner -> owner.id().equals(partition.id()))
+            .filter(owner -> owner.generation() == partition.generation())
+            .isPresent()
+        && majorities.voters(partition.id()).equals(demand.voters());
   }
 
   /** Demands that each partition serves, through whichever node. */

@@ -253,7 +253,7 @@ public final class Machine {
    */
   public List<Batch> cutPower(LastBatch lastBatch) {
     if (process != null) {
-      process.endpoint().links().vanish();
+      process.endpoint().vanish();
     }
     List<Batch> lost = device.powerCut(lastBatch);
     kill();

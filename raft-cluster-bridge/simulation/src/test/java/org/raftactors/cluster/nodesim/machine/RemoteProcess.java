@@ -96,6 +96,12 @@ public final class RemoteProcess implements Caller {
     return client != null && process.isRunning() && !isStopping();
   }
 
+  /** Ends the process without closing its connections, as a power cut does. */
+  public void vanish() {
+    endpoint.vanish();
+    process.kill();
+  }
+
   /** Shuts the process down in order, as SIGTERM does. It must be {@linkplain #isUp up}. */
   public void shutDown() {
     process.execute(

@@ -18,6 +18,9 @@ import org.raftactors.cluster.nodesim.process.World;
  *
  * <p>Messages wait in the sender's process while the bandwidth is used up, or while the receiver
  * does not read its sockets. The caller bounds that queue.
+ *
+ * <p>If the network {@linkplain Network#useTcp uses TCP}, the messages also wait for a {@link
+ * Socket}, which keeps all of them while it retransmits, and loses them when it is reset.
  */
 final class Connection {
 
@@ -35,6 +38,7 @@ final class Connection {
   private final Port port;
   private final Supplier<@Nullable Endpoint> receiver;
   private final long longestKept;
+  private final Socket socket;
   private final Queue<Message> unsent = new ArrayDeque<>();
   private final Queue<Message> queue = new ArrayDeque<>();
   private long unsentBytes;
@@ -51,6 +55,22 @@ final class Connection {
     this.port = port;
     this.longestKept = longestKept;
     this.receiver = receiver;
+    this.socket = new Socket(from, port, receiver);
+  }
+
+  /** Sends a heartbeat, and tells whether TCP lets it pass now. */
+  boolean transmits() {
+    return !network.usesTcp() || socket.transmits();
+  }
+
+  /** Tells whether the connection is established, but no packet of it arrives. */
+  boolean isSilent() {
+    return socket.isSilent();
+  }
+
+  /** Loses the messages in the socket. Later messages open a new socket. */
+  void reset() {
+    socket.abort();
   }
 
   /** Sends a message, whose delivery runs as a task of the receiving process. */
@@ -98,6 +118,9 @@ final class Connection {
   void close() {
     unsent.clear();
     unsentBytes = 0;
+    if (socket.isStalled()) {
+      socket.abort();
+    }
   }
 
   private void fillTheSocket() {
@@ -144,7 +167,10 @@ final class Connection {
 
   private void pump() {
     Endpoint to = receiver.get();
-    if (to == null
+    boolean transmits = transmits();
+    dropUpTo(socket.lostAt());
+    if (!transmits
+        || to == null
         || from.hasEndedBefore(to)
         || network.isCut(from.machine(), to.machine(), port)) {
       waitOrDrop();
@@ -164,13 +190,20 @@ final class Connection {
     if (kept < 0) {
       kept = network.random().nextBoolean() ? network.random().nextLong(longestKept) : 0;
     }
-    long oldest = from.process().isAlive() ? world.now() - kept : world.now();
-    while (!queue.isEmpty() && queue.element().sent <= oldest) {
-      queue.remove();
-      hasLost = true;
+    if (!from.process().isAlive()) {
+      dropUpTo(world.now());
+    } else if (!socket.isStalled()) {
+      dropUpTo(world.now() - kept);
     }
     if (!queue.isEmpty()) {
       world.after(RETRY_NANOS, this::pump);
+    }
+  }
+
+  private void dropUpTo(long time) {
+    while (!queue.isEmpty() && queue.element().sent <= time) {
+      queue.remove();
+      hasLost = true;
     }
   }
 }

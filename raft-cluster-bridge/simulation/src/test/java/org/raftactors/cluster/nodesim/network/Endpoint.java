@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.network;
 
+import com.typesafe.config.Config;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -73,6 +74,10 @@ public final class Endpoint implements Remoting {
   private long endedAt = Long.MAX_VALUE;
   private long frameBytes;
   private int longestQueue;
+  private long connectionTimeout;
+  private long restartPause;
+  private boolean hasVanished;
+  private boolean ignoresOldConnections;
 
   Endpoint(Network network, SimulatedProcess process, String machine, Address address) {
     this.network = network;
@@ -89,13 +94,52 @@ public final class Endpoint implements Remoting {
   public void serve(ActorSystem<?> started) {
     system = (ExtendedActorSystem) started.classicSystem();
     serialization = SerializationExtension.get(system);
-    frameBytes =
-        system.settings().config().getBytes("pekko.remote.artery.advanced.maximum-frame-size");
-    longestQueue =
-        system
-            .settings()
-            .config()
-            .getInt("pekko.remote.artery.advanced.outbound-message-queue-size");
+    Config artery = system.settings().config().getConfig("pekko.remote.artery.advanced");
+    frameBytes = artery.getBytes("maximum-frame-size");
+    longestQueue = artery.getInt("outbound-message-queue-size");
+    connectionTimeout = artery.getDuration("tcp.connection-timeout").toNanos();
+    restartPause = artery.getDuration("outbound-restart-backoff").toNanos();
+  }
+
+  /** Aborts the connection of remoting from this process to an address, if it is established. */
+  public void reset(Address address) {
+    Connection connection = connections.get(address);
+    if (connection != null) {
+      world.count("connection of remoting reset");
+      connection.reset();
+    }
+  }
+
+  /** Lets this process end without closing its sockets, as it does in a power cut. */
+  public void vanish() {
+    hasVanished |= process.isAlive();
+    if (process.isAlive() && network.usesTcp()) {
+      ignoresOldConnections = network.random().nextBoolean();
+      network.vanished(address());
+    }
+  }
+
+  boolean hasVanished() {
+    return hasVanished;
+  }
+
+  /** Tells whether the machine, once it is back, drops the packets for this process silently. */
+  boolean ignoresOldConnections() {
+    return ignoresOldConnections;
+  }
+
+  long connectionTimeout() {
+    return connectionTimeout;
+  }
+
+  /** Returns the time between the end of a connection and the next attempt to connect. */
+  long restartPause() {
+    return restartPause;
+  }
+
+  /** Sends a heartbeat of Pekko Cluster, and tells whether TCP lets it pass now. */
+  boolean transmitsTo(Endpoint other) {
+    return other == this || connection(other.address()).transmits();
   }
 
   @Override

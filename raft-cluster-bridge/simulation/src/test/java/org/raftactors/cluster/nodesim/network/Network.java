@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.network;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.cluster.UniqueAddress;
@@ -52,6 +54,15 @@ public final class Network {
       return new Fault(from, to, Set.of(Port.values()), 1, 0);
     }
 
+    private boolean isBetween(String one, String other) {
+      return (from.contains(one) && to.contains(other))
+          || (from.contains(other) && to.contains(one));
+    }
+
+    private boolean isSlow() {
+      return loss < 1 && (loss > 0 || delayNanos > HARMLESS_DELAY || bytesPerSecond > 0);
+    }
+
     private boolean hits(String sender, String receiver, Port port) {
       return from.contains(sender) && to.contains(receiver) && ports.contains(port);
     }
@@ -73,6 +84,15 @@ public final class Network {
     }
   }
 
+  /** The end of a fault. A firewall that forgets its connections is a fault that ends at once. */
+  private record Repair(long at, Fault fault) {}
+
+  /** A site {@linkplain #useTcp uses TCP} if the settings of its shape have this path. */
+  public static final String TCP = "simulation.tcp";
+
+  /** The time after the end of a fault in which the product must have replaced its connections. */
+  public static final Duration HEALS_WITHIN = Duration.ofSeconds(10);
+
   private static final long LEAST_DELAY = 50_000;
 
   /** A write with this delay on each of its four ways still takes only two seconds. */
@@ -86,6 +106,10 @@ public final class Network {
   private final Set<UniqueAddress> downedByResolvers = new HashSet<>();
   private final Set<UniqueAddress> downedByJoins = new HashSet<>();
   private final Map<String, Line> lines = new HashMap<>();
+  private final List<Repair> repairs = new ArrayList<>();
+  private final List<Repair> forgotten = new ArrayList<>();
+  private final Set<Address> vanished = new HashSet<>();
+  private boolean usesTcp;
   private long bytesPerSecond;
   private long socketBytes = 4 << 20;
   private long lastRepair;
@@ -106,7 +130,47 @@ public final class Network {
       throw new IllegalStateException("two processes listen at " + address);
     }
     process.onEnd(() -> listening.remove(address));
+    if (vanished.remove(address)) {
+      Set<String> all = endpoints().stream().map(Endpoint::machine).collect(Collectors.toSet());
+      repaired(Fault.cut(Set.of(machine), all));
+    }
     return endpoint;
+  }
+
+  /**
+   * Gives each connection a {@link Socket}. Without that, a connection resumes within 200 ms after
+   * any fault. Call it before the first process starts.
+   */
+  public void useTcp() {
+    usesTcp = true;
+  }
+
+  public boolean usesTcp() {
+    return usesTcp;
+  }
+
+  /** Makes the present connections between two groups of machines silent in both directions. */
+  public void forget(Set<String> some, Set<String> others) {
+    if (!usesTcp) {
+      throw new IllegalStateException("only a network that uses TCP has connections to forget");
+    }
+    Fault fault = Fault.cut(some, others);
+    forgotten.add(new Repair(world.now(), fault));
+    repaired(fault);
+  }
+
+  boolean hasForgotten(String one, String other, long establishedAt) {
+    for (Repair each : forgotten) {
+      if (each.at >= establishedAt && each.fault.isBetween(one, other)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Notes that the next process at an address ends a fault of the network. */
+  void vanished(Address address) {
+    vanished.add(address);
   }
 
   /** Limits the bandwidth of each connection, which is otherwise infinite. */
@@ -176,22 +240,41 @@ public final class Network {
 
   public void remove(Fault fault) {
     faults.remove(fault);
+    repaired(fault);
+  }
+
+  private void repaired(Fault fault) {
+    repairs.add(new Repair(world.now(), fault));
     lastRepair = world.now();
+  }
+
+  public boolean isFaultless() {
+    return faults.isEmpty();
+  }
+
+  /** Tells whether any fault lasts, or has ended since some time. */
+  public boolean hadAFaultSince(long time) {
+    return !faults.isEmpty() || repairs.stream().anyMatch(each -> each.at >= time);
   }
 
   /** Removes all faults. */
   public void heal() {
-    faults.clear();
+    List.copyOf(faults).forEach(this::remove);
     lastRepair = world.now();
   }
 
   /** Tells whether no fault touches the traffic between two machines, in either direction. */
   public boolean isSound(String one, String other) {
-    return faults.stream()
-        .noneMatch(
-            fault ->
-                (fault.from.contains(one) && fault.to.contains(other))
-                    || (fault.from.contains(other) && fault.to.contains(one)));
+    return faults.stream().noneMatch(fault -> fault.isBetween(one, other));
+  }
+
+  /** Tells whether two machines have a sound network, and their connections must work again. */
+  public boolean hasHealed(String one, String other) {
+    long since = world.now() - HEALS_WITHIN.toNanos();
+    return isSound(one, other)
+        && !(usesTcp
+            && repairs.stream()
+                .anyMatch(each -> each.at > since && each.fault.isBetween(one, other)));
   }
 
   /** Tells whether the traffic between two machines is sound, and no fault has ended since then. */
@@ -208,13 +291,12 @@ public final class Network {
   /** Tells whether traffic from one machine to another is partly lost, delayed or throttled. */
   public boolean isSlow(String from, String to) {
     return faults.stream()
-        .filter(
-            fault ->
-                fault.loss < 1
-                    && (fault.loss > 0
-                        || fault.delayNanos > HARMLESS_DELAY
-                        || fault.bytesPerSecond > 0))
+        .filter(Fault::isSlow)
         .anyMatch(fault -> fault.from.contains(from) && fault.to.contains(to));
+  }
+
+  public boolean isSlowAnywhere() {
+    return faults.stream().anyMatch(Fault::isSlow);
   }
 
   /** Tells whether all traffic from one machine to a port of another machine is lost. */
@@ -234,6 +316,9 @@ public final class Network {
 
   /** Tells whether a request from one process to another process would get an answer now. */
   public boolean answers(Endpoint from, Endpoint to, Port port) {
+    if (usesTcp && port == Port.REMOTING && !(from.transmitsTo(to) && to.transmitsTo(from))) {
+      return false;
+    }
     return to.process().isRunning()
         && !isCut(from.machine(), to.machine(), port)
         && !isCut(to.machine(), from.machine(), port);

@@ -20,6 +20,7 @@ import org.raftactors.codec.PeerFrames;
 import org.raftactors.codec.PeerMessage;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.link.ReplicaLinks;
+import org.raftactors.util.BackOff;
 
 /**
  * The model of the replication links of one process. A link opens shortly after its first use, and
@@ -27,13 +28,15 @@ import org.raftactors.link.ReplicaLinks;
  * pings wait in the same queue as the messages, so a long backlog counts as silence. A connection
  * for clients also closes when the network has dropped one of its frames, since TCP loses nothing
  * otherwise. The end of a process makes the links to it lost at once, unless its machine has lost
- * power or is cut off.
+ * power or is cut off. If the network uses TCP, a link whose socket is silent closes like any other
+ * silent link, and the pause between two attempts to open it doubles as that of the real links
+ * does.
  */
 public final class SimulatedLinks implements ReplicaLinks {
 
   private static final long TIMEOUT = 2_000_000_000L;
   private static final long DOUBTFUL_AFTER = TIMEOUT / 4;
-  private static final long RECONNECT_PAUSE = 1_000_000_000L;
+  private static final BackOff RECONNECT_PAUSES = BackOff.of(1_000_000_000L, 30_000_000_000L);
 
   private static final long CLOSE_ARRIVES_AFTER = 200_000;
   private static final long REOPENS_AFTER = 5_000_000;
@@ -55,6 +58,7 @@ public final class SimulatedLinks implements ReplicaLinks {
     private final Address remotingAddress;
     private @Nullable Connection open;
     private long notBefore;
+    private BackOff pauses = RECONNECT_PAUSES;
     private long lostUntil;
     private final Set<Runnable> lossListeners = new LinkedHashSet<>();
     private long silentSince = -1;
@@ -74,7 +78,8 @@ public final class SimulatedLinks implements ReplicaLinks {
 
     private boolean isOpen() {
       Endpoint peer = peer();
-      if (peer != null && endpoint.network().answers(endpoint, peer, Port.LINKS)) {
+      boolean transmits = open == null || open.transmits();
+      if (transmits && peer != null && endpoint.network().answers(endpoint, peer, Port.LINKS)) {
         silentSince = -1;
       } else if (silentSince < 0) {
         silentSince = world.now();
@@ -82,20 +87,31 @@ public final class SimulatedLinks implements ReplicaLinks {
       if (open != null && (peer == null || silentFor(TIMEOUT))) {
         open.close();
         open = null;
+        backOff(0);
       } else if (open == null && world.now() >= notBefore) {
-        notBefore = world.now() + RECONNECT_PAUSE;
+        notBefore = world.now() + RECONNECT_PAUSES.first();
         if (silentSince < 0) {
           open = new Connection(endpoint, Port.LINKS, TIMEOUT, this::peer);
+          var unused = open.transmits();
+          pauses = RECONNECT_PAUSES;
           lostUntil = 0;
           return false;
         }
+        backOff(TIMEOUT);
       }
       return open != null;
     }
 
+    private void backOff(long untilItFails) {
+      if (endpoint.network().usesTcp()) {
+        notBefore = world.now() + untilItFails + pauses.pause();
+        pauses = pauses.doubled();
+      }
+    }
+
     /** Takes in that the other side has closed the socket. */
     private void lose() {
-      if (open == null) {
+      if (open == null || open.isSilent()) {
         return;
       }
       open.close();
@@ -246,7 +262,6 @@ public final class SimulatedLinks implements ReplicaLinks {
 
   private Consumer<ClientFrame> clients = frame -> {};
   private long maxPendingBytes;
-  private boolean vanishes;
 
   SimulatedLinks(Endpoint endpoint) {
     this.endpoint = endpoint;
@@ -256,11 +271,6 @@ public final class SimulatedLinks implements ReplicaLinks {
         new LinkAddress(
             own.getHost().orElseThrow(), own.getPort().orElseThrow(), endpoint.uid(), 0);
     endpoint.process().onEnd(this::closeIncoming);
-  }
-
-  /** Lets this process end without closing its sockets, as it does in a power cut. */
-  public void vanish() {
-    vanishes = true;
   }
 
   /** Resets the replication links from and to this process, as a firewall may do. */
@@ -273,7 +283,8 @@ public final class SimulatedLinks implements ReplicaLinks {
 
   private void closeIncoming() {
     for (Endpoint other : endpoint.network().endpoints()) {
-      if (!vanishes && !endpoint.network().isCut(endpoint.machine(), other.machine(), Port.LINKS)) {
+      if (!endpoint.hasVanished()
+          && !endpoint.network().isCut(endpoint.machine(), other.machine(), Port.LINKS)) {
         other.links().lose(address);
       }
     }

@@ -85,6 +85,9 @@ public final class Site {
     this.shape = shape;
     this.observers = observers;
     this.network = new Network(world, shape.networkNanos());
+    if (shape.settings().containsKey(Network.TCP)) {
+      network.useTcp();
+    }
     this.fewestVoters = shape.nodes();
     onNewMachine(logs::follow);
     Scarcity.applyTo(this);

@@ -2,8 +2,11 @@ package org.raftactors.cluster.nodesim.schedule;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Schedule.Step;
@@ -20,18 +23,20 @@ public final class Storm {
   private static final Duration LOOK_EVERY = Duration.ofMillis(3);
 
   /** The code that ends a fault before the calm of a round. */
-  private record Ending(int beforeCalm, Runnable end) {}
+  private record Ending(Action action, int beforeCalm, Runnable end) {}
 
   private final Site site;
   private final World world;
   private final Schedule schedule;
   private final List<Ending> endings = new ArrayList<>();
+  private final Map<Action, Long> lastActive = new HashMap<>();
   private int raging = -1;
 
   public Storm(Site site, Schedule schedule) {
     this.site = site;
     this.world = site.world();
     this.schedule = schedule;
+    site.addPart(Storm.class, this);
   }
 
   /** Returns the name of the counter that shows how often an action met a trigger. */
@@ -60,6 +65,13 @@ public final class Storm {
     return endings.isEmpty();
   }
 
+  /** Returns the actions whose faults last, or that have begun or ended since some time. */
+  public Stream<Action> actionsSince(long time) {
+    return Stream.concat(
+        endings.stream().map(Ending::action),
+        lastActive.keySet().stream().filter(action -> lastActive.get(action) >= time));
+  }
+
   /** Ends all faults that can end. */
   public void heal() {
     world.trace().add("schedule", "everything heals");
@@ -82,6 +94,7 @@ public final class Storm {
     for (int i = 0; i < tries; i++) {
       Machine target = targets.get((first + i) % targets.size());
       if (step.action().perform(new Occasion(site, target, random, end -> plan(step, end)))) {
+        lastActive.put(step.action(), world.now());
         world.count(counterOf(step.action(), step.trigger()));
         return;
       }
@@ -89,7 +102,7 @@ public final class Storm {
   }
 
   private void plan(Step step, Runnable end) {
-    Ending ending = new Ending(step.round() + step.rounds(), end);
+    Ending ending = new Ending(step.action(), step.round() + step.rounds(), end);
     endings.add(ending);
     if (step.rounds() == 0) {
       world.after(step.lasts(), () -> end(ending));
@@ -102,6 +115,7 @@ public final class Storm {
 
   private void end(Ending ending) {
     if (endings.remove(ending)) {
+      lastActive.put(ending.action, world.now());
       ending.end.run();
     }
   }

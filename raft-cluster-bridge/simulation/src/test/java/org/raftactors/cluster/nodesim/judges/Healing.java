@@ -1,0 +1,239 @@
+package org.raftactors.cluster.nodesim.judges;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.nodesim.archive.ArchiveAction;
+import org.raftactors.cluster.nodesim.archive.StoreFault;
+import org.raftactors.cluster.nodesim.clients.BackupAction;
+import org.raftactors.cluster.nodesim.clients.Clients;
+import org.raftactors.cluster.nodesim.clients.PaymentAction;
+import org.raftactors.cluster.nodesim.faults.FalseAlarm;
+import org.raftactors.cluster.nodesim.faults.NetworkFault;
+import org.raftactors.cluster.nodesim.faults.Outage;
+import org.raftactors.cluster.nodesim.faults.ProcessFault;
+import org.raftactors.cluster.nodesim.judges.Majorities.View;
+import org.raftactors.cluster.nodesim.machine.Caller;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.SecondLedger;
+import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.operator.LeaderCall;
+import org.raftactors.cluster.nodesim.operator.NodeCall;
+import org.raftactors.cluster.nodesim.operator.PartitionCall;
+import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.cluster.nodesim.resources.LineFault;
+import org.raftactors.cluster.nodesim.schedule.Action;
+import org.raftactors.cluster.nodesim.schedule.Occasion;
+import org.raftactors.cluster.nodesim.schedule.Schedule;
+import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.schedule.Storm;
+
+/**
+ * Demands that each partition with a connected majority serves within 10 s after the last fault of
+ * the network, however long that fault has lasted. The counters that begin with {@code healing}
+ * show how often that was judged, and how long the service took to return.
+ *
+ * <p><b>After an outage.</b> One fault hits a cluster that has no other fault. Every node and every
+ * client without a replica must then write and read every partition that it could use before. Only
+ * a split brain resolver extends the time: if it has ended a node, the time counts from that node's
+ * next start.
+ *
+ * <p><b>After a storm</b> with a fault of the network, the same limit applies to the demands of
+ * {@link Progress}, also while cuts last and nodes stay down. The time counts from the end of the
+ * storm, or from the last start of a node. A calm is not judged while messages are still lost at
+ * random or delayed, while the system partition lacks a majority, or until 10 s after a fault of a
+ * disk, an application or an address.
+ */
+public final class Healing {
+
+  static final String JUDGE = "healing";
+
+  private static final long WITHIN = Network.HEALS_WITHIN.toNanos();
+
+  /** Starts of nodes extend the time only up to this, which is within the patience for progress. */
+  private static final long LONGEST = Progress.PATIENCE.minusSeconds(1).toNanos();
+
+  private static final Duration RETRY = Duration.ofMillis(500);
+
+  /** The kinds of actions that are no reason for a later service. */
+  private static final Set<Class<?>> NO_EXCUSE =
+      Set.of(
+          NetworkFault.class,
+          Outage.class,
+          FalseAlarm.class,
+          LineFault.class,
+          ProcessFault.class,
+          PartitionCall.class,
+          NodeCall.class,
+          LeaderCall.class,
+          BackupAction.class,
+          PaymentAction.class,
+          StoreFault.class,
+          ArchiveAction.class);
+
+  /** A caller and a key. The caller is null while its node is down or has yet to start. */
+  private record Use(
+      String name, Supplier<@Nullable Caller> caller, BooleanSupplier isGone, String key) {
+    @Override
+    public String toString() {
+      return key + " through " + name;
+    }
+  }
+
+  private final Site site;
+  private final World world;
+
+  public Healing(Site site) {
+    this.site = site;
+    this.world = site.world();
+  }
+
+  /** Performs and judges the steps that follow the last round of a schedule. */
+  public void demandAfterOutages(Schedule schedule, Clients clients) {
+    for (Schedule.Step step : schedule.steps()) {
+      if (step.round() == schedule.rounds()) {
+        demandAfter(step.action(), step.lasts(), clients, world.random("step " + step.number()));
+      }
+    }
+  }
+
+  /** Lets a fault last for some time, and demands that all service returns after its end. */
+  public void demandAfter(Action fault, Duration lasts, Clients clients, RandomGenerator random) {
+    world.runUntil(site.network()::isFaultless, Progress.PATIENCE);
+    List<Use> uses = uses(clients);
+    List<Use> open = tryAll(uses, clients);
+    world.runUntil(open::isEmpty, Network.HEALS_WITHIN);
+    uses.removeAll(open);
+    open.clear();
+    List<Machine> serving = site.serving();
+    List<Runnable> ends = new ArrayList<>();
+    if (uses.isEmpty()
+        || !fault.perform(
+            new Occasion(site, serving.get(random.nextInt(serving.size())), random, ends::add))) {
+      world.count("healing: no outage was possible");
+      return;
+    }
+    world.runFor(lasts);
+    ends.forEach(Runnable::run);
+    List<Use> late = tryAll(uses, clients);
+    List<Machine> resolving = serving.stream().filter(Healing::hasResolver).toList();
+    String what = fault.name() + (lasts.toSeconds() < 60 ? "" : " of a minute or more");
+    if (!await(what, late::isEmpty, resolving)) {
+      fail(late, fault.name() + " of " + lasts.toSeconds() + " s");
+    }
+  }
+
+  private static boolean hasResolver(Machine machine) {
+    return machine.settings().containsKey("pekko.cluster.downing-provider-class");
+  }
+
+  /** Tells whether the demands of a calm that begin now must be met in time. */
+  boolean judgesTheCalm(View view) {
+    Network network = site.network();
+    Storm storm = site.part(Storm.class);
+    if (storm == null
+        || !network.usesTcp()
+        || !network.hadAFaultSince(world.now() - Schedule.STORM.toNanos())) {
+      return false;
+    }
+    String obstacle = null;
+    if (network.isSlowAnywhere()) {
+      obstacle = "a slow network lasts";
+    } else if (storm
+        .actionsSince(world.now() - WITHIN)
+        .anyMatch(action -> !NO_EXCUSE.contains(action.getClass()))) {
+      obstacle = "another fault is too recent";
+    } else if (new Majorities(site, view).groupFor(List.of(Majorities.SYSTEM)).isEmpty()) {
+      obstacle = "the system partition lacks a majority";
+    }
+    if (obstacle != null) {
+      world.count("healing: a calm is not judged, since " + obstacle);
+    }
+    return obstacle == null;
+  }
+
+  /**
+   * Runs until the service is back, and returns false if the time is over first.
+   *
+   * @param starting the machines whose starts let the time begin anew
+   */
+  boolean await(String after, BooleanSupplier isBack, List<Machine> starting) {
+    long begun = world.now();
+    long since = begun;
+    while (!isBack.getAsBoolean() && world.now() < Math.min(since + WITHIN, begun + LONGEST)) {
+      world.runUntil(isBack, Duration.ofMillis(100));
+      for (Machine machine : starting) {
+        if (machine.isWanted() && !(machine.isUp() && machine.process().wasStartedAt(since))) {
+          since = world.now();
+        }
+      }
+    }
+    world.count("healing: judged after " + after);
+    if (isBack.getAsBoolean()) {
+      long seconds = Duration.ofNanos(world.now() - begun).toSeconds() + 1;
+      world.count("healing: back within " + (seconds < 10 ? " " : "") + seconds + " s");
+    }
+    return isBack.getAsBoolean();
+  }
+
+  void fail(List<?> late, String after) {
+    Standstill.fail(
+        site,
+        JUDGE,
+        "no write and read of %s within %s s after %s"
+            .formatted(late, Network.HEALS_WITHIN.toSeconds(), after));
+  }
+
+  private List<Use> uses(Clients clients) {
+    List<Use> uses = new ArrayList<>();
+    for (String key : oneKeyOfEachPartition()) {
+      for (Machine node : site.serving()) {
+        uses.add(
+            new Use(
+                node.name(),
+                () -> node.isUp() && node.process().hasNode() ? node.process() : null,
+                () -> site.marks(node).contains(Site.Mark.GONE),
+                key));
+      }
+      clients.remotes().stream()
+          .map(at -> new Use(at.process().name(), () -> at, () -> !at.isUp(), key))
+          .forEach(uses::add);
+    }
+    return uses;
+  }
+
+  private List<String> oneKeyOfEachPartition() {
+    List<String> keys = Clients.keys(site);
+    return View.newest(site).orElse(View.NONE).partitions().stream()
+        .flatMap(each -> keys.stream().filter(key -> SecondLedger.holds(each, key)).limit(1))
+        .toList();
+  }
+
+  /** Returns the uses that have yet to succeed. Each is tried as long as it is in that list. */
+  private List<Use> tryAll(List<Use> uses, Clients clients) {
+    List<Use> open = new ArrayList<>(uses);
+    uses.forEach(each -> tryUntilDone(each, open, clients));
+    return open;
+  }
+
+  private void tryUntilDone(Use use, List<Use> open, Clients clients) {
+    if (use.isGone().getAsBoolean()) {
+      open.remove(use);
+    }
+    if (open.contains(use)) {
+      Caller at = use.caller().get();
+      if (at != null) {
+        var unused =
+            clients
+                .writeAndRead(at, use.key())
+                .thenAccept(done -> open.removeIf(each -> done && each.equals(use)));
+      }
+      world.after(RETRY, () -> tryUntilDone(use, open, clients));
+    }
+  }
+}
