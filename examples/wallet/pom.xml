@@ -27,7 +27,7 @@
       <artifactId>raft-cluster-state</artifactId>
       <version>${raft.version}</version>
     </dependency>
-    <!-- The server and the command line for operators. It also brings Pekko HTTP. -->
+    <!-- The server and the command line for operators. -->
     <dependency>
       <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-admin</artifactId>
@@ -37,6 +37,12 @@
       <groupId>org.raftactors</groupId>
       <artifactId>raft-cluster-metrics</artifactId>
       <version>${raft.version}</version>
+    </dependency>
+    <!-- The HTTP server for callers. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http</artifactId>
+      <version>4.2.22.Final</version>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -42,6 +42,7 @@ class FailedStartIT {
           """
           raft-actors.node.bootstrap = off                    | 78 | finds no
           raft-actors.node.node-id = n9                       | 78 | n9 must be one of
+          http-max-requests = 0                               | 78 | 0 is less than 1
           raft-actors.node {                                  | 78 | production.conf
           pekko.actor.default-dispatcher.type = NoDispatcher  | 1  | NoDispatcher
           """)

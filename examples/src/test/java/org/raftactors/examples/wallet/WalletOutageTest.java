@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.RaftNode;
+import org.raftactors.cluster.client.ClientCounters;
 import org.raftactors.fixtures.Await;
 import org.raftactors.testkit.ports.FreePorts;
 
@@ -27,8 +28,7 @@ import org.raftactors.testkit.ports.FreePorts;
 class WalletOutageTest {
 
   private static final Duration PATIENCE = Duration.ofMinutes(3);
-  private static final String IMPATIENT = "1s";
-  private static final String PATIENT = "infinite";
+  private static final String IMPATIENT = "Request-Timeout-Ms: 1000\r\n";
 
   private final List<Integer> ports = FreePorts.find(4);
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
@@ -44,16 +44,24 @@ class WalletOutageTest {
   }
 
   @Test
-  void write_isNeverDenied_whenTheServerGivesUpFirst() throws Exception {
-    ActorSystem<Void> first = start(0, IMPATIENT);
-    ActorSystem<Void> second = start(1, PATIENT);
+  void write_isNeverDenied_whenItsTimeOrItsServerEnds() throws Exception {
+    ActorSystem<Void> first = start(0);
+    ActorSystem<Void> second = start(1);
     awaitAnswer(0, "POST /alice/deposit/100", "balance 100");
     stop(second);
 
-    assertThat(send(0, "POST /alice/deposit/7")).startsWith("HTTP/1.1 504").contains("Unknown");
+    String write = send(0, "POST /alice/deposit/7", IMPATIENT);
+    assertThat(write).containsPattern("(?s)^HTTP/1.1 (504.*\nUnknown|503.*\nRejected)");
+    assertThat(send(0, "GET /alice", IMPATIENT))
+        .startsWith("HTTP/1.1 503")
+        .contains("retry-after: 1");
 
-    second = start(1, PATIENT);
-    awaitAnswer(1, "GET /alice", "balance 107"); // Nobody has retried that deposit.
+    second = start(1);
+    awaitAnswer(1, "POST /alice/deposit/0", "balance 10");
+    if (write.contains("Rejected")) {
+      awaitAnswer(1, "GET /alice", "balance 100");
+    }
+    awaitAnswer(1, "POST /alice/deposit/7", "balance 107");
 
     RaftNode node = RaftNode.get(first);
     var api = new WalletApi(node.client(Wallet.application(first)));
@@ -62,10 +70,9 @@ class WalletOutageTest {
     assertThat(retry.status()).isEqualTo(503);
     assertThat(retry.text()).startsWith("Rejected").contains("earlier attempt");
 
-    // The server asks for the body only when the service has the request.
-    try (Socket waiting = open(1, "POST /alice/deposit/1", "1\r\nExpect: 100-continue")) {
-      assertThat(waiting.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 100");
-      waiting.getOutputStream().write('x');
+    try (Socket waiting = open(1, "POST /alice/deposit/1", "")) {
+      ClientCounters counters = ClientCounters.get(second);
+      await().atMost(PATIENCE).until(() -> counters.inFlight() > 0);
       second.terminate();
       assertThat(answer(waiting)).contains("HTTP/1.1 504");
     }
@@ -75,16 +82,16 @@ class WalletOutageTest {
     await()
         .atMost(PATIENCE)
         .ignoreExceptions()
-        .until(() -> send(node, request), answer -> answer.contains(text));
+        .until(() -> send(node, request, ""), answer -> answer.contains(text));
   }
 
-  private String send(int node, String request) throws IOException {
-    try (Socket socket = open(node, request, "0")) {
+  private String send(int node, String request, String headers) throws IOException {
+    try (Socket socket = open(node, request, headers)) {
       return answer(socket);
     }
   }
 
-  private Socket open(int node, String request, String lengthAndMore) throws IOException {
+  private Socket open(int node, String request, String headers) throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(2 + node));
     socket.setSoTimeout((int) PATIENCE.toMillis());
     String head =
@@ -93,10 +100,10 @@ class WalletOutageTest {
         Host: a\r
         Connection: close\r
         Idempotency-Key: %1$s\r
-        Content-Length: %2$s\r
+        %2$sContent-Length: 0\r
         \r
         """;
-    socket.getOutputStream().write(head.formatted(request, lengthAndMore).getBytes(US_ASCII));
+    socket.getOutputStream().write(head.formatted(request, headers).getBytes(US_ASCII));
     return socket;
   }
 
@@ -105,13 +112,14 @@ class WalletOutageTest {
   }
 
   /** The long deadline and the long phase let the server act before the node does. */
-  private ActorSystem<Void> start(int node, String serverTimeout) {
+  private ActorSystem<Void> start(int node) {
     String own =
         """
         raft-actors.node {
           node-id = n%s
           initial-nodes = ["n0@127.0.0.1:%s", "n1@127.0.0.1:%s"]
           partitions = 1
+          client.deadline = 10m
           client.exactly-once.deadline = 10m
           hand-over-timeout = 1s
         }
@@ -119,7 +127,6 @@ class WalletOutageTest {
         http-port = %s
         raft-actors.admin.server.port = off
         raft-actors.persistence.rocksdb.store.directory = "%s"
-        pekko.http.server.request-timeout = %s
         pekko.coordinated-shutdown.phases.service-requests-done.timeout = 3m
         """
             .formatted(
@@ -128,8 +135,7 @@ class WalletOutageTest {
                 ports.get(1),
                 ports.get(node),
                 ports.get(2 + node),
-                directory.resolve("n" + node),
-                serverTimeout);
+                directory.resolve("n" + node));
     var defaults = ConfigFactory.parseResources("wallet.conf");
     var system =
         WalletService.start(

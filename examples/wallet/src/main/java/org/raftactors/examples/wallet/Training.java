@@ -81,6 +81,7 @@ public final class Training {
             Map.entry("pekko.remote.artery.canonical.port", ports.get(node)),
             Map.entry("raft-actors.admin.server.port", ports.get(2 + node)),
             Map.entry("http-host", HOST),
+            Map.entry("http-max-requests", 256),
             Map.entry("http-port", ports.get(4 + node)));
     return ConfigFactory.parseMap(settings)
         .withFallback(ConfigFactory.parseResources("raft-node.conf"))

@@ -1,5 +1,7 @@
 package org.raftactors.examples.wallet;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
@@ -7,6 +9,7 @@ import java.util.regex.Pattern;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
+import org.raftactors.Rejection;
 import org.raftactors.UnknownReason;
 import org.raftactors.cluster.RaftClient;
 import org.raftactors.cluster.RequestId;
@@ -18,7 +21,13 @@ import org.raftactors.examples.wallet.Wallet.Result;
 /** Turns HTTP requests into commands and queries, and their outcomes into replies. */
 public record WalletApi(RaftClient<Command, String, Result> client) {
 
-  public record Reply(int status, String text) {}
+  public record Reply(int status, String text, long retryAfterSeconds) {
+    public Reply(int status, String text) {
+      this(status, text, 0);
+    }
+  }
+
+  static final String EARLIER_ATTEMPT = "An earlier attempt with this id may have been applied.";
 
   private static final Pattern READ = Pattern.compile("GET /([\\w-]{1,64})");
   private static final Pattern WRITE =
@@ -31,9 +40,18 @@ public record WalletApi(RaftClient<Command, String, Result> client) {
 
   /** Answers a method with a path, such as {@code GET /alice}. A write needs an id. */
   public CompletionStage<Reply> answer(String request, String id) {
+    return answer(request, id, Optional.empty());
+  }
+
+  /** Answers within the given time, or else within the deadlines of the settings. */
+  public CompletionStage<Reply> answer(String request, String id, Optional<Duration> within) {
     Matcher read = READ.matcher(request);
     if (read.matches()) {
-      return client.read(read.group(1), ReadLevel.LINEARIZABLE).thenApply(WalletApi::ofRead);
+      String account = read.group(1);
+      return within
+          .map(time -> client.read(account, account, ReadLevel.LINEARIZABLE, time))
+          .orElseGet(() -> client.read(account, ReadLevel.LINEARIZABLE))
+          .thenApply(WalletApi::ofRead);
     }
     Matcher write = WRITE.matcher(request);
     if (!write.matches()) {
@@ -42,8 +60,10 @@ public record WalletApi(RaftClient<Command, String, Result> client) {
     if (id.isBlank()) {
       return refuse("'" + request + "' needs a unique id in the header Idempotency-Key.");
     }
-    return client
-        .proposeOnce(command(write), RequestId.of(id, request))
+    RequestId once = RequestId.of(id, request);
+    return within
+        .map(time -> client.proposeOnce(command(write), once, time))
+        .orElseGet(() -> client.proposeOnce(command(write), once))
         .thenApply(WalletApi::ofWrite)
         .exceptionally(WalletApi::ofFailure);
   }
@@ -60,7 +80,7 @@ public record WalletApi(RaftClient<Command, String, Result> client) {
   private static Reply ofRead(ReadResult<Result> outcome) {
     return outcome instanceof ReadResult.Answered<Result> answered
         ? new Reply(200, "balance " + answered.result().balance())
-        : new Reply(503, outcome.toString());
+        : ofRejection((Rejection) outcome, outcome.toString());
   }
 
   private static Reply ofWrite(ProposalResult<Result> outcome) {
@@ -72,7 +92,12 @@ public record WalletApi(RaftClient<Command, String, Result> client) {
       int status = unknown.reason() == UnknownReason.RESULT_LOST ? 410 : 504;
       return new Reply(status, unknown.toString());
     }
-    return new Reply(503, outcome + "\nAn earlier attempt with this id may have been applied.");
+    return ofRejection((Rejection) outcome, outcome + "\n" + EARLIER_ATTEMPT);
+  }
+
+  private static Reply ofRejection(Rejection rejection, String text) {
+    long seconds = Math.max(1, rejection.retryAfter().plusMillis(999).toSeconds());
+    return new Reply(503, text, rejection.retryCanHelp() ? seconds : 0);
   }
 
   private static Reply ofFailure(Throwable failure) {
