@@ -24,6 +24,14 @@ final class BacklogCount {
   /** Beyond this many different seconds, a letter counts towards an earlier second. */
   private static final int MOST_SECONDS = 256;
 
+  /** Due commands wait at this weight. The rest of a share is for those under way, and callers. */
+  private static final long CROWDED_SHARE = HEAVIEST_SHARE / 4;
+
+  /** Due commands do not wait for a slice in which no letter was settled for this long. */
+  private static final long STANDSTILL_MILLIS = 10_000;
+
+  private static final long JUST_NOW = Long.MAX_VALUE;
+
   /** What a letter adds to the sums. A slice is a 1,024th of the targets, and a share a 64th. */
   record Item(long slice, long weight, long second, boolean ofStalledPair) {
     static Item of(Letter letter, KeySpace keys, boolean ofStalledPair) {
@@ -40,6 +48,10 @@ final class BacklogCount {
   private final Map<Long, Long> stalledWeights = new HashMap<>(0);
 
   private final TreeMap<Long, Long> bySecond = new TreeMap<>();
+
+  /** The slices to which scheduled commands have sent, and when each last settled a letter. */
+  private final Map<Long, Long> fedSlices = new HashMap<>(0);
+
   private long letters;
   long stalledPairs;
 
@@ -52,6 +64,7 @@ final class BacklogCount {
   }
 
   void remove(Item item) {
+    fedSlices.replace(item.slice(), JUST_NOW);
     change(
         item,
         Objects.requireNonNullElse(bySecond.floorKey(item.second()), bySecond.firstKey()),
@@ -93,9 +106,35 @@ final class BacklogCount {
     if (weight.applyAsLong(item.slice()) < most / SLICES_PER_SHARE) {
       return true;
     }
-    long first = item.slice() - item.slice() % SLICES_PER_SHARE;
-    LongStream share = LongStream.range(first, first + SLICES_PER_SHARE);
-    return !stalled && share.map(weight).sum() < most;
+    return !stalled && shareOf(item.slice()).map(weight).sum() < most;
+  }
+
+  /** Notes that a key has sent this letter while it applied a command from itself. */
+  void sentByScheduled(Item item) {
+    fedSlices.putIfAbsent(item.slice(), JUST_NOW);
+  }
+
+  /**
+   * Tells whether due commands must wait, because their letters would take the room of callers.
+   * Nobody knows a command's targets before it runs, so all wait. A target that is down therefore
+   * holds them back only for a short time. Only the leader decides this.
+   */
+  boolean holdsBackDue(long now) {
+    fedSlices.keySet().removeIf(slice -> !isCrowded(slice));
+    fedSlices.replaceAll((slice, settledAt) -> Math.min(settledAt, now));
+    return fedSlices.values().stream().anyMatch(settledAt -> now - settledAt < STANDSTILL_MILLIS);
+  }
+
+  private boolean isCrowded(long slice) {
+    LongUnaryOperator weight =
+        each -> weights.getOrDefault(each, 0L) - stalledWeights.getOrDefault(each, 0L);
+    return weight.applyAsLong(slice) >= CROWDED_SHARE / SLICES_PER_SHARE
+        && shareOf(slice).map(weight).sum() >= CROWDED_SHARE;
+  }
+
+  private static LongStream shareOf(long slice) {
+    long first = slice - slice % SLICES_PER_SHARE;
+    return LongStream.range(first, first + SLICES_PER_SHARE);
   }
 
   Post.Backlog backlog() {

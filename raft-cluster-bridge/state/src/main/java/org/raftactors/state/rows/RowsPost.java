@@ -207,7 +207,11 @@ final class RowsPost implements Post {
     if (item.ofStalledPair()) {
       return 10_000;
     }
-    return count(rows).hasRoomFor(item, false, true, 2) ? 0 : 200;
+    return count(rows).hasRoomFor(item, false, true, 2) ? 0 : Timetable.PAUSE_MILLIS;
+  }
+
+  boolean holdsBackDue(long now) {
+    return count != null && count.holdsBackDue(now);
   }
 
   /** Sends a key's first due command, and further commands within its part of the entry. */
@@ -258,6 +262,9 @@ final class RowsPost implements Post {
     rows.put(SENT, letter);
     rows.put(WAITING, letter);
     ofEntry.add(item);
+    if (context.sender().filter(from::equals).isPresent()) {
+      count(rows).sentByScheduled(item);
+    }
     stored.noteAddition();
     dueWeight += letter.weight();
     if (context.sender().isPresent() && dueWeight <= HEAVIEST_FORWARDED) {

@@ -21,6 +21,10 @@ final class Timetable implements Post.Schedule {
 
   private static final StepBound CROWD = new StepBound("keys in a slot of a timetable", 128, 2);
   private static final StepBound PAGE = new StepBound("rows in a scan for due keys", 2_000, 4);
+
+  /** Due commands that wait for room are looked at again after this time. */
+  static final long PAUSE_MILLIS = 200;
+
   private static final int MOST_SLOTS = 1 << 16;
   private static final long NEVER = Long.MAX_VALUE;
 
@@ -98,12 +102,17 @@ final class Timetable implements Post.Schedule {
   @Override
   public List<Letter> findDue(long now, HeapShare share) {
     busySince = Math.min(busySince, now);
+    boolean waits = post.holdsBackDue(now);
     List<Letter> due = reads.read(call -> call.access.get(() -> page(call, now, share)));
     next = resume != null ? 0 : Arrays.stream(earliest).min().orElseThrow();
     if (next == NEVER) {
       reset(NEVER);
     } else if (overdue == null && next > now) {
       busySince = NEVER;
+    }
+    if (waits) {
+      next = Math.max(next, now + PAUSE_MILLIS);
+      return List.of(); // The page was read only to find the command that has waited longest.
     }
     return due;
   }

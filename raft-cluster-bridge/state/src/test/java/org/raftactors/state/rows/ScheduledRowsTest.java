@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.raftactors.KeyRange;
 import org.raftactors.core.post.Letter;
@@ -47,7 +49,7 @@ class ScheduledRowsTest {
       ((RowsMachine<?, ?, ?>) replica.machine)
           .recorder()
           .draft()
-          .run(replica.nextEntry(), TestReplica.step(command), true, changes);
+          .run(replica.nextEntry(), TestReplica.step(command), replica.sender.isEmpty(), changes);
       return changes.endCommand();
     }
 
@@ -206,6 +208,60 @@ class ScheduledRowsTest {
     leader.take(Kind.RESUME, List.of(Letter.none("k", "k")));
     assertThat(leader.sentAt(11_000)).hasSize(14);
     assertThat(leader.sentAt(12_000)).hasSize(12);
+  }
+
+  @Test
+  void dueCommands_wait_beforeTheirMessagesToOneKeyTakeTheRoomOfCallers() {
+    Leader leader = new Leader(1);
+    IntStream.range(0, 3_000).forEach(i -> leader.schedule("k" + i, "", 0));
+    int renewed = 0;
+    for (long now = 1_000; renewed < 3_000; now += 1_000) {
+      assertThat(now).as("due commands go on").isLessThan(100_000);
+      renewed += renew(leader, now);
+      leader.run(state -> state.of("caller").send("counter", "number"));
+      leader.take(Kind.SETTLE, leader.post.scan(ALL, null, 100, Long.MAX_VALUE).letters());
+    }
+    assertThat(renewed).isEqualTo(3_000);
+  }
+
+  @Test
+  void dueCommands_goOn_whenATargetIsDownOrOnlyCallersHaveABacklog() {
+    Leader leader = new Leader(1);
+    for (int i = 0; i < 20; i++) {
+      leader.run(state -> state.of("caller").send("busy", "x".repeat(40_000)));
+    }
+    var taken =
+        Stream.of("busy", "counter").map(key -> TestNode.KEYS.position(key) >>> 54).toList();
+    Stream.iterate(0, i -> i + 1)
+        .map(i -> "k" + i)
+        .filter(key -> !taken.contains(TestNode.KEYS.position(key) >>> 54))
+        .limit(1_500)
+        .forEach(key -> leader.schedule(key, "", 0));
+
+    int renewed = renew(leader, 1_000);
+    assertThat(renewed).isBetween(400, 1_000);
+    assertThat(renew(leader, 10_999)).isZero();
+    assertThat(leader.post.timetable().overdue()).isNotNull();
+    assertThat(renewed + renew(leader, 11_200)).isEqualTo(1_500);
+  }
+
+  /** Delivers the due commands, each of which sends a message to one key, and counts them. */
+  private int renew(Leader leader, long now) {
+    leader.replica.millis = now;
+    int renewed = 0;
+    while (leader.post.timetable().nextMillis() <= now) {
+      List<Letter> keys = leader.post.timetable().findDue(now, share);
+      leader.take(Kind.DUE, keys);
+      for (Letter key : keys) {
+        leader.replica.sender = Optional.of(key.from());
+        leader.run(state -> state.of(key.from()).send("counter", "x".repeat(400)));
+        leader.replica.sender = Optional.empty();
+      }
+      List<Letter> all = leader.post.scan(ALL, null, Integer.MAX_VALUE, Long.MAX_VALUE).letters();
+      leader.take(Kind.SETTLE, all.stream().filter(it -> it.from().equals(it.to())).toList());
+      renewed += keys.size();
+    }
+    return renewed;
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -48,6 +49,7 @@ final class TestReplica {
 
   long mostHeld;
   long millis;
+  Optional<String> sender = Optional.empty();
   boolean bounded = true;
 
   TestReplica(StateMachine<Step, Step, Object> machine) {
@@ -204,6 +206,11 @@ final class TestReplica {
     @Override
     public boolean owns(String key) {
       return owned.test(key);
+    }
+
+    @Override
+    public Optional<String> sender() {
+      return sender;
     }
 
     @Override
