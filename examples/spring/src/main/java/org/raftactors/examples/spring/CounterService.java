@@ -2,6 +2,8 @@ package org.raftactors.examples.spring;
 
 import static java.util.concurrent.CompletableFuture.completedStage;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.raftactors.ProposalResult;
 import org.raftactors.cluster.RaftClient;
@@ -36,17 +38,27 @@ public class CounterService {
 
   /**
    * Adds one to the counter that the body names, and answers with the new count. A retry with the
-   * same id gets the same answer, and adds nothing.
+   * same id gets the same answer, and adds nothing. A caller may name its timeout.
    */
   @PostMapping("/counters")
   CompletionStage<ResponseEntity<String>> add(
-      @RequestBody String name, @RequestHeader("Idempotency-Key") String id) {
+      @RequestBody String name,
+      @RequestHeader("Idempotency-Key") String id,
+      @RequestHeader("Request-Timeout-Ms") Optional<Integer> timeout) {
     if (id.isBlank()) {
       return completedStage(
           ResponseEntity.badRequest().body("The header Idempotency-Key must not be empty."));
     }
-    return counters
-        .proposeOnce(new Increment(name), RequestId.of(id, "increment"))
+    if (timeout.isPresent() && timeout.get() < 1) {
+      String rule = "The header Request-Timeout-Ms must be at least 1, but is ";
+      return completedStage(ResponseEntity.badRequest().body(rule + timeout.get() + "."));
+    }
+    var command = new Increment(name);
+    RequestId once = RequestId.of(id, "increment");
+    return timeout
+        .map(millis -> Duration.ofMillis(millis).multipliedBy(9).dividedBy(10))
+        .map(within -> counters.proposeOnce(command, once, within))
+        .orElseGet(() -> counters.proposeOnce(command, once))
         .thenApply(CounterService::response);
   }
 
@@ -54,9 +66,13 @@ public class CounterService {
     if (outcome instanceof ProposalResult.Committed<Long> committed) {
       return ResponseEntity.ok("count " + committed.result());
     }
-    if (outcome instanceof ProposalResult.Rejected) {
-      return ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE)
-          .body(outcome + "\nAn earlier attempt with this id may have been applied.");
+    if (outcome instanceof ProposalResult.Rejected<Long> rejected) {
+      var refusal = ResponseEntity.status(HttpStatus.SERVICE_UNAVAILABLE);
+      if (rejected.retryCanHelp()) {
+        long seconds = Math.max(1, rejected.retryAfter().plusMillis(999).toSeconds());
+        refusal = refusal.header("Retry-After", Long.toString(seconds));
+      }
+      return refusal.body(outcome + "\nAn earlier attempt with this id may have been applied.");
     }
     return ResponseEntity.status(HttpStatus.GATEWAY_TIMEOUT).body(outcome.toString());
   }

@@ -90,6 +90,30 @@ class GracefulShutdownTest {
       request.getOutputStream().write('a');
       assertThat(answer(request)).startsWith("HTTP/1.1 504").contains("no outcome yet");
     }
+    try (Socket request = send("POST /counters", headers + "Request-Timeout-Ms: 0\r\n")) {
+      request.getOutputStream().write('a');
+      assertThat(answer(request)).startsWith("HTTP/1.1 400").contains("Request-Timeout-Ms");
+    }
+  }
+
+  @Test
+  void write_isRejectedWithAPause_withinItsCallersTimeout() throws Exception {
+    start(
+        """
+        raft-actors.node.initial-nodes = [
+          "n1@127.0.0.1:"${pekko.remote.artery.canonical.port}, "n2@127.0.0.1:%s"
+        ]
+        raft-actors.node.client.exactly-once.deadline = 10m
+        """
+            .formatted(FreePorts.one()),
+        "10m");
+    await().atMost(PATIENCE).until(() -> log().contains("Started CounterService"));
+
+    String headers = "Idempotency-Key: 1\r\nContent-Type: text/plain\r\nContent-Length: 1\r\n";
+    try (Socket request = send("POST /counters", headers + "Request-Timeout-Ms: 500\r\n")) {
+      request.getOutputStream().write('a');
+      assertThat(answer(request)).startsWith("HTTP/1.1 503").contains("Retry-After: 1");
+    }
   }
 
   private Process start(String settings, String timeout) throws IOException {
