@@ -38,7 +38,7 @@ final class LeaderLink {
     }
     boolean isLost = link.isLost();
     if (isLost && !wasLost) {
-      core.suspectLeader(Succession.of(partition.value()), now);
+      core.suspectLeader(Succession.of(partition.value()), link.roundTrip(), now);
     }
     wasLost = isLost;
   }

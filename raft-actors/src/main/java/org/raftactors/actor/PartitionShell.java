@@ -27,6 +27,7 @@ import org.raftactors.codec.MessagePart;
 import org.raftactors.core.log.RaftLog;
 import org.raftactors.core.write.DurableState;
 import org.raftactors.process.Stages;
+import org.raftactors.remoting.ConnectionWatch;
 import org.raftactors.remoting.LargeMessages;
 
 /**
@@ -53,6 +54,7 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
   private final TailBudget tails;
   private final Runnable endDamageWatch;
   private final Peers peers;
+  private final ConnectionWatch connections;
 
   /** Null until the log has recovered. */
   private @Nullable RunningReplica<C, Q, R> running;
@@ -79,6 +81,8 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
                 context.getSystem(),
                 blueprint.spec().persistenceId(),
                 found -> self.tell(new ShellMessage.Damaged(found)));
+    this.connections = ConnectionWatch.get(context.getSystem());
+    LargeMessages large = LargeMessages.get(context.getSystem());
     this.peers =
         new Peers(
             blueprint.spec(),
@@ -86,7 +90,10 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
             incarnation.peers(),
             blueprint.settings().core().electionTimeoutMin(),
             blueprint.environment().links().apply(context.getSystem()),
-            LargeMessages.get(context.getSystem())::fit,
+            (way, message, bytes) -> {
+              connections.uses(way);
+              return large.fit(way, message, bytes);
+            },
             blueprint.environment().lookup());
     tails.join(); // last: leave() runs only if construction succeeded
   }
@@ -146,6 +153,7 @@ final class PartitionShell<C, Q, R> extends BehaviorInterceptor<Object, DurableL
     } else if (replica == null) {
       whileRestoring(message);
     } else {
+      connections.answers(CoreAnswers.askerOf(message));
       DurableLog.Persist write = replica.receive(message);
       return write == null ? Behaviors.same() : target.apply(ctx, write);
     }

@@ -26,6 +26,10 @@ final class LeaderProbe {
   private static final long READ_ID = 0;
 
   private static final int STEPS_IN_A_TIMEOUT = 16;
+
+  /** A link with TLS needs so many to open again, and only then may a probe get through. */
+  private static final int ROUND_TRIPS_IN_A_STEP = 3;
+
   private static final int LEAST_PROBES = 2;
   private static final int MOST_PROBES = 8;
   private static final int MOST_TURNS = 4;
@@ -51,7 +55,7 @@ final class LeaderProbe {
     return dueAt;
   }
 
-  void begin(Comparator<ReplicaId> succession) {
+  void begin(Comparator<ReplicaId> succession, long roundTrip) {
     ReplicaId leader = state.leader();
     if (leader == null || state.isLeader() || replica.sleep.asleep() != null) {
       return;
@@ -63,10 +67,9 @@ final class LeaderProbe {
             .toList();
     term = state.term();
     // On a crowded node, the probes and votes of many partitions wait for each other.
-    step =
-        state.settings.electionTimeoutMin()
-            / STEPS_IN_A_TIMEOUT
-            * (replica.sleep.isCrowded() ? 2 : 1);
+    long timeout = state.settings.electionTimeoutMin();
+    long forWork = timeout / STEPS_IN_A_TIMEOUT * (replica.sleep.isCrowded() ? 2 : 1);
+    step = forWork + Math.min(ROUND_TRIPS_IN_A_STEP * roundTrip, timeout / 2);
     probes = 0;
     turnsLeft = 0;
     probe();

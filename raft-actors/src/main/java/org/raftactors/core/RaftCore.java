@@ -482,10 +482,11 @@ public final class RaftCore {
    * Makes a follower that is awake probe its leader, and campaign early if the leader stays silent.
    *
    * @param succession the order in which the voters campaign, which is the same at all of them
+   * @param roundTrip nanoseconds that the network takes to the leader and back
    * @param now monotonic nanoseconds
    */
-  public void suspectLeader(Comparator<ReplicaId> succession, long now) {
-    step(now, () -> replica.probe.begin(succession));
+  public void suspectLeader(Comparator<ReplicaId> succession, long roundTrip, long now) {
+    step(now, () -> replica.probe.begin(succession, roundTrip));
   }
 
   /**

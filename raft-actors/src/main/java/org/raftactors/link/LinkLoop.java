@@ -27,6 +27,7 @@ import org.raftactors.codec.LinkAddress;
 import org.raftactors.link.OutboundLink.Connection;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.security.NodeTls;
+import org.raftactors.util.Keepalive;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -391,7 +392,7 @@ final class LinkLoop implements Runnable {
   private static void prepare(SocketChannel channel) throws IOException {
     channel.configureBlocking(false);
     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true); // finds hosts that lost power
+    Keepalive.enable(channel); // Dead incoming links would use up the limit of their number.
   }
 
   private void greet(Guest guest, SelectionKey key) {

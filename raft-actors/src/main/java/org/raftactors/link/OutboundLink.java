@@ -46,6 +46,10 @@ final class OutboundLink implements ReplicaLinks.Link {
 
     private @Nullable SelectionKey key;
     private long openedAt;
+
+    /** Of the loop: the time of the fastest answer to a ping. */
+    private long fastestPong = Long.MAX_VALUE;
+
     private volatile long pingedAt;
     private volatile boolean awaitsPong;
 
@@ -99,13 +103,14 @@ final class OutboundLink implements ReplicaLinks.Link {
   private final AtomicLong remotingAskedAt = new AtomicLong(ReplicaLinks.NEVER);
   private volatile long remotingHeardAt = ReplicaLinks.NEVER;
   private volatile @Nullable Connection open;
+  private volatile long roundTrip;
   private volatile long lostUntil = System.nanoTime();
   private final Set<Runnable> lossListeners = ConcurrentHashMap.newKeySet();
   private final Runnable writeIfOpen = this::writeIfOpen;
 
   // Of the loop.
   private @Nullable Connection current;
-  private BackOff backOff = BackOff.of(1_000_000_000L, 30_000_000_000L);
+  private BackOff backOff = BackOff.of(1_000_000_000L, 4_000_000_000L);
   private volatile long notBefore;
   private boolean mentioned;
 
@@ -141,6 +146,11 @@ final class OutboundLink implements ReplicaLinks.Link {
   @Override
   public boolean isLost() {
     return open == null && System.nanoTime() - lostUntil < 0;
+  }
+
+  @Override
+  public long roundTrip() {
+    return roundTrip;
   }
 
   @Override
@@ -429,6 +439,10 @@ final class OutboundLink implements ReplicaLinks.Link {
   void heard(Connection connection, byte pong) {
     connection.isOutdatedThere |= pong == InboundLink.PONG_OUTDATED;
     connection.awaitsPong = false;
+    // Slower answers have waited in a queue or for a processor.
+    connection.fastestPong =
+        Math.min(connection.fastestPong, System.nanoTime() - connection.pingedAt);
+    roundTrip = connection.fastestPong;
     if (open == null && connection == current) {
       backOff = backOff.reset();
       mentioned = false;

@@ -60,6 +60,11 @@ public interface ReplicaLinks {
       return false;
     }
 
+    /** Returns the nanoseconds that the network took for a round trip, or 0 if that is unknown. */
+    default long roundTrip() {
+      return 0;
+    }
+
     /** Runs a listener, which must not block, whenever the link gets lost. Returns its removal. */
     default Runnable onLoss(Runnable listener) {
       return () -> {};

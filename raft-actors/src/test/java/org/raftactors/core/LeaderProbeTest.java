@@ -41,6 +41,7 @@ class LeaderProbeTest {
   private RaftCore core;
 
   private long now;
+  private long roundTrip;
 
   private void suspectAt(ReplicaId self, boolean hasLeases) {
     String own =
@@ -66,7 +67,7 @@ class LeaderProbeTest {
             0);
     core.receive(LEADER, new Heartbeat(1, 0, 1), 0);
     core.written(Objects.requireNonNull(core.nextWrite(0, 0)).number(), 0);
-    core.suspectLeader(Succession.of(PARTITION), 0);
+    core.suspectLeader(Succession.of(PARTITION), roundTrip, 0);
   }
 
   private List<RaftMessage> sentUntil(long millis) {
@@ -93,6 +94,27 @@ class LeaderProbeTest {
     core.receive(LEADER, new ReadIndexResponse(1, 0, 0), now);
 
     assertThat(sentUntil(999)).isEmpty();
+  }
+
+  /** A new link with TLS takes three round trips, and the probe on it takes another. */
+  @Test
+  void distantLeader_hasTimeToAnswerOnANewLink() {
+    roundTrip = 60 * MILLI;
+    suspectAt(FIRST, false);
+    assertThat(sentUntil(180)).doesNotContain(PRE_VOTE);
+    assertThat(sentUntil(320)).containsExactly(new ReadIndexRequest(1, 0));
+
+    core.receive(LEADER, new ReadIndexResponse(1, 0, 0), now);
+
+    assertThat(sentUntil(999)).isEmpty();
+  }
+
+  @Test
+  void distantLeader_isReplacedBeforeTheElectionTimeout_whenItStaysSilent() {
+    roundTrip = 60 * MILLI;
+    suspectAt(FIRST, false);
+
+    assertThat(sentUntil(600)).contains(PRE_VOTE);
   }
 
   @Test

@@ -73,7 +73,7 @@ class RemoteNamesTest {
       resolve("127.0.0.2 n1.test\n");
       try (Socket old = first.accept()) {
         assertThat(old.getInputStream().read()).isNotNegative();
-        awaitLog(client, "host n1.test resolves to [127.0.0.2]");
+        awaitLog(client, "host n1.test resolves again");
         resolve("127.0.0.3 n1.test\n");
         try (Socket moved = second.accept()) {
           assertThat(moved.getInputStream().read()).isNotNegative();

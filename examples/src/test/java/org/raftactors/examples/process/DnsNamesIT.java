@@ -37,7 +37,7 @@ class DnsNamesIT {
     awaitLog(second, "host n2.test does not resolve");
     resolve("127.0.0.1 n1.test\n127.0.0.2 n2.test\n");
     write(first, "before");
-    awaitLog(first, "host n2.test resolves to [127.0.0.2]");
+    awaitLog(first, "host n2.test resolves again");
 
     // Like a machine that has died, a paused process closes no connection. Its disk moves on.
     second.pause();
@@ -55,7 +55,6 @@ class DnsNamesIT {
         .untilAsserted(
             () ->
                 assertThat(first.output().substring(logged))
-                    .contains("host n2.test has moved from [127.0.0.2] to [127.0.0.3]")
                     .containsPattern("replication link to \\S*n2.test\\S* opened"));
   }
 

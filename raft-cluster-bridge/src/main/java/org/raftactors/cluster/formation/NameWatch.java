@@ -3,17 +3,14 @@ package org.raftactors.cluster.formation;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -22,18 +19,13 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.raftactors.cluster.pekko.ConnectionReset;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.LastingProblems.Kind;
 import org.raftactors.monitoring.LastingProblems.Problem;
 import org.slf4j.Logger;
 
-/**
- * Watches the addresses behind the host names of the nodes, and resets remoting's connections to a
- * name that has moved. A machine that dies closes no connection, and remoting would go on writing
- * to the old address until TCP gives up, after a quarter of an hour. Nothing of it is durable.
- */
+/** Reports the host names of nodes that do not resolve. Nothing of it is durable. */
 public final class NameWatch extends AbstractBehavior<NameWatch.Command> {
 
   /** Messages that it sends to itself. */
@@ -41,8 +33,7 @@ public final class NameWatch extends AbstractBehavior<NameWatch.Command> {
 
   private record Tick() implements Command {}
 
-  /** Result of a lookup; without addresses if the name does not resolve. */
-  private record Resolved(String host, Set<String> addresses) implements Command {}
+  private record Resolved(String host, boolean resolves) implements Command {}
 
   /** Most lookups end in the JVM's cache, whose time limit decides when a change is seen. */
   private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -51,7 +42,6 @@ public final class NameWatch extends AbstractBehavior<NameWatch.Command> {
 
   private final Supplier<List<RosterNode>> nodes;
   private final Executor blocking;
-  private final Map<String, Set<String>> known = new HashMap<>();
   private final Set<String> underWay = new HashSet<>();
   private final Set<String> unresolved = ConcurrentHashMap.newKeySet();
 
@@ -101,49 +91,32 @@ public final class NameWatch extends AbstractBehavior<NameWatch.Command> {
 
   private Behavior<Command> onTick() {
     Set<String> hosts = nodes.get().stream().map(RosterNode::host).collect(Collectors.toSet());
-    known.keySet().retainAll(hosts);
     unresolved.retainAll(hosts);
     ActorRef<Command> self = getContext().getSelf();
     for (String host : hosts) {
       if (!LITERAL.matcher(host).matches() && underWay.add(host)) {
-        blocking.execute(() -> self.tell(new Resolved(host, lookUp(host))));
+        blocking.execute(() -> self.tell(new Resolved(host, resolves(host))));
       }
     }
     return this;
   }
 
-  private static Set<String> lookUp(String host) {
+  private static boolean resolves(String host) {
     try {
-      return Stream.of(InetAddress.getAllByName(host))
-          .map(InetAddress::getHostAddress)
-          .collect(Collectors.toSet());
+      return InetAddress.getAllByName(host).length > 0;
     } catch (UnknownHostException e) {
-      return Set.of();
+      return false;
     }
   }
 
-  /** A name that stops resolving keeps its connections: the name server may be all that is down. */
   private Behavior<Command> onResolved(Resolved result) {
     String host = result.host();
     Logger log = getContext().getLog();
     underWay.remove(host);
-    if (result.addresses().isEmpty()) {
-      if (unresolved.add(host)) {
-        log.warn("host {} does not resolve: no new connection reaches it until it does", host);
-      }
-      return this;
-    }
-    boolean isBack = unresolved.remove(host);
-    Set<String> before = known.put(host, result.addresses());
-    if (before != null && !result.addresses().containsAll(before)) {
-      log.info(
-          "host {} has moved from {} to {}: connecting again", host, before, result.addresses());
-      nodes.get().stream()
-          .filter(node -> node.host().equals(host))
-          .forEach(
-              node -> getContext().spawnAnonymous(ConnectionReset.of(node.host(), node.port())));
-    } else if (isBack) {
-      log.info("host {} resolves to {}", host, result.addresses());
+    if (!result.resolves() && unresolved.add(host)) {
+      log.warn("host {} does not resolve: no new connection reaches it until it does", host);
+    } else if (result.resolves() && unresolved.remove(host)) {
+      log.info("host {} resolves again", host);
     }
     return this;
   }

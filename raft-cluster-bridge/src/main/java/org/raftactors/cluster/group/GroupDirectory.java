@@ -30,6 +30,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.SinglePartitionMap;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.remoting.ConnectionWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,15 +73,17 @@ public final class GroupDirectory implements Routes, ClientHost {
   private final GroupNumbers numbers;
   private final ClusterMap map;
   private final Duration deadline;
+  private final ConnectionWatch connections;
   private final Map<ReplicaId, Listed> listed = new ConcurrentHashMap<>();
   private final AtomicLong epoch = new AtomicLong(1);
 
-  GroupDirectory(String name, int replicas, Duration deadline) {
+  GroupDirectory(String name, int replicas, Duration deadline, ConnectionWatch connections) {
     this.name = name;
     this.voters = LongStream.rangeClosed(1, replicas).mapToObj(ReplicaId::new).toList();
     this.numbers = new GroupNumbers(name);
     this.map = SinglePartitionMap.of(replicas);
     this.deadline = deadline;
+    this.connections = connections;
   }
 
   public List<ReplicaId> voters() {
@@ -255,7 +258,14 @@ public final class GroupDirectory implements Routes, ClientHost {
   @Override
   public Optional<ActorRef<RaftPartition.Command>> replica(
       PartitionId partition, ReplicaId replica) {
-    return find(replica);
+    return use(replica);
+  }
+
+  /** Finds a replica for a client, which is about to send to it. */
+  private Optional<ActorRef<RaftPartition.Command>> use(ReplicaId replica) {
+    Optional<ActorRef<RaftPartition.Command>> found = find(replica);
+    found.ifPresent(connections::uses);
+    return found;
   }
 
   @Override
@@ -300,7 +310,7 @@ public final class GroupDirectory implements Routes, ClientHost {
     ReplicaId nearest = nearest(map.partitions().at(0));
     return Stream.concat(Stream.of(nearest), voters.stream())
         .distinct()
-        .flatMap(id -> find(id).stream())
+        .flatMap(id -> use(id).stream())
         .toList();
   }
 }

@@ -12,6 +12,7 @@ import org.raftactors.RaftPartition;
 import org.raftactors.cluster.RaftGroup;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.settings.ClientSettings;
+import org.raftactors.remoting.ConnectionWatch;
 import org.raftactors.settings.PartitionSection;
 import org.raftactors.settings.SettingsReader;
 
@@ -54,7 +55,8 @@ public final class Groups implements Extension {
 
   private Shared create(String name, int replicas) {
     ClientSettings client = ClientSettings.read(system.settings().config());
-    GroupDirectory directory = new GroupDirectory(name, replicas, client.deadline());
+    GroupDirectory directory =
+        new GroupDirectory(name, replicas, client.deadline(), ConnectionWatch.get(system));
     int maxEntryBytes =
         SettingsReader.of(system.settings().config(), PartitionSection.PATH)
             .size("max-entry-bytes", 1, Integer.MAX_VALUE);

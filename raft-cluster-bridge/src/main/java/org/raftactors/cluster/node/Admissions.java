@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.JoinRefusal;
@@ -236,21 +237,20 @@ final class Admissions {
       @Nullable JoinRefusal refusal,
       String text) {
     boolean isAdmitted = cluster != null && text.isEmpty();
-    setup
-        .addresses()
-        .actor(sender(request))
-        .tell(
-            new JoinAnswer(
-                NodeCommand.VERSION,
-                setup.settings().self().value(),
-                request.node(),
-                request.store(),
-                Optional.ofNullable(cluster),
-                isAdmitted ? Optional.of(whereaboutsFor(request)) : Optional.empty(),
-                false,
-                refusal != null,
-                text,
-                Optional.ofNullable(refusal).map(JoinRefusal::name)));
+    ActorRef<NodeCommand> asker = setup.addresses().actor(sender(request));
+    setup.addresses().watchConnections(asker);
+    asker.tell(
+        new JoinAnswer(
+            NodeCommand.VERSION,
+            setup.settings().self().value(),
+            request.node(),
+            request.store(),
+            Optional.ofNullable(cluster),
+            isAdmitted ? Optional.of(whereaboutsFor(request)) : Optional.empty(),
+            false,
+            refusal != null,
+            text,
+            Optional.ofNullable(refusal).map(JoinRefusal::name)));
   }
 
   /**

@@ -363,6 +363,7 @@ final class Entering {
     if (asked++ >= RECONNECT_AFTER) {
       setup.addresses().reconnect(contact); // the contact never speaks first to a stranger
     }
+    setup.addresses().watchConnections(contact);
     ask(contact);
     return Optional.empty();
   }

@@ -287,6 +287,7 @@ final class Hellos {
     boolean answer = answered != null;
     long question = answered == null ? 0 : answered.stores().map(StoreNews::question).orElse(0L);
     StoreNews news = stores.news(to, place, question);
+    addresses.watchConnections(actor);
     actor.tell(
         new Hello(
             NodeCommand.VERSION,

@@ -37,6 +37,7 @@ import org.raftactors.monitoring.KeyTraffic;
 import org.raftactors.monitoring.ProjectionDelays;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.remoting.ConnectionWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -244,7 +245,9 @@ final class Prober extends AbstractBehavior<Object> {
   }
 
   private void probe(Place place) {
-    routes.<MapMessage>resolve(place, COURIER).tell(new MapMessage.Request("", 0, 0, self));
+    ActorRef<MapMessage> courier = routes.resolve(place, COURIER);
+    ConnectionWatch.get(getContext().getSystem()).uses(courier);
+    courier.tell(new MapMessage.Request("", 0, 0, self));
   }
 
   /**

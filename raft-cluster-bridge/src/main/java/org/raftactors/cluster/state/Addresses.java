@@ -22,6 +22,7 @@ import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.cluster.system.MappedReplica;
 import org.raftactors.cluster.system.NodeStanding;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.remoting.ConnectionWatch;
 import org.raftactors.remoting.RequestRelay;
 
 /**
@@ -192,6 +193,11 @@ public final class Addresses {
         .classicSystem()
         .actorSelection(actor.path())
         .tell(new Identify(NODE), system.classicSystem().deadLetters());
+  }
+
+  /** Has remoting's connections to an actor reset if they fall silent in the near future. */
+  public void watchConnections(ActorRef<?> actor) {
+    ConnectionWatch.get(system).uses(actor);
   }
 
   /** This node at the address of its actor system. */

@@ -64,6 +64,7 @@ final class ClientDesk {
 
   /** Answers a probe. */
   void introduceTo(ActorRef<MapMessage> client) {
+    addresses.watchConnections(client);
     client.tell(introduction(client));
     probedAt.remove(client);
     probedAt.put(client, process.nanoTime());

@@ -241,6 +241,22 @@ public final class CoreAnswers {
     return message instanceof Propose || message instanceof Read ? 1 : 0;
   }
 
+  /** Returns who gets the answer to a client's request, or null for any other message. */
+  public static @Nullable ActorRef<?> askerOf(RaftPartition.Command message) {
+    if (message instanceof ProposeBatch batch) {
+      return batch.replyTo();
+    } else if (message instanceof ProposeHosted hosted) {
+      return hosted.replyTo();
+    } else if (message instanceof Propose propose) {
+      return propose.replyTo();
+    } else if (message instanceof Read read) {
+      return read.replyTo();
+    } else if (message instanceof FollowLog follow) {
+      return follow.replyTo();
+    }
+    return message instanceof Describe describe ? describe.replyTo() : null;
+  }
+
   public static RejectReason reasonOf(Refusal refusal) {
     return causeOf(refusal).reason();
   }

@@ -1,0 +1,206 @@
+package org.raftactors.remoting;
+
+import com.typesafe.config.Config;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+import org.raftactors.pekko.ArterySockets;
+import org.raftactors.pekko.RemoteRefs;
+import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.RemotingSockets;
+import org.raftactors.process.RemotingSockets.Socket;
+import org.raftactors.remoting.WatchedAddress.Lane;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resets remoting's connections to an actor system that has fallen silent. Remoting itself leaves
+ * that to TCP, which retries ever more rarely, and gives up only after a quarter of an hour. So a
+ * connection would stay dead long after a cut has ended, a firewall has forgotten it, or its host
+ * name has moved. One for an actor system; thread-safe. Nothing is durable.
+ *
+ * <p>Only addresses that this library sends to are watched. They get a <b>ping</b> about once a
+ * second, which is Pekko's {@code Identify}. Every actor system answers that, whatever its release
+ * and the state of its replicas. Each side sends on connections of its own, so each side watches.
+ *
+ * <p>The application's own messages share these connections. So they are reset only after 2.5 s
+ * without an answer, and never while a full socket still drains. If silences recur, that time grows
+ * to 6.5 s. An attempt to connect is ended after 1.5 s, since TCP repeats it ever more rarely, too.
+ * {@link WatchedAddress} has the rule, and all times grow with a longer election timeout.
+ */
+public final class ConnectionWatch implements Extension {
+
+  private static final class Id extends ExtensionId<ConnectionWatch> {
+    @Override
+    public ConnectionWatch createExtension(ActorSystem<?> system) {
+      return new ConnectionWatch(system);
+    }
+  }
+
+  private enum Tick {
+    INSTANCE
+  }
+
+  private record Ping(Address address, Lane lane) {
+
+    /** Artery chooses the control connection by this path. No actor needs to be there. */
+    String path() {
+      return address + (lane == Lane.CONTROL ? "/system/remote-watcher" : "/system");
+    }
+  }
+
+  private static final Id ID = new Id();
+  private static final Logger logger = LoggerFactory.getLogger(ConnectionWatch.class);
+
+  private static final String RESTART = "pekko.remote.artery.advanced.outbound-restart-backoff";
+  private static final Duration SHORTEST_TICK = Duration.ofMillis(500);
+  private static final Duration LONGEST_TICK = Duration.ofSeconds(5);
+  private static final int ATTEMPT_TICKS = 3;
+  private static final int CHECK_INCOMING_EVERY = 60;
+
+  private final ActorSystem<?> system;
+  private final RemotingSockets sockets;
+  private final boolean isOn;
+  private final Duration tick;
+  private final long attemptTicks;
+  private final Map<Address, WatchedAddress> watched = new ConcurrentHashMap<>();
+
+  // Only the actor uses the following two.
+
+  /** By their paths, which the answers repeat. */
+  private final Map<String, Ping> unanswered = new HashMap<>();
+
+  private long ticks;
+
+  private ConnectionWatch(ActorSystem<?> system) {
+    this.system = system;
+    this.sockets = ProcessEnvironment.of(system).shared(RemotingSockets.class, ArterySockets::new);
+    this.isOn = sockets.areUsedBy(system);
+    Config config = system.settings().config();
+    this.tick = isOn ? tickOf(config) : SHORTEST_TICK;
+    // Artery doubles its pause after a failure that comes sooner than that pause.
+    this.attemptTicks =
+        isOn ? Math.max(ATTEMPT_TICKS, config.getDuration(RESTART).dividedBy(tick) + 1) : 0;
+    if (isOn) {
+      Behavior<Object> behavior = Behaviors.withTimers(this::watching);
+      system.systemActorOf(
+          Behaviors.supervise(behavior).onFailure(SupervisorStrategy.resume()),
+          "raft-connection-watch",
+          Props.empty());
+    }
+  }
+
+  private static Duration tickOf(Config config) {
+    Duration half = config.getDuration("raft-actors.partition.election-timeout-min").dividedBy(2);
+    return Collections.min(List.of(LONGEST_TICK, Collections.max(List.of(SHORTEST_TICK, half))));
+  }
+
+  /** Returns the watch of an actor system. It does nothing without remoting over TCP. */
+  public static ConnectionWatch get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Watches the connections to an actor for the next 30 s. Cheap enough for each message. */
+  public void uses(ActorRef<?> receiver) {
+    if (!isOn) {
+      return;
+    }
+    Address address = receiver.path().address();
+    if (address.hasGlobalScope()) {
+      WatchedAddress known = watched.get(address);
+      if (known == null) {
+        watched.putIfAbsent(address, new WatchedAddress(attemptTicks));
+      } else {
+        known.use();
+      }
+    }
+  }
+
+  /** The same for whoever has sent a request, which is mostly an ask of this actor system. */
+  public void answers(@Nullable ActorRef<?> asker) {
+    if (asker != null && RemoteRefs.isRemote(asker)) {
+      uses(asker);
+    }
+  }
+
+  /** Each tick sets the next one, so that ticks do not pile up while the actor cannot run. */
+  private Behavior<Object> watching(TimerScheduler<Object> timers) {
+    timers.startSingleTimer(Tick.INSTANCE, tick);
+    return Behaviors.receive(
+        (context, message) -> {
+          if (message instanceof ActorIdentity answer) {
+            onAnswer(answer);
+          } else if (message instanceof Tick) {
+            timers.startSingleTimer(Tick.INSTANCE, tick);
+            onTick(context.getSelf());
+          }
+          return Behaviors.same();
+        });
+  }
+
+  private void onAnswer(ActorIdentity answer) {
+    Ping ping = unanswered.remove(String.valueOf(answer.correlationId()));
+    WatchedAddress state = ping == null ? null : watched.get(ping.address());
+    if (ping != null && state != null) {
+      int resets = state.resets();
+      state.answered(ping.lane());
+      if (state.resets() < resets) {
+        logger.info("{} answers again", ping.address());
+      }
+    }
+  }
+
+  private void onTick(ActorRef<Object> self) {
+    Set<Address> silent =
+        watched.entrySet().stream()
+            .filter(each -> each.getValue().awaitsAnswer())
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
+    Map<Address, List<Socket>> found = silent.isEmpty() ? Map.of() : sockets.find(system, silent);
+    watched.forEach(
+        (address, state) -> {
+          int resets = state.resets();
+          List<Lane> lanes = state.tick(found.getOrDefault(address, List.of()));
+          if (resets == 0 && state.resets() > 0) {
+            logger.info("{} does not answer, so remoting's connections to it are reset", address);
+          }
+          if (state.isForgotten()) {
+            watched.remove(address);
+          } else {
+            lanes.forEach(lane -> send(new Ping(address, lane), self));
+          }
+        });
+    unanswered.values().removeIf(ping -> !watched.containsKey(ping.address()));
+    if (++ticks % CHECK_INCOMING_EVERY == 0) {
+      sockets.checkIncoming(system);
+    }
+  }
+
+  /** A selection would be dropped in untrusted mode, and would pierce a quarantine. */
+  private void send(Ping ping, ActorRef<Object> self) {
+    String path = ping.path();
+    unanswered.put(path, ping);
+    Adapter.toClassic(ActorRefResolver.get(system).resolveActorRef(path))
+        .tell(new Identify(path), Adapter.toClassic(self));
+  }
+}
