@@ -10,12 +10,17 @@ import org.jspecify.annotations.Nullable;
  * Collects what the commands of one entry change. A change names a key and a row, and never an
  * address, which differs between replicas. It is the code of its kind (byte) and two fields. Each
  * field begins with its length, which has seven bits in a byte, the lowest bits first.
+ *
+ * <p>The change before a {@link Kind#SEND} may be a {@link Kind#KEY} whose second field has the
+ * sender's <i>mark</i> of that pair, as the leader has read it. That only saves the replicas a
+ * read. So it needs no format level, and releases up to 0.6.0, whose clients also read changes,
+ * ignore it. Marks count towards no limit.
  */
 public final class Changes {
 
   /** The kinds of changes. Their order gives their codes, so a new kind comes last. */
   public enum Kind {
-    /** The key to which the following changes belong. */
+    /** The key to which the following changes belong, and a mark or nothing. */
     KEY,
     /** The name and the value of a row. */
     PUT,
@@ -34,6 +39,11 @@ public final class Changes {
   /** Takes each change other than {@link Kind#KEY}. */
   public interface Visitor {
     void visit(Kind kind, byte[] key, byte[] first, byte[] second);
+  }
+
+  /** The same with the mark that stands before the change, which is empty if there is none. */
+  public interface MarkVisitor {
+    void visit(Kind kind, byte[] key, byte[] first, byte[] second, byte[] mark);
   }
 
   /** An entry has produced more than a record can hold. */
@@ -66,6 +76,12 @@ public final class Changes {
    */
   private static final int MAX_KEY_COPY_BYTES = 16 << 20;
 
+  /** The later messages of an entry get no mark once the marks take so many bytes. */
+  private static final int ENOUGH_MARK_BYTES = 16 << 10;
+
+  /** Exceeds what the marks of an entry can take, the last of which may repeat a long key. */
+  public static final int ROOM_FOR_MARKS = 256 << 10;
+
   private static final List<Kind> KINDS = List.of(Kind.values());
   private static final byte[] NONE = new byte[0];
 
@@ -74,17 +90,46 @@ public final class Changes {
   private long bytes;
   private long keyCopyBytes;
   private int count;
+  private final boolean withMarks;
+  private int markBytes;
+
+  /** Collects changes without marks. */
+  public Changes() {
+    this(false);
+  }
+
+  /** Collects marks, too, if the record has {@link #ROOM_FOR_MARKS} beyond {@link #MAX_BYTES}. */
+  public Changes(boolean withMarks) {
+    this.withMarks = withMarks;
+  }
+
+  /** Tells whether the next message may have a mark. */
+  public boolean takesMark() {
+    return withMarks && markBytes < ENOUGH_MARK_BYTES;
+  }
+
+  /** Returns the number of bytes by which marks have made the changes longer. */
+  public int markBytes() {
+    return markBytes;
+  }
 
   /** Adds a change, and returns false instead if the entry has changed too much. */
   public boolean add(Kind kind, byte[] ofKey, byte[] first, byte[] second) {
+    return add(kind, ofKey, first, second, NONE);
+  }
+
+  /** The same with a mark of less than 128 bytes, which is empty unless {@link #takesMark}. */
+  public boolean add(Kind kind, byte[] ofKey, byte[] first, byte[] second, byte[] mark) {
     boolean sameKey = Arrays.equals(key, ofKey);
     bytes += (long) first.length + second.length + (sameKey ? 0 : ofKey.length);
     keyCopyBytes += (kind == Kind.PUT || kind == Kind.DELETE ? 1L : 2L) * ofKey.length;
     if (bytes > MAX_BYTES || keyCopyBytes > MAX_KEY_COPY_BYTES || ++count > MAX_CHANGES) {
       return false;
-    } else if (!sameKey) {
+    } else if (!sameKey || mark.length > 0) {
+      int before = out.size();
       key = ofKey;
-      write(Kind.KEY, key, NONE);
+      write(Kind.KEY, key, mark);
+      markBytes += sameKey ? out.size() - before : mark.length;
     }
     write(kind, first, second);
     return true;
@@ -119,7 +164,14 @@ public final class Changes {
    * @throws IllegalArgumentException if they are malformed
    */
   public static void read(byte[] changes, Visitor visitor) {
+    readWithMarks(
+        changes, (kind, key, first, second, mark) -> visitor.visit(kind, key, first, second));
+  }
+
+  /** The same for a replica, which can use the marks. */
+  public static void readWithMarks(byte[] changes, MarkVisitor visitor) {
     byte[] key = NONE;
+    byte[] mark = NONE;
     for (ByteBuffer in = ByteBuffer.wrap(changes); in.hasRemaining(); ) {
       int code = in.get() & 0xff;
       byte[] first = field(in);
@@ -128,8 +180,10 @@ public final class Changes {
         throw new IllegalArgumentException("the kind " + code + " of a change is unknown");
       } else if (KINDS.get(code) == Kind.KEY) {
         key = first;
+        mark = second;
       } else {
-        visitor.visit(KINDS.get(code), key, first, second);
+        visitor.visit(KINDS.get(code), key, first, second, mark);
+        mark = NONE;
       }
     }
   }

@@ -34,6 +34,16 @@ public interface BatchContext extends ApplyContext {
     return null;
   }
 
+  /**
+   * Returns the index of the last entry that the leader had applied when it made the record which
+   * is being applied. The leader has read that state, without the earlier entries of its round.
+   *
+   * @return empty unless a record is being applied
+   */
+  default OptionalLong evaluatedAfter() {
+    return OptionalLong.empty();
+  }
+
   /** Returns false if the command may send messages however many of them wait. */
   default boolean boundsMessages() {
     return true;

@@ -166,10 +166,14 @@ public abstract class EntryApplier<C, R, X extends Exception> {
               + " has a recorded outcome, which needs a factory of StateStore. A wrapper of that"
               + " factory must pass the ReplicaContext on unchanged");
     }
-    Applied<R> answer =
-        state()
-            .applyRecorded(
-                entry, record, new Redo(recorder, Objects.requireNonNull(posts.get()), at));
+    Redo redo = new Redo(recorder, Objects.requireNonNull(posts.get()), at);
+    Applied<R> answer;
+    at.beginRecord(record.placeInRound());
+    try {
+      answer = state().applyRecorded(entry, record, redo);
+    } finally {
+      at.endRecord();
+    }
     noteWrites(at, entry);
     recorded(entry, state().writes().lastRefused() == entry.index());
     return answer;

@@ -1,6 +1,7 @@
 package org.raftactors.actor.machine.applying;
 
 import java.time.Instant;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -25,6 +26,7 @@ public final class EntryContext implements BatchContext {
   private LogEntry entry;
   private boolean reported;
   private long written;
+  private OptionalLong evaluatedAfter = OptionalLong.empty();
 
   /**
    * The context of a first entry, in a partition that owns every key.
@@ -78,6 +80,20 @@ public final class EntryContext implements BatchContext {
     reported = false;
     written = 0;
     return this;
+  }
+
+  /** Tells the state machine that the present entry is applied from its record, until the end. */
+  void beginRecord(int placeInRound) {
+    evaluatedAfter = OptionalLong.of(entry.index() - placeInRound - 1);
+  }
+
+  void endRecord() {
+    evaluatedAfter = OptionalLong.empty();
+  }
+
+  @Override
+  public OptionalLong evaluatedAfter() {
+    return evaluatedAfter;
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.raftactors.actor.machine.applying;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -89,6 +90,11 @@ record HostedContext(
   @Override
   public @Nullable WriteBehind writeBehind() {
     return ofEntry.writeBehind();
+  }
+
+  @Override
+  public OptionalLong evaluatedAfter() {
+    return ofEntry.evaluatedAfter();
   }
 
   @Override

@@ -270,11 +270,9 @@ public final class Evaluation<C, R> {
       return divide(divisible, applier.pace.limit(divisible));
     }
     List<Verdict.Run> runs = new ArrayList<>(count);
-    Changes changes = new Changes();
-    long room =
-        Math.min(
-            Changes.MAX_BYTES,
-            PayloadLimit.MAX_BYTES - Recorded.size(Verdict.Empty.PASSED, request.bytes));
+    long roomInEntry = PayloadLimit.MAX_BYTES - Recorded.size(Verdict.Empty.PASSED, request.bytes);
+    Changes changes = new Changes(roomInEntry >= Changes.MAX_BYTES + Changes.ROOM_FOR_MARKS);
+    long room = Math.min(Changes.MAX_BYTES, roomInEntry);
     try {
       while (runs.size() < count) {
         if (divisible != null
@@ -285,7 +283,7 @@ public final class Evaluation<C, R> {
         }
         Verdict.Run run = runCommand(request, runs.size(), changes);
         room -= run.size();
-        if (room < 0) {
+        if (room + changes.markBytes() < 0) {
           throw new Changes.OutcomeTooLargeException();
         }
         runs.add(run);

@@ -22,10 +22,15 @@ import org.raftactors.core.hosted.Envelope;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Id;
 import org.raftactors.core.hosted.Outcome;
+import org.raftactors.core.hosted.Recorded;
+import org.raftactors.core.hosted.Verdict;
+import org.raftactors.core.log.EntryKind;
+import org.raftactors.core.log.LogEntry;
 import org.raftactors.core.log.Payload;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.post.Post;
+import org.raftactors.recording.Changes;
 
 /** Failures, and request ids in rows. A result is the number of the commands that took effect. */
 class EvaluationTest {
@@ -99,6 +104,33 @@ class EvaluationTest {
     assertThat(((Applied.Rejected<String>) rejected).detail())
         .contains("ArithmeticException")
         .doesNotContain("secret");
+  }
+
+  @Test
+  void record_tellsTheRowsWhichStateItsLeaderHasRead() {
+    round(once(1, ADD), once(2, ADD));
+    round(once(3, ADD), once(4, ADD), once(5, ADD));
+
+    assertThat(replica.evaluatedAfter).containsExactly(0L, 0L, 2L, 2L, 2L);
+  }
+
+  @Test
+  void mark_takesNoRoomFromTheChanges() {
+    replica.messageBytes = 3 << 20;
+    int markWithItsKey = 32 + 4;
+    int size = ((Verdict.Done) verdictOnSend()).runs().get(0).size() - markWithItsKey;
+
+    replica.messageBytes += Changes.MAX_BYTES - size;
+    assertThat(verdictOnSend()).isInstanceOf(Verdict.Done.class);
+    replica.messageBytes++;
+    assertThat(verdictOnSend()).isInstanceOf(Verdict.Failed.class);
+  }
+
+  private Verdict verdictOnSend() {
+    Payload request = once(1, body("send"));
+    Payload record = replica.evaluate(List.of(request)).get(0);
+    return Objects.requireNonNull(Recorded.of(new LogEntry(1, 1, 0, EntryKind.HOSTED, record)))
+        .verdict();
   }
 
   @Test

@@ -28,6 +28,7 @@ import org.raftactors.actor.machine.Tenancies;
 import org.raftactors.actor.machine.answering.HostAnswers;
 import org.raftactors.actor.machine.answering.UnansweredRequests;
 import org.raftactors.actor.machine.applying.BatchBudget;
+import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.actor.machine.applying.ChangedKeys;
 import org.raftactors.actor.machine.applying.CommandCalls;
 import org.raftactors.actor.machine.applying.EntryContext;
@@ -71,6 +72,13 @@ final class RecordingReplica implements Recorder {
 
   final List<LogEntry> log = new ArrayList<>();
   final Ids ids = new Ids(new HashMap<>());
+
+  /** The index of the state that the leader has read, as each redone command was told it. */
+  final List<Long> evaluatedAfter = new ArrayList<>();
+
+  /** The size of the message of the command "send". */
+  int messageBytes;
+
   boolean records = true;
   long counter;
   long millis;
@@ -173,6 +181,7 @@ final class RecordingReplica implements Recorder {
 
   @Override
   public void redo(ApplyContext context, byte[] changes) {
+    evaluatedAfter.add(((BatchContext) context).evaluatedAfter().orElseThrow());
     Changes.read(
         changes,
         (kind, key, name, value) -> {
@@ -219,6 +228,12 @@ final class RecordingReplica implements Recorder {
       changes.add(Changes.Kind.PUT, TEXT.encode("k"), TEXT.encode("n"), TEXT.encode("" + ++count));
       return switch ((String) command) {
         case "throw" -> throw new ArithmeticException("secret");
+        case "send" -> {
+          byte[] mark = new byte[changes.takesMark() ? 32 : 0];
+          changes.add(
+              Changes.Kind.SEND, TEXT.encode("k"), new byte[1], new byte[messageBytes], mark);
+          yield "sent";
+        }
         case "foreign" -> throw new KeyNotOwnedException("other");
         case "storage" ->
             throw new IllegalStateException(new StorageFailure("disk", new RuntimeException()));

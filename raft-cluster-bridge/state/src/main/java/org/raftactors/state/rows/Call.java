@@ -221,7 +221,17 @@ final class Call implements DiskState {
 
   /** Records a change of a draft. Too many changes fail the command, even if it catches that. */
   void note(Changes.Kind kind, String key, byte[] first, byte[] second) {
-    if (changes != null && !changes.add(kind, Text.encode(key), first, second)) {
+    note(kind, key, first, second, new byte[0]);
+  }
+
+  /** Tells whether the record of a draft takes the mark of the next message. */
+  boolean notesMark() {
+    return changes != null && changes.takesMark();
+  }
+
+  /** The same for a message, with the mark of its pair if {@link #notesMark}. */
+  void note(Changes.Kind kind, String key, byte[] first, byte[] second, byte[] mark) {
+    if (changes != null && !changes.add(kind, Text.encode(key), first, second, mark)) {
       refusal = Objects.requireNonNullElse(refusal, new Changes.OutcomeTooLargeException());
       throw refusal;
     }

@@ -45,7 +45,31 @@ record LetterRows(Call call) {
     return Objects.requireNonNullElseGet(get(section, pair), pair::none);
   }
 
+  /** Encodes a sender's mark for a record: the value of its row, or one byte if it has no row. */
+  static byte[] recorded(Letter last) {
+    return last.number() == 0 ? new byte[1] : valueOf(Section.SENT, last);
+  }
+
+  /** Decodes a {@linkplain #recorded recorded} mark of a pair whose row is still in that state. */
+  Letter fromRecord(Letter pair, byte[] address, byte[] recorded) {
+    byte[] value = recorded.length == 1 ? null : recorded;
+    call.access.run(() -> call.access.catalog().database().verify(address, value));
+    return value == null ? pair.none() : decode(Section.SENT, pair.from(), pair.to(), value);
+  }
+
   void put(Section section, Letter letter) {
+    call.writes().put(address(section, letter), valueOf(section, letter));
+  }
+
+  /**
+   * Stores a letter that has just been sent. No letter of its pair waits under its number, because
+   * the numbers only rise, and begin again only when no letter waits.
+   */
+  void addWaiting(Letter letter) {
+    call.writes().insert(address(Section.WAITING, letter), valueOf(Section.WAITING, letter));
+  }
+
+  private static byte[] valueOf(Section section, Letter letter) {
     byte[] body =
         section == Section.WAITING || section == Section.SUSPENDED
             ? letter.body()
@@ -53,7 +77,7 @@ record LetterRows(Call call) {
     ByteBuffer value = ByteBuffer.allocate(MARK_BYTES + body.length);
     value.putLong(letter.number()).putLong(letter.sentAt());
     value.putLong(letter.previous()).putLong(letter.hash()).put(body);
-    call.writes().put(address(section, letter), value.array());
+    return value.array();
   }
 
   @SuppressWarnings("EnumOrdinal") // part of the format
@@ -100,7 +124,7 @@ record LetterRows(Call call) {
         });
   }
 
-  private byte[] address(Section section, Letter letter) {
+  byte[] address(Section section, Letter letter) {
     boolean ofTarget = section == Section.RECEIVED;
     String key = ofTarget ? letter.to() : letter.from();
     byte[] other = Text.encode(ofTarget ? letter.from() : letter.to());

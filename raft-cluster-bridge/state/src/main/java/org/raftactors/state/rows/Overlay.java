@@ -23,9 +23,15 @@ final class Overlay {
    * @param value null if the row is deleted
    * @param command the number of the command that made the change, within this overlay
    * @param hash of the change
+   * @param isNew true if the database is known not to have the row, so that a deletion need not be
+   *     written
    */
   @SuppressWarnings("ArrayRecordComponent") // never changed or compared
-  record Change(byte @Nullable [] value, int command, long hash) {}
+  record Change(byte @Nullable [] value, int command, long hash, boolean isNew) {
+    Change asNotNew() {
+      return new Change(value, command, hash, false);
+    }
+  }
 
   /** What a change takes on the heap in addition to its address and value. */
   private static final int OVERHEAD = 144;
@@ -104,8 +110,21 @@ final class Overlay {
   }
 
   void put(byte[] address, byte[] value) {
+    put(address, value, false);
+  }
+
+  /** Puts a row that does not exist. If it is deleted while it is here, it is never written. */
+  void insert(byte[] address, byte[] value) {
+    put(address, value, true);
+  }
+
+  private void put(byte[] address, byte[] value, boolean isNew) {
     bytes += (long) OVERHEAD + address.length + value.length;
-    change(address, new Change(value, command, WriteHash.ofPut(address, value)));
+    Change change = new Change(value, command, WriteHash.ofPut(address, value), isNew);
+    Change earlier = change(address, change);
+    if (isNew && earlier != null && !earlier.isNew()) {
+      rows.put(address, change.asNotNew()); // The earlier deletion may hide a stored row.
+    }
     if (emptied != null) {
       emptied.written(List.of(address));
     }
@@ -113,7 +132,11 @@ final class Overlay {
 
   void delete(byte[] address) {
     bytes += (long) OVERHEAD + address.length;
-    change(address, new Change(null, command, WriteHash.ofDeletion(address)));
+    long ofDeletion = WriteHash.ofDeletion(address);
+    Change earlier = change(address, new Change(null, command, ofDeletion, false));
+    if (earlier != null && earlier.isNew()) {
+      rows.put(address, new Change(null, command, ofDeletion, true));
+    }
   }
 
   /** Deletes a range that is not empty. */
@@ -146,7 +169,8 @@ final class Overlay {
     hash = before + WriteHash.ofSection(section);
   }
 
-  private void change(byte[] address, @Nullable Change change) {
+  /** Returns the change that was replaced. */
+  private @Nullable Change change(byte[] address, @Nullable Change change) {
     addToFilter(address);
     Change earlier = replace(rows, address, change);
     if (earlier != null && earlier.command() == command) {
@@ -155,6 +179,7 @@ final class Overlay {
     if (change != null) {
       hash += change.hash();
     }
+    return earlier;
   }
 
   private <V> @Nullable V replace(Map<byte[], V> map, byte[] address, @Nullable V value) {
@@ -169,6 +194,11 @@ final class Overlay {
 
   @Nullable Change changeOf(byte[] address) {
     return filter == null || filter.get(bitOf(address)) ? rows.get(address) : null;
+  }
+
+  /** Tells whether a row has been changed or deleted, also as part of a range. */
+  boolean hides(byte[] address) {
+    return changeOf(address) != null || deletedAround(address) != null;
   }
 
   private void addToFilter(byte[] address) {
@@ -200,10 +230,14 @@ final class Overlay {
     return rows.isEmpty() && ranges.isEmpty();
   }
 
-  /** Gives the changes so far, for reading on another thread. */
+  /**
+   * Gives the changes so far, for reading on another thread, or for writing after some of them have
+   * been written. So no row of the copy is new.
+   */
   Overlay copy() {
     Overlay copy = new Overlay();
     copy.rows.putAll(rows);
+    copy.rows.replaceAll((address, change) -> change.isNew() ? change.asNotNew() : change);
     copy.ranges.putAll(ranges);
     return copy;
   }
@@ -231,10 +265,12 @@ final class Overlay {
         (address, change) -> {
           own.checkRow(address);
           byte[] value = change.value();
-          if (value == null) {
-            write.delete(address);
-          } else {
+          if (value != null) {
             write.put(address, value);
+          } else if (change.isNew()) {
+            write.omitDeletion(address);
+          } else {
+            write.delete(address);
           }
         });
   }

@@ -72,7 +72,8 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
             this::read,
             this::write,
             records,
-            new Forgetting(this::floor, least -> openBatch().raiseFloor(least)));
+            new Forgetting(this::floor, least -> openBatch().raiseFloor(least)),
+            new LeaderReads(stored, this::unwritten));
   }
 
   RowsPost post() {

@@ -62,6 +62,7 @@ final class RowsPost implements Post {
   private final StoredLetters stored;
   final SuspendedRows suspended;
   private final Forgetting forgetting;
+  private final LeaderReads leader;
 
   /** Lacks the letters of the open entry. Null until it is needed. */
   private @Nullable BacklogCount count;
@@ -77,7 +78,13 @@ final class RowsPost implements Post {
   private long withoutCaller;
 
   RowsPost(
-      ReplicaContext replica, Reads reads, Writes writes, boolean records, Forgetting forgetting) {
+      ReplicaContext replica,
+      Reads reads,
+      Writes writes,
+      boolean records,
+      Forgetting forgetting,
+      LeaderReads leader) {
+    this.leader = leader;
     this.forgetting = forgetting;
     this.records = records;
     this.replica = replica;
@@ -246,7 +253,19 @@ final class RowsPost implements Post {
   void send(Call call, ApplyContext context, String from, String to, byte[] body, boolean bounded) {
     LetterRows rows = new LetterRows(call);
     Letter none = Letter.none(from, to);
-    Letter last = call.isOnDraft() && count(rows).stalledPairs == 0 ? none : rows.mark(SENT, none);
+    boolean needsMark = !call.isOnDraft() || call.notesMark() || count(rows).stalledPairs > 0;
+    sendAfter(rows, context, needsMark ? rows.mark(SENT, none) : none, body, bounded);
+  }
+
+  /** Sends a recorded message, whose record may have the mark of its pair. */
+  void redoSend(Call call, ApplyContext context, Letter pair, byte[] mark, byte[] body) {
+    LetterRows rows = new LetterRows(call);
+    sendAfter(rows, context, leader.lastSent(rows, context, pair, mark), body, false);
+  }
+
+  private void sendAfter(
+      LetterRows rows, ApplyContext context, Letter last, byte[] body, boolean bounded) {
+    Call call = rows.call();
     long millis = forgetting.timeAfter(last, context.timestamp().toEpochMilli());
     Letter letter = last.followedBy(millis, body);
     BacklogCount.Item item = itemOf(rows, count(rows), letter);
@@ -256,11 +275,12 @@ final class RowsPost implements Post {
     } else if (!count(rows).hasRoomFor(item, heldBack, call.isOnDraft(), 1) && bounded) {
       throw new Declined(RejectCause.MESSAGE_BACKLOG_FULL);
     } else if (call.isOnDraft()) {
-      call.note(Changes.Kind.SEND, from, Text.encode(to), body);
+      byte[] mark = call.notesMark() ? LetterRows.recorded(last) : new byte[0];
+      call.note(Changes.Kind.SEND, last.from(), Text.encode(last.to()), body, mark);
       return;
     }
     rows.put(SENT, letter);
-    rows.put(WAITING, letter);
+    rows.addWaiting(letter);
     ofEntry.add(item);
     if (context.sender().filter(from::equals).isPresent()) {
       count(rows).sentByScheduled(item);
@@ -373,7 +393,10 @@ final class RowsPost implements Post {
               Predicate<Letter> isNext =
                   letter -> {
                     Letter last = marks.put(letter.pair(), letter);
-                    return letter.follows(last != null ? last : forgetting.received(rows, letter));
+                    return last != null
+                        ? letter.follows(last)
+                        : leader.hasAdmitted(rows, context, letter)
+                            || letter.follows(forgetting.received(rows, letter));
                   };
               return command.kind() == Packet.Kind.RESET
                   ? forgetting.received(rows, first).isUnchangedFrom(first)
@@ -390,6 +413,7 @@ final class RowsPost implements Post {
           count(rows).used = true;
           long millis = context.timestamp().toEpochMilli();
           if (command.kind().forgets()) {
+            leader.floorMayChange(context.index());
             forgetting.apply(rows, command, millis);
             return command;
           }

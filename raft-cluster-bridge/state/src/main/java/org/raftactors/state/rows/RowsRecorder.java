@@ -8,6 +8,7 @@ import org.raftactors.ApplyContext;
 import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.codec.ValueCheck;
 import org.raftactors.core.post.IdRows;
+import org.raftactors.core.post.Letter;
 import org.raftactors.recording.Changes;
 import org.raftactors.recording.Recorder;
 import org.raftactors.recording.RunningCommand;
@@ -48,15 +49,22 @@ final class RowsRecorder<C> implements Recorder {
     rows.write(
         context,
         call -> {
-          Changes.read(
+          Changes.readWithMarks(
               changes,
-              (kind, key, first, second) -> redo(call, context, kind, text(key), first, second));
+              (kind, key, first, second, mark) ->
+                  redo(call, context, kind, text(key), first, second, mark));
           return call;
         });
   }
 
   private void redo(
-      Call call, ApplyContext context, Changes.Kind kind, String key, byte[] first, byte[] second) {
+      Call call,
+      ApplyContext context,
+      Changes.Kind kind,
+      String key,
+      byte[] first,
+      byte[] second,
+      byte[] mark) {
     switch (kind) {
       case PUT -> call.writes().put(Layout.join(call.prefixOf(key), first), second);
       case DELETE -> call.writes().delete(Layout.join(call.prefixOf(key), first));
@@ -65,7 +73,7 @@ final class RowsRecorder<C> implements Recorder {
         byte[] end = second.length == 0 ? Layout.afterKey(prefix) : Layout.join(prefix, second);
         call.writes().deleteRange(Layout.join(prefix, first), end);
       }
-      case SEND -> rows.post().send(call, context, key, text(first), second, false);
+      case SEND -> rows.post().redoSend(call, context, Letter.none(key, text(first)), mark, second);
       case SCHEDULE -> {
         rows.post().schedule(call, key, first, second);
         rows.post().watchForLoop(call, context, key, second);

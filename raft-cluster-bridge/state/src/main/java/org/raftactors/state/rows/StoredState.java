@@ -91,6 +91,11 @@ final class StoredState {
     return lastWrite;
   }
 
+  /** Tells whether the database has no change of any entry after an index. */
+  boolean hasNothingAfter(long index) {
+    return !spilled && record.index() <= index;
+  }
+
   boolean isTemporary() {
     return replica == null;
   }

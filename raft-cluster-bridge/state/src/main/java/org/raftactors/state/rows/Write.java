@@ -44,6 +44,11 @@ final class Write implements AutoCloseable {
     batch.delete(address);
   }
 
+  /** Notes the deletion of a row that the database does not have, which a simulation verifies. */
+  void omitDeletion(byte[] address) {
+    database.verify(address, null);
+  }
+
   /** Deletes the rows that the database has in a range, which nobody else may write meanwhile. */
   void deleteRange(byte[] start, byte[] end) {
     if (deleteRows(start, end) > MOST_SINGLE_DELETIONS.get()) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 @InternalApi
 public interface Database extends Reader, AutoCloseable {
 
-  /** Lets a simulated database throw if a cache has given another value than the stored value. */
+  /** Lets a simulated database throw if a read was saved by assuming a wrong value. */
   default void verify(byte[] key, byte @Nullable [] cached) {}
 
   /** Begins a batch, whose changes take effect in their order. */

@@ -61,7 +61,7 @@ public final class MemoryDatabase implements Database {
   @Override
   public void verify(byte[] key, byte @Nullable [] cached) {
     if (!Arrays.equals(cached, get(key))) {
-      throw new AssertionError("The cache has a stale row at " + Arrays.toString(key));
+      throw new AssertionError("A stale row was assumed at " + Arrays.toString(key));
     }
   }
 

@@ -10,7 +10,9 @@ final class CountedDatabase implements Database {
   private final Database database;
   int steps;
   int writes;
+  int gets;
   int puts;
+  int deletes;
   int tombstones;
   int loaded;
   int flushes;
@@ -30,6 +32,7 @@ final class CountedDatabase implements Database {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
+    gets++;
     return database.get(key);
   }
 
@@ -81,6 +84,7 @@ final class CountedDatabase implements Database {
 
       @Override
       public void delete(byte[] key) {
+        deletes++;
         batch.delete(key);
       }
 

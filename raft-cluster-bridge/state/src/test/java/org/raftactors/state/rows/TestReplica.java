@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -51,6 +52,7 @@ final class TestReplica {
   long millis;
   Optional<String> sender = Optional.empty();
   boolean bounded = true;
+  OptionalLong evaluatedAfter = OptionalLong.empty();
 
   TestReplica(StateMachine<Step, Step, Object> machine) {
     this.machine = machine;
@@ -72,6 +74,11 @@ final class TestReplica {
   BatchContext nextEntry() {
     index++;
     return new Context(0, 1);
+  }
+
+  /** Returns the context of a command of the present entry. */
+  BatchContext command(int place, int commands) {
+    return new Context(place, commands);
   }
 
   Object call(Step command) {
@@ -242,6 +249,11 @@ final class TestReplica {
     @Override
     public WriteBehind writeBehind() {
       return new Behind();
+    }
+
+    @Override
+    public OptionalLong evaluatedAfter() {
+      return evaluatedAfter;
     }
 
     @Override
