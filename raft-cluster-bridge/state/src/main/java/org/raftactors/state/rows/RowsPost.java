@@ -282,7 +282,7 @@ final class RowsPost implements Post {
     rows.put(SENT, letter);
     rows.addWaiting(letter);
     ofEntry.add(item);
-    if (context.sender().filter(from::equals).isPresent()) {
+    if (context.sender().filter(last.from()::equals).isPresent()) {
       count(rows).sentByScheduled(item);
     }
     stored.noteAddition();
