@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [nodes, processes, upgrades, publishing, planted, search]
+        part: [nodes, processes, network, upgrades, publishing, planted, search]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -27,6 +27,9 @@ jobs:
           java-version: "17"
           cache: maven
       - uses: mamba-org/setup-micromamba@v2
+      - if: matrix.part == 'network'
+        name: Let users make namespaces
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/release ${{ matrix.part }}
       - if: failure()
         uses: actions/upload-artifact@v4

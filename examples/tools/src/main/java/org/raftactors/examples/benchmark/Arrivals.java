@@ -1,6 +1,5 @@
 package org.raftactors.examples.benchmark;
 
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongPredicate;
 
@@ -8,10 +7,9 @@ import java.util.function.LongPredicate;
  * The schedule of an open load, whose requests are due whether or not earlier ones are answered.
  *
  * @param rate requests a second, above 0
- * @param isRandom true for a Poisson process, as of independent users; false for equal intervals
  * @param leastPauseNanos the shortest pause of the sender, which saves wake-ups at high rates
  */
-record Arrivals(double rate, boolean isRandom, long leastPauseNanos) {
+record Arrivals(double rate, long leastPauseNanos) {
 
   /** Sends a request that was due at a time of {@link System#nanoTime}. */
   interface Sender {
@@ -19,11 +17,7 @@ record Arrivals(double rate, boolean isRandom, long leastPauseNanos) {
   }
 
   static Arrivals even(double rate, long leastPauseNanos) {
-    return new Arrivals(rate, false, leastPauseNanos);
-  }
-
-  static Arrivals random(double rate) {
-    return new Arrivals(rate, true, 0);
+    return new Arrivals(rate, leastPauseNanos);
   }
 
   /**
@@ -36,12 +30,10 @@ record Arrivals(double rate, boolean isRandom, long leastPauseNanos) {
     long now = start;
     long due = start;
     long number = 0;
-    double intervals = 0;
     while (isWanted.test(due)) {
       if (due - now <= 0) {
         sender.send(number++, due);
-        intervals += isRandom ? ThreadLocalRandom.current().nextExponential() : 1;
-        due = start + (long) (intervals * 1e9 / rate);
+        due = start + (long) (number * 1e9 / rate);
       } else {
         LockSupport.parkNanos(Math.max(leastPauseNanos, due - System.nanoTime()));
         now = System.nanoTime();

@@ -98,6 +98,9 @@ final class OptionRules {
           "--accounts",
           "--rate",
           "--restart-rate",
+          "--restarts",
+          "--cut",
+          "--starter",
           "--ids",
           "--etcd",
           "--prewarm",
@@ -210,11 +213,18 @@ final class OptionRules {
   private static void checkService(Options options, Set<String> given) {
     refuse(options.rate() == 0, "--scenario service needs a --rate above 0");
     Cases cases = new Cases(options.service().cases(), given);
-    cases.need("--measure", "latency");
+    cases.need("--measure", "latency", "overload");
+    cases.need("--restarts", "deploy", "roll");
+    cases.need("--cut", "cut");
     cases.need("--restart-rate", "roll", "kill");
     cases.need("--ids", "start");
-    for (String option : List.of("--rate", "--prewarm", "--warm", "--etcd")) {
-      cases.need(option, "latency", "roll", "kill");
+    for (String option : List.of("--rate", "--prewarm", "--warm")) {
+      cases.need(option, "latency", "overload", "deploy", "roll", "kill");
+    }
+    for (String option : List.of("--etcd", "--starter")) {
+      refuse(
+          given.contains(option) && cases.chosen().equals(List.of(ServiceOptions.Case.START)),
+          option + " has no effect if --cases has only start");
     }
   }
 

@@ -109,6 +109,17 @@ final class OptionsParser {
   @Range(min = 1, max = 100_000)
   int restartRate = 200;
 
+  @Option(names = "--restarts", paramLabel = "N")
+  @Range(min = 1, max = ServiceOptions.NODES)
+  int restarts = ServiceOptions.NODES;
+
+  @Option(names = "--cut", paramLabel = "SECONDS")
+  @Range(min = 1, max = 240)
+  int cut = 60;
+
+  @Option(names = "--starter", paramLabel = "NAME=LIST")
+  List<String> starters = new ArrayList<>();
+
   @Option(names = "--etcd", paramLabel = "DIR")
   @Nullable Path etcd;
 
@@ -239,7 +250,7 @@ final class OptionsParser {
   }
 
   private void serviceDefaults() {
-    cases = given.contains("--cases") ? cases : ServiceOptions.ALL_CASES;
+    cases = given.contains("--cases") ? cases : ServiceOptions.USUAL_CASES;
     accounts = given.contains("--accounts") ? accounts : 1_000;
     rate = given.contains("--rate") ? rate : 1_000;
     rounds = given.contains("--rounds") ? rounds : 3;
@@ -344,8 +355,11 @@ final class OptionsParser {
         wallet(),
         new ServiceOptions(
             casesOf(Scenario.SERVICE, ServiceOptions.Case.values()),
+            ServiceOptions.starters(starters, jvm),
             accounts,
             restartRate,
+            restarts,
+            cut,
             ids,
             etcd),
         classArchive,

@@ -1,51 +1,63 @@
 package org.raftactors.examples.benchmark;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.raftactors.examples.benchmark.ServiceOptions.Case;
-import org.raftactors.examples.process.NodeProcess;
+import org.raftactors.examples.service.EtcdService;
+import org.raftactors.examples.service.Host;
+import org.raftactors.examples.service.Network;
+import org.raftactors.examples.service.NetworkTrial;
+import org.raftactors.examples.service.Priorities;
+import org.raftactors.examples.service.Service;
+import org.raftactors.examples.service.Starter;
+import org.raftactors.examples.service.StarterService;
 
 /**
- * The first service as its callers see it, beside etcd: at a moderate load, through a rolling
- * restart, and after a kill. Both systems stay up and take turns, in reverse order in every second
- * round. Afterwards, a single node with a long history takes turns in starting with an empty one.
+ * The first service as its callers see it, beside etcd and beside other starters. Under load, the
+ * systems take turns, in reverse order in every second round, and all others are frozen meanwhile.
+ * The faults of the network mostly wait, so all systems get those at the same time.
  */
 final class ServiceScenario {
 
-  /** More new connections at once could overflow the servers' backlogs. */
-  private static final int USUALLY_IN_FLIGHT = 150;
+  private static final int FILL_STEP = 500_000;
 
-  /** Requests that hang at one node must leave room for those that show the end of a gap. */
-  private static final int IN_FLIGHT_IN_RESTARTS = 800;
-
-  private static final int WARMING_STEP_SECONDS = 2;
-  private static final int MOST_SETTLING_SECONDS = 3;
-  private static final int DRAINING_MILLIS = 500;
-  private static final int AFTER_KILL_MILLIS = 3_500;
+  /**
+   * Without a remedy, a firewall that has forgotten its connections stops a cluster for minutes.
+   */
+  private static final int MOST_OUTAGE_SECONDS = 20;
 
   private final Options options;
   private final ServiceOptions sizes;
+  private final Path root;
   private final Results results;
-  private final StarterService wallet;
-  private final StarterService aged;
-  private final StarterService empty;
-  private final List<Service> clusters = new ArrayList<>();
+  private final List<Starter> starters = new ArrayList<>();
+
+  /** Kills the processes that may run. A shutdown hook may run these at any time. */
+  private final List<Runnable> ends = new ArrayList<>();
+
+  private boolean isClosed;
+  private boolean moneyAddsUp = true;
 
   private ServiceScenario(Options options, Path root, Results results) {
     this.options = options;
     this.sizes = options.service();
+    this.root = root;
     this.results = results;
-    wallet = new StarterService(Results.OURS, 3, options, root);
-    aged = new StarterService("long-history", 1, options, root);
-    empty = new StarterService("empty", 1, options, root);
-    clusters.add(wallet);
-    EtcdService.find(sizes.etcd()).ifPresent(found -> clusters.add(new EtcdService(found, root)));
   }
 
   static Benchmark.Run prepare(Options options, Path root, Results results) {
@@ -53,161 +65,281 @@ final class ServiceScenario {
     return new Benchmark.Run(scenario::run, scenario::close);
   }
 
-  /** Returns false if the wallet's money does not add up. */
+  /** Returns false if a wallet's money does not add up. */
   private boolean run() throws Exception {
-    wallet.makeClassArchive();
-    boolean good = true;
-    List<Case> loads = sizes.cases().stream().filter(each -> each != Case.START).toList();
-    if (!loads.isEmpty()) {
-      startClusters();
-      for (Case each : loads) {
-        rounds(each, clusters);
-      }
-      good = results.addMoney(wallet.name, wallet.missingCents());
-      clusters.forEach(Service::close);
+    List<Case> faults = sizes.cases().stream().filter(Case::needsNetwork).toList();
+    List<Case> loads =
+        sizes.cases().stream().filter(each -> each != Case.START && !each.needsNetwork()).toList();
+    Optional<String> obstacle = faults.isEmpty() ? Optional.empty() : Network.obstacle();
+    if (obstacle.isPresent()) {
+      throw new IllegalStateException(obstacle.get());
     }
-    if (sizes.cases().contains(Case.START)) {
-      aged.fill(sizes.ids());
-      aged.start();
-      good &= results.addMoney(aged.name, aged.missingCents());
-      aged.nodes.get(0).terminate();
-      startAndStop(empty);
-      rounds(Case.START, List.of(aged, empty));
-    }
-    return good;
-  }
-
-  private void startClusters() throws Exception {
-    if (clusters.size() == 1) {
+    if (sizes.etcdProgram().isEmpty() && !sizes.cases().equals(List.of(Case.START))) {
       System.err.println(
           "benchmark: measuring only the wallet, because etcd was not found. Install it, or name"
               + " its directory with --etcd.");
     }
-    for (Service service : clusters) {
-      System.err.println("benchmark: starting " + service.name + ", and opening its accounts");
-      service.start();
-      ServiceLoad.forEachAccount(
-          service, sizes.accounts(), Service.Action.DEPOSIT, Bank.OPENING_CENTS);
+    makeClassArchives();
+    if (!loads.isEmpty()) {
+      underLoad(loads);
     }
-    wallet.locateAccounts();
-    prewarm();
+    if (sizes.cases().contains(Case.START)) {
+      starts();
+    }
+    if (!faults.isEmpty()) {
+      onNetworks(faults);
+    }
+    return moneyAddsUp;
   }
 
-  /** Raises the load in short steps, so that no long backlog arises. Etcd has no JIT compiler. */
-  private void prewarm() throws Exception {
-    LongPredicate inTime = Callers.during(options.prewarmSeconds());
-    try (var load = new ServiceLoad(wallet, sizes.accounts(), USUALLY_IN_FLIGHT)) {
-      for (int step = 0; inTime.test(step); step++) {
-        double share =
-            Math.min(1, 0.4 + 2.0 * step * WARMING_STEP_SECONDS / options.prewarmSeconds());
-        ObjectNode figures = load.offer(share * options.rate(), WARMING_STEP_SECONDS);
-        if (step % 5 == 0) {
-          System.err.println("benchmark: warming up " + figures);
-        }
+  private void makeClassArchives() throws Exception {
+    Map<Path, Path> archives = new HashMap<>();
+    for (Starter each : sizes.starters()) {
+      if (!each.hasClassArchive() && !archives.containsKey(each.checkout())) {
+        System.err.println("benchmark: making the class archive of " + each.name());
+        Path archive = root.resolve(each.name() + ".jsa");
+        own(new StarterService(each, List.of(), 0, root)).train(archive);
+        archives.put(each.checkout(), archive);
       }
+      Path made = each.hasClassArchive() ? null : archives.get(each.checkout());
+      starters.add(made == null ? each : each.withClassArchive(made));
     }
   }
 
-  private void rounds(Case chosen, List<Service> services) throws Exception {
-    List<Service> turns = new ArrayList<>(services);
+  /** Prepares a cluster of each system. */
+  private List<Service> clusters(Callable<List<? extends Host>> hosts, Path home) throws Exception {
+    List<Service> all = new ArrayList<>();
+    for (Starter starter : starters) {
+      all.add(own(new StarterService(starter, hosts.call(), sizes.accounts(), home)));
+    }
+    Optional<Path> etcd = sizes.etcdProgram();
+    if (etcd.isPresent()) {
+      all.add(own(new EtcdService(etcd.get(), hosts.call(), sizes.accounts(), home)));
+    }
+    return all;
+  }
+
+  private static void open(Service service) throws Exception {
+    System.err.println("benchmark: starting " + service.name() + ", and opening its accounts");
+    service.start();
+    service.openAccounts();
+  }
+
+  private void underLoad(List<Case> cases) throws Exception {
+    Priorities.obstacle()
+        .ifPresent(
+            failure ->
+                System.err.println(
+                    "benchmark: starting nodes and callers compete with the running nodes, which"
+                        + " is unfair to JVMs. Run as root on Linux to avoid that. "
+                        + failure));
+    List<Service> clusters =
+        clusters(() -> Collections.nCopies(ServiceOptions.NODES, Host.LOCAL), root);
+    List<ServiceTurns> systems = clusters.stream().map(c -> new ServiceTurns(c, options)).toList();
+    for (ServiceTurns system : systems) {
+      open(system.service());
+      if (system.service() instanceof StarterService wallet) {
+        wallet.locateAccounts();
+      }
+      system.prewarm();
+      system.service().freeze();
+    }
+    for (Case chosen : cases) {
+      List<ServiceTurns> order = new ArrayList<>(systems);
+      for (int round = 1; round <= options.rounds(); round++) {
+        results.beginRound(round);
+        for (ServiceTurns system : order) {
+          turn(chosen, system);
+        }
+        Collections.reverse(order);
+      }
+      compare(chosen, clusters);
+    }
+    for (Service service : clusters) {
+      service.thaw();
+      countMoney(service, 0);
+      service.close();
+    }
+  }
+
+  private void turn(Case chosen, ServiceTurns system) throws Exception {
+    Service service = system.service();
+    service.thaw();
+    ObjectNode figures =
+        switch (chosen) {
+          case LATENCY -> system.latency();
+          case OVERLOAD -> system.overload();
+          case DEPLOY -> system.deploy();
+          case ROLL -> system.roll();
+          case KILL -> system.kill();
+          case START, FORGET, CUT, VANISH -> throw new IllegalArgumentException(chosen.word());
+        };
+    service.requireAllAlive();
+    results.add(Results.line(chosen.word(), service.name()).setAll(figures));
+    if (service instanceof StarterService wallet) {
+      wallet.settleDepositsAndWithdrawals();
+    }
+    service.freeze();
+  }
+
+  /** Each system has a network of its own, so that the machine of its own leader can vanish. */
+  private void onNetworks(List<Case> cases) throws Exception {
+    List<Network> networks = new ArrayList<>();
+    Callable<List<? extends Host>> machines =
+        () -> {
+          Network network = new Network();
+          atEnd(network::close);
+          networks.add(network);
+          return Stream.generate(network::addMachine).limit(ServiceOptions.NODES).toList();
+        };
+    List<Service> clusters = clusters(machines, root.resolve("network"));
+    for (Service service : clusters) {
+      open(service);
+    }
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      // A system that heals early does not wait, so the slowest system alone decides the length.
+      List<Future<List<ObjectNode>>> running = new ArrayList<>();
+      for (Service service : clusters) {
+        Network network = networks.get(running.size());
+        running.add(threads.submit(() -> faults(cases, network, service)));
+      }
+      for (Future<List<ObjectNode>> each : running) {
+        each.get().forEach(results::add);
+      }
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("a fault was not measured: " + e.getCause(), e);
+    } finally {
+      threads.shutdownNow();
+    }
+    cases.forEach(chosen -> compare(chosen, clusters));
+    for (Service service : clusters) {
+      countMoney(service, 0);
+    }
+  }
+
+  private List<ObjectNode> faults(List<Case> cases, Network network, Service service)
+      throws Exception {
+    NetworkTrial trial = new NetworkTrial(network, service, MOST_OUTAGE_SECONDS);
+    // TCP's back-off can make an outage last as long again as its cause.
+    var afterCut = new NetworkTrial(network, service, MOST_OUTAGE_SECONDS + sizes.cutSeconds());
+    List<ObjectNode> lines = new ArrayList<>();
     for (int round = 1; round <= options.rounds(); round++) {
-      results.beginRound(round);
-      for (Service service : turns) {
+      for (Case chosen : cases) {
         ObjectNode figures =
             switch (chosen) {
-              case LATENCY -> latency(service);
-              case ROLL -> disturb(service, balancer -> roll(service, balancer));
-              case KILL -> kill(service);
-              case START -> startAndStop(service);
+              case FORGET -> trial.forget();
+              case CUT -> afterCut.cut(sizes.cutSeconds());
+              case VANISH -> trial.vanish();
+              default -> throw new IllegalArgumentException(chosen.word());
             };
-        results.add(Results.line(chosen.word(), service.name).setAll(figures));
-        if (services.size() > 1 && chosen != Case.START) {
-          Machine.awaitIdle(service::cpuSeconds, MOST_SETTLING_SECONDS);
-        }
+        System.err.println("benchmark: " + chosen.word() + " " + service.name() + " " + figures);
+        lines.add(Results.line(chosen.word(), service.name()).put("round", round).setAll(figures));
       }
-      Collections.reverse(turns);
     }
-    results.beginRound(0);
-    compare(chosen, services.stream().map(service -> service.name).toList());
+    return lines;
   }
 
-  private ObjectNode latency(Service service) throws Exception {
-    try (var load = new ServiceLoad(service, sizes.accounts(), USUALLY_IN_FLIGHT)) {
-      load.offer((double) options.rate(), options.warmSeconds());
-      long self = ProcessHandle.current().pid();
-      double ofLoad = Machine.cpuSeconds(self);
-      double ofNodes = service.cpuSeconds();
-      ObjectNode figures = load.offer((double) options.rate(), options.measureSeconds());
-      service.requireAllAlive();
-      double scale = 1e6 / Math.max(1, figures.path("requests").asInt());
-      return figures
-          .put("rate", options.rate())
-          .put("cpu_us", Math.round(scale * (service.cpuSeconds() - ofNodes)))
-          .put("load_cpu_us", Math.round(scale * (Machine.cpuSeconds(self) - ofLoad)));
+  /** A single node with a long history takes turns in starting with an empty one. */
+  private void starts() throws Exception {
+    StarterService aged = single("long-history");
+    StarterService empty = single("empty");
+    fill(aged);
+    aged.start();
+    countMoney(aged, sizes.ids());
+    aged.nodes().get(0).process().terminate();
+    startAndStop(empty);
+    List<Service> order = new ArrayList<>(List.of(aged, empty));
+    for (int round = 1; round <= options.rounds(); round++) {
+      results.beginRound(round);
+      for (Service each : order) {
+        results.add(Results.line(Case.START.word(), each.name()).setAll(startAndStop(each)));
+      }
+      Collections.reverse(order);
     }
+    compare(Case.START, List.of(aged, empty));
   }
 
-  private ObjectNode disturb(Service service, ServiceLoad.Event event) throws Exception {
-    try (var load = new ServiceLoad(service, sizes.accounts(), IN_FLIGHT_IN_RESTARTS)) {
-      load.offer(sizes.restartRate(), options.warmSeconds());
-      service.requireAllAlive();
-      return load.offer(sizes.restartRate(), event).put("rate", sizes.restartRate());
-    }
+  private StarterService single(String name) throws IOException {
+    Starter ours = starters.get(0);
+    Starter named = new Starter(name, ours.checkout(), ours.jvm());
+    return own(new StarterService(named, List.of(Host.LOCAL), sizes.accounts(), root.resolve("1")));
   }
 
-  private static void roll(Service service, Balancer balancer) throws Exception {
-    for (NodeProcess node : service.nodes) {
-      TimeUnit.SECONDS.sleep(1);
-      balancer.remove(node);
-      TimeUnit.MILLISECONDS.sleep(DRAINING_MILLIS);
-      node.terminate();
-      service.start();
-      balancer.add(node);
+  /** Stores deposits in the only node, which must be stopped. That is much faster without HTTP. */
+  private void fill(StarterService single) throws Exception {
+    List<String> jvm = new ArrayList<>(single.optionsOfFirstNode());
+    jvm.add("-D" + WalletServer.ACCOUNTS + "=" + sizes.accounts());
+    ServerProcess filler =
+        new NodeLauncher(single.home(), single.remotingPorts(), options.partitions())
+            .start(1, jvm, WalletServer.class);
+    try {
+      filler.await("ready", Service.PATIENCE_SECONDS);
+      for (int from = 0; from < sizes.ids(); from += FILL_STEP) {
+        int to = Math.min(sizes.ids(), from + FILL_STEP);
+        filler.ask("fill 1024 0 " + from + " " + to, "done", Service.PATIENCE_SECONDS);
+        System.err.println("benchmark: " + to + " request ids are stored");
+      }
+    } finally {
+      filler.stop();
     }
-    TimeUnit.SECONDS.sleep(3);
-  }
-
-  /** The killed node starts again after the measurement. */
-  private ObjectNode kill(Service service) throws Exception {
-    service.leader(); // A node's first answer to this question loads classes, which must not count.
-    ObjectNode figures =
-        disturb(
-            service,
-            balancer -> {
-              TimeUnit.SECONDS.sleep(1);
-              NodeProcess leader = service.leader();
-              balancer.writeOff(leader);
-              leader.kill();
-              TimeUnit.MILLISECONDS.sleep(AFTER_KILL_MILLIS);
-            });
-    service.start();
-    return figures;
   }
 
   private static ObjectNode startAndStop(Service single) throws Exception {
     long launched = System.nanoTime();
     single.start();
-    ObjectNode figures = JsonNodeFactory.instance.objectNode().put("cpu_s", single.cpuSeconds());
+    ObjectNode figures = JsonNodeFactory.instance.objectNode();
+    figures.put("cpu_s", ServiceTurns.cpuSeconds(single));
     figures.put("ready_s", Results.thousandths((System.nanoTime() - launched) / 1e9));
-    single.nodes.get(0).terminate();
+    single.nodes().get(0).process().terminate();
     return figures;
   }
 
-  private void compare(Case chosen, List<String> names) {
+  private void countMoney(Service service, long furtherCents) throws Exception {
+    if (service instanceof StarterService wallet) {
+      moneyAddsUp &= results.addMoney(wallet.name(), wallet.missingCents(furtherCents));
+    }
+  }
+
+  /** Reports the medians of each system, and the ratios of each system to the last. */
+  private void compare(Case chosen, List<Service> services) {
+    results.beginRound(0);
     TableRatios ratios = new TableRatios(results.lines(), options.rounds());
-    names.forEach(name -> results.add(ratios.medians(chosen.word(), name, chosen.figures())));
-    if (names.size() > 1) {
+    List<String> names = services.stream().map(Service::name).toList();
+    for (String name : names) {
+      ObjectNode medians = ratios.medians(chosen.word(), name, chosen.figures());
+      if (chosen == Case.DEPLOY) {
+        List<JsonNode> rounds = ratios.inAllRounds(chosen.word(), name);
+        medians.put("timely_share_of_all", ServiceTurns.timelyShare(rounds));
+      }
+      results.add(medians);
+      System.err.println(TableRatios.textOfMedians(medians, chosen.figures()));
+    }
+    String base = names.get(names.size() - 1);
+    for (String name : names.subList(0, names.size() - 1)) {
       for (String figure : chosen.figures()) {
-        ObjectNode row = ratios.ofService(chosen.word(), figure, names.get(0), names.get(1));
+        ObjectNode row = ratios.ofService(chosen.word(), figure, name, base);
         results.add(row);
         System.err.println(TableRatios.text(row, options.rounds()));
       }
     }
   }
 
-  private void close() {
-    clusters.forEach(Service::close);
-    aged.close();
-    empty.close();
+  private <S extends Service> S own(S service) {
+    atEnd(service::close);
+    return service;
+  }
+
+  private synchronized void atEnd(Runnable end) {
+    if (isClosed) {
+      end.run();
+      throw new IllegalStateException("the benchmark is ending");
+    }
+    ends.add(end);
+  }
+
+  private synchronized void close() {
+    isClosed = true;
+    ends.forEach(Runnable::run);
   }
 }

@@ -23,6 +23,7 @@ import org.raftactors.examples.benchmark.TableOptions.Row;
 final class TableRatios {
 
   private static final String RATE = "ops_s";
+  private static final String RANGE = "_range";
 
   /** Other processes that use more cores than this disturb a measurement. */
   private static final double DISTURBED = 0.2;
@@ -96,15 +97,25 @@ final class TableRatios {
         .without("errors");
   }
 
-  /** Returns a line with the medians of a system's rounds, and the sum of their errors. */
+  List<JsonNode> inAllRounds(String kind, String peer) {
+    return IntStream.rangeClosed(1, rounds)
+        .boxed()
+        .flatMap(round -> printed(peer, kind, round))
+        .toList();
+  }
+
+  /**
+   * Returns a line with the medians and ranges of a system's rounds, and the sum of their errors.
+   */
   ObjectNode medians(String kind, String peer, List<String> figures) {
-    List<JsonNode> all =
-        IntStream.rangeClosed(1, rounds)
-            .boxed()
-            .flatMap(round -> printed(peer, kind, round))
-            .toList();
+    List<JsonNode> all = inAllRounds(kind, peer);
     ObjectNode line = Results.line("median", peer).put("of", kind);
-    figures.forEach(figure -> line.put(figure, thousandths(Results.median(all, figure))));
+    for (String figure : figures) {
+      var values =
+          all.stream().mapToDouble(each -> each.path(figure).asDouble()).summaryStatistics();
+      line.put(figure, Math.round(Results.median(all, figure) * 1e4) / 1e4);
+      line.putArray(figure + RANGE).add(values.getMin()).add(values.getMax());
+    }
     return line.put("errors", all.stream().mapToLong(each -> each.path("errors").asLong()).sum());
   }
 
@@ -164,7 +175,7 @@ final class TableRatios {
       IntFunction<List<JsonNode>> base) {
     ObjectNode line = JsonNodeFactory.instance.objectNode().put("kind", "row");
     line.put("row", row).put("title", title).put("figure", figure);
-    line.put("better", figure.equals(RATE) ? "higher" : "lower");
+    line.put("better", figure.equals(RATE) || figure.startsWith("timely") ? "higher" : "lower");
     ArrayNode ourFigures = line.putArray("ours");
     ArrayNode baseFigures = line.putArray("base");
     List<Double> ratios = new ArrayList<>();
@@ -194,6 +205,17 @@ final class TableRatios {
           .ifPresent(cores -> line.put("other_cpu_cores", cores));
     }
     return line;
+  }
+
+  /** Returns a line of {@link #medians} for a terminal. */
+  static String textOfMedians(JsonNode line, List<String> figures) {
+    List<String> parts = new ArrayList<>();
+    for (String figure : figures) {
+      JsonNode range = line.path(figure + RANGE);
+      parts.add("%s %s (%s to %s)".formatted(figure, line.get(figure), range.get(0), range.get(1)));
+    }
+    return "%-16s %s: %s"
+        .formatted(line.path("of").asText(), line.path("peer").asText(), String.join(", ", parts));
   }
 
   /** Returns a row for a terminal, with each reason to doubt it. */

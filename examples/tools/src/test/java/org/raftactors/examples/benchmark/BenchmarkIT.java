@@ -3,18 +3,14 @@ package org.raftactors.examples.benchmark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
-import org.raftactors.examples.process.SharedClasses;
 
 /**
  * The benchmark measures in every way that it offers. Its figures say nothing here. Most of these
@@ -25,42 +21,11 @@ import org.raftactors.examples.process.SharedClasses;
 @Tag("processes")
 class BenchmarkIT {
 
-  /** JVMs that are quickly there and small. */
-  private static final List<String> SMALL =
-      List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-
   @TempDir private Path directory;
   @TempDir private Path output;
 
   private List<JsonNode> run(String line) throws Exception {
-    List<String> arguments = new ArrayList<>(List.of(line.split(" ")));
-    arguments.addAll(SMALL);
-    arguments.add("-Draft-actors.partition.max-queue-time=1m"); // a stall is no error here
-    arguments.addAll(List.of("--data-dir", directory.toString()));
-    if (!arguments.contains("--class-archive")) {
-      arguments.addAll(List.of(SharedClasses.options().split(" ")));
-    }
-    arguments.add(0, Path.of("..", "bin", "benchmark").toString());
-    Path out = output.resolve("out");
-    Path err = output.resolve("err");
-    ProcessBuilder builder =
-        new ProcessBuilder(arguments).redirectOutput(out.toFile()).redirectError(err.toFile());
-    builder.environment().put("JAVA_OPTS", String.join(" ", SMALL) + " " + SharedClasses.options());
-    Process benchmark = builder.start();
-    try {
-      assertThat(benchmark.waitFor(10, TimeUnit.MINUTES)).as("%s ends", arguments).isTrue();
-    } finally {
-      benchmark.descendants().forEach(ProcessHandle::destroyForcibly);
-      benchmark.destroyForcibly();
-    }
-    assertThat(benchmark.exitValue())
-        .as("%s: %s%s", arguments, Files.readString(out), Files.readString(err))
-        .isZero();
-    List<JsonNode> lines = new ArrayList<>();
-    for (String each : Files.readAllLines(out)) {
-      lines.add(new ObjectMapper().readTree(each));
-    }
-    return lines;
+    return SmallBenchmark.run(line, directory, output);
   }
 
   private static void assertNodesOf(JsonNode line, String... names) {
@@ -182,6 +147,22 @@ class BenchmarkIT {
         .extracting(line -> line.path("kind").asText())
         .containsExactly("latency", "median", "money");
     assertThat(lines.get(2).path("missing_cents").asLong(-1)).isZero();
+  }
+
+  @Test
+  void service_isOverloadedAndRestarted() throws Exception {
+    List<JsonNode> lines =
+        run(
+            "--scenario service --cases overload,deploy,roll --accounts 20 --rate 10 --restart-rate"
+                + " 10 --restarts 1 --rounds 1 --prewarm 0 --warm 0 --measure 3 --etcd "
+                + directory);
+
+    assertThat(lines)
+        .extracting(line -> line.path("kind").asText())
+        .containsExactly("overload", "median", "deploy", "median", "roll", "median", "money");
+    assertThat(lines.get(0).path("wasted_4x").asDouble(-1)).isBetween(0.0, 1.0);
+    assertThat(lines.get(3).path("timely_share_of_all").asDouble()).isPositive();
+    assertThat(lines.get(5).path("gap_ms_range")).hasSize(2);
   }
 
   @Test

@@ -1,0 +1,224 @@
+package org.raftactors.examples.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.SocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.raftactors.examples.service.Request.Action;
+import org.raftactors.testkit.ports.FreePorts;
+
+/**
+ * Nodes of the unchanged starter project, and the balances that their answers imply. The nodes are
+ * seen only through their ports for callers and operators.
+ */
+public final class StarterService extends Service {
+
+  private static final int AUDIT_SECONDS = 120;
+
+  private final ObjectMapper json = new ObjectMapper();
+  private final Starter starter;
+  private final Path home;
+  private final List<Host> hosts;
+  private final List<Integer> remotingPorts;
+  private final List<Integer> adminPorts;
+  private final List<SocketAddress> admins = new ArrayList<>();
+  private final int[] partitions;
+  private final long[] expected;
+
+  /** Writes whose callers have given up, and which may have been applied. */
+  private final List<Request> doubts = new ArrayList<>();
+
+  /** Prepares a node on each host. Their data and logs go to a folder in the given one. */
+  public StarterService(Starter starter, List<? extends Host> hosts, int accounts, Path root)
+      throws IOException {
+    super(starter.name(), accounts);
+    this.starter = starter;
+    this.hosts = List.copyOf(hosts);
+    home = root.resolve(starter.name());
+    remotingPorts = FreePorts.find(hosts.size());
+    adminPorts = FreePorts.find(hosts.size());
+    partitions = new int[accounts];
+    expected = new long[accounts];
+    for (int port : FreePorts.find(hosts.size())) {
+      int i = nodes.size();
+      List<String> settings = settings(i);
+      settings.add("-Dhttp-port=" + port);
+      nodes.add(new Node("n" + (i + 1), hosts.get(i), port, starter.nodeCommand(settings), home));
+      admins.add(hosts.get(i).reach(adminPorts.get(i)));
+    }
+  }
+
+  private List<String> settings(int node) {
+    String id = "n" + (node + 1);
+    List<String> jvm = new ArrayList<>(List.of("-Draft-actors.node.node-id=" + id));
+    jvm.add("-Dpekko.remote.artery.canonical.hostname=" + hosts.get(node).address());
+    jvm.add("-Dpekko.remote.artery.canonical.port=" + remotingPorts.get(node));
+    jvm.add("-Draft-actors.admin.server.port=" + adminPorts.get(node));
+    jvm.add("-Draft-actors.persistence.rocksdb.store.directory=" + home.resolve(id));
+    for (int i = 0; i < hosts.size(); i++) {
+      String address = hosts.get(i).address() + ":" + remotingPorts.get(i);
+      jvm.add("-Draft-actors.node.initial-nodes." + i + "=n" + (i + 1) + "@" + address);
+    }
+    return jvm;
+  }
+
+  /** Returns the JVM options with which another program can take the place of the first node. */
+  public List<String> optionsOfFirstNode() throws IOException {
+    return starter.options(settings(0));
+  }
+
+  /** Returns the folder with the data and the log of each node. */
+  public Path home() {
+    return home;
+  }
+
+  public List<Integer> remotingPorts() {
+    return remotingPorts;
+  }
+
+  /** Makes a class archive, as the starter's build does. */
+  public void train(Path archive) throws Exception {
+    Node training = new Node("training", Host.LOCAL, 0, starter.trainingCommand(archive), home);
+    launch(training, false);
+    await("its class archive", () -> !training.process().isAlive());
+    if (training.process().awaitExit() != 0 || !Files.exists(archive)) {
+      throw new IllegalStateException(
+          "no class archive was made: " + training.process().outputTail(5));
+    }
+  }
+
+  /** Asks for the partition of each account, which the gaps need. */
+  public void locateAccounts() throws Exception {
+    for (int i = 0; i < partitions.length; i++) {
+      int account = i;
+      await(
+          "the partition of an account",
+          () -> {
+            JsonNode found = list(0, "/cluster/partitions?key=account" + account);
+            partitions[account] = found.at("/0/id").asInt();
+            return found.size() == 1;
+          });
+    }
+  }
+
+  /** Returns the partitions that a route for operators lists, or none if it fails. */
+  private JsonNode list(int node, String path) throws IOException {
+    Answer answer = Connection.ask(admins.get(node), "GET " + path, "");
+    return json.readTree(answer.status() == 200 ? answer.text() : "{}").path("partitions");
+  }
+
+  /** Repeats the writes in doubt with their ids. Transfers do not change the sum, so they stay. */
+  public void settleDepositsAndWithdrawals() throws IOException {
+    List<Request> open = doubts.stream().filter(each -> each.action() != Action.TRANSFER).toList();
+    doubts.removeIf(each -> each.action() != Action.TRANSFER);
+    ServiceLoad.decide(this, open);
+  }
+
+  /**
+   * Returns the cents that were paid in, minus all balances. Waits for credits on their way.
+   *
+   * @param further the cents that were paid in without these callers
+   */
+  public long missingCents(long further) throws Exception {
+    settleDepositsAndWithdrawals();
+    long[] missing = new long[1];
+    holdsWithin(
+        AUDIT_SECONDS,
+        () -> {
+          missing[0] = further + LongStream.of(expected).sum() - LongStream.of(balances()).sum();
+          return missing[0] == 0;
+        });
+    return missing[0];
+  }
+
+  /** Settles all writes in doubt, and describes each account whose balance is then not exact. */
+  public List<String> wrongAccounts() throws Exception {
+    List<Request> open = List.copyOf(doubts);
+    doubts.clear();
+    ServiceLoad.decide(this, open);
+    List<String> wrong = new ArrayList<>();
+    holdsWithin(
+        AUDIT_SECONDS,
+        () -> {
+          long[] found = balances();
+          wrong.clear();
+          IntStream.range(0, found.length)
+              .filter(i -> found[i] != expected[i])
+              .forEach(i -> wrong.add("account" + i + " has " + found[i] + ", not " + expected[i]));
+          return wrong.isEmpty();
+        });
+    return wrong;
+  }
+
+  private long[] balances() throws IOException {
+    long[] balances = new long[accounts()];
+    forEach(accounts(), Action.READ, 0)
+        .forEach((request, answer) -> balances[request.account()] = tally(answer));
+    return balances;
+  }
+
+  @Override
+  String text(Request request, long timeoutMillis) {
+    String path = "/" + request.key();
+    String line =
+        switch (request.action()) {
+          case DEPOSIT, COUNT -> "POST " + path + "/deposit/" + request.cents();
+          case TRANSFER ->
+              "POST "
+                  + path
+                  + "/transfer/account"
+                  + request.payee(accounts())
+                  + "/"
+                  + request.cents();
+          case WITHDRAW -> "POST " + path + "/withdraw/" + request.cents();
+          case READ, READ_TALLY -> "GET " + path;
+        };
+    String id = "Idempotency-Key: " + Long.toHexString(request.id()) + "\r\n";
+    return Connection.request(line, id + "Request-Timeout-Ms: " + timeoutMillis + "\r\n", "");
+  }
+
+  @Override
+  void record(Request request, Answer last) {
+    if (request.movesMoney() && !last.isDecided()) {
+      doubts.add(request);
+    } else if (request.movesMoney() && last.status() == 200) {
+      int sign = request.action() == Action.DEPOSIT ? 1 : -1;
+      expected[request.account()] += (long) sign * request.cents();
+      if (request.action() == Action.TRANSFER) {
+        expected[request.payee(accounts())] += request.cents();
+      }
+    }
+  }
+
+  @Override
+  long tally(Answer answer) {
+    return Long.parseLong(answer.text().substring("balance ".length()).strip());
+  }
+
+  @Override
+  int partitionOf(int account) {
+    return partitions[account];
+  }
+
+  /** Partition 0 does not count, because it has no accounts. */
+  @Override
+  int partitionsLedBy(Node node) throws IOException {
+    int led = 0;
+    for (JsonNode each : list(nodes.indexOf(node), "/raft/partitions")) {
+      led += each.path("id").asInt() != 0 && each.path("role").asText().equals("leader") ? 1 : 0;
+    }
+    return led;
+  }
+
+  /** The wallet opens its port when it is ready. */
+  @Override
+  boolean isReady(Node node) {
+    return Connection.ask(node.http(), "GET /", "").status() != 0;
+  }
+}

@@ -1,0 +1,83 @@
+package org.raftactors.examples.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.raftactors.examples.process.Folders;
+import org.raftactors.fixtures.Installed;
+
+/**
+ * Three nodes of the starter project serve again soon after a fault of a real network, and their
+ * money is exact. The back-off of Linux's TCP has no virtual time, so these tests judge real time.
+ */
+@Tag("release")
+@Tag("network")
+class NetworkIT {
+
+  /** The simulation's judge of healing has the same bound. */
+  private static final int HEALING_SECONDS = 10;
+
+  private static final Path LOGS = Path.of("target/process-tests/NetworkIT").toAbsolutePath();
+  private static final Starter STARTER =
+      new Starter(
+          "wallet",
+          Path.of("../..").toAbsolutePath().normalize(),
+          List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+
+  private static @Nullable Network network;
+  private static StarterService wallet;
+  private static NetworkTrial trial;
+
+  @BeforeAll
+  static void startNodes() throws Exception {
+    Optional<String> obstacle = Network.obstacle();
+    Installed.require(obstacle.isEmpty(), obstacle.orElse(""));
+    Folders.delete(Files.createDirectories(LOGS));
+    network = new Network();
+    wallet =
+        new StarterService(
+            STARTER, Stream.generate(network::addMachine).limit(3).toList(), 40, LOGS);
+    wallet.start();
+    wallet.openAccounts();
+    trial = new NetworkTrial(network, wallet, 2 * HEALING_SECONDS);
+  }
+
+  @AfterAll
+  static void killNodes() {
+    if (network != null) {
+      network.close();
+    }
+  }
+
+  @Test
+  void service_returns_afterAFirewallForgetsItsConnections() throws Exception {
+    assertHealed(trial.forget());
+  }
+
+  @Test
+  void service_returns_afterACutOfAMinute() throws Exception {
+    assertHealed(trial.cut(60));
+  }
+
+  @Test
+  void service_returns_afterAMachineVanishes() throws Exception {
+    assertHealed(trial.vanish());
+  }
+
+  private static void assertHealed(JsonNode figures) throws Exception {
+    assertThat(wallet.wrongAccounts()).isEmpty();
+    assertThat(figures.required(NetworkTrial.OUTAGE).asDouble())
+        .as("the outage in %s, with logs in %s", figures, LOGS)
+        .isLessThanOrEqualTo(HEALING_SECONDS);
+  }
+}
