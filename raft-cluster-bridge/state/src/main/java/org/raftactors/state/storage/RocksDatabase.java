@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.persistence.rocksdb.internal.FullCompaction;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -222,6 +223,23 @@ final class RocksDatabase implements Database {
     opening.revoke();
   }
 
+  /**
+   * By default, RocksDB counts each comparison of two keys in a variable of the thread, which slows
+   * down a write. The thread gets its setting back, because cursors and the application may use it.
+   */
+  private void writeUncounted(RocksDB rocks, WriteBatch changes) throws RocksDBException {
+    if (rocks.getPerfLevel() != PerfLevel.ENABLE_COUNT) {
+      stalls.write(rocks, changes);
+      return;
+    }
+    rocks.setPerfLevel(PerfLevel.DISABLE);
+    try {
+      stalls.write(rocks, changes);
+    } finally {
+      rocks.setPerfLevel(PerfLevel.ENABLE_COUNT);
+    }
+  }
+
   private final class RocksBatch implements Batch {
     private final WriteBatch changes = new WriteBatch();
     private long bytes;
@@ -270,7 +288,7 @@ final class RocksDatabase implements Database {
       opening.run(
           WRITE,
           rocks -> {
-            stalls.write(rocks, all);
+            writeUncounted(rocks, all);
             long before = written.getAndAdd(bytes);
             stalls.pace(rocks, (before + bytes) / Room.STEP - before / Room.STEP);
           });
