@@ -16,6 +16,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -63,6 +64,13 @@ final class HttpServer implements AutoCloseable {
 
   private static final int MOST_CONNECTIONS = 10_000;
   private static final int BACKLOG = 256; // In a longer queue, most callers would have gone.
+
+  /**
+   * The thread accepts this many connections each time that it has served the open ones. With more,
+   * more callers get 503 instead of a timeout in an extreme overload, but fewer are served.
+   */
+  private static final int ACCEPTED_PER_PASS = 8;
+
   private static final int IDLE_SECONDS = 60;
   private static final Reply NO_OUTCOME =
       new Reply(504, "Unknown: there is no outcome yet. Retry with the same id.");
@@ -104,6 +112,8 @@ final class HttpServer implements AutoCloseable {
     var reader = new AdaptiveRecvByteBufAllocator().respectMaybeMoreData(false);
     server.childOption(ChannelOption.RECVBUF_ALLOCATOR, reader);
     server.option(ChannelOption.SO_BACKLOG, BACKLOG);
+    var acceptor = new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTED_PER_PASS);
+    server.option(ChannelOption.RECVBUF_ALLOCATOR, acceptor);
     try {
       listener = server.childHandler(connections).bind(host, port).sync().channel();
     } catch (Exception e) {
@@ -224,8 +234,7 @@ final class HttpServer implements AutoCloseable {
       if (result.retryAfterSeconds() > 0) {
         response.headers().set(RETRY_AFTER, result.retryAfterSeconds());
       }
-      // Netty accepts 16 connections each time that it has served the open ones. So a rejected
-      // caller must connect again, which keeps rejections from taking all of this thread's time.
+      // A rejected caller must connect again, so that rejections cannot take all of the time.
       boolean ends = closing || result.status() == 503 || request.decoderResult().isFailure();
       boolean stays = !ends && HttpUtil.isKeepAlive(request);
       response.headers().set(CONNECTION, stays ? "keep-alive" : "close");
