@@ -92,10 +92,25 @@ public final class RaftCluster {
    * pairs whose target has refused a message, and the pairs that an {@linkplain #auditPairs audit}
    * on this node has found. After a restore or a recovery, the list waits for the node's audit.
    *
-   * @return about 10,000 pairs of each kind at most; fails if a partition does not answer
+   * @return about 10,000 pairs at most, while {@link #pageOfStalledPairs} reaches all of them;
+   *     fails if a partition does not answer
    */
   public CompletionStage<List<StalledPair>> stalledPairs() {
     return post.audit().stalledPairs();
+  }
+
+  /**
+   * Lists the {@linkplain #stalledPairs stalled} and {@linkplain #heldPairs held} pairs in pages,
+   * and counts all of them. A pair that stays stalled is on exactly one page, also if other pairs
+   * are repaired between the calls. Each call reads all stalled pairs, so prefer large pages.
+   *
+   * @param page empty for the first page, and then the {@link StalledPairPage#next} of the last one
+   * @param limit from 1 to {@link StalledPairPage#MAX_PAIRS}. A page rarely has a few more pairs
+   * @return fails if a partition does not answer
+   * @throws IllegalArgumentException if an argument is not as described
+   */
+  public CompletionStage<StalledPairPage> pageOfStalledPairs(String page, int limit) {
+    return post.audit().page(page, limit);
   }
 
   /**
@@ -232,9 +247,9 @@ public final class RaftCluster {
             });
   }
 
-  /** {@return the pairs that are {@linkplain #holdPair held}, which {@link #stalledPairs} omits} */
+  /** {@return about 10,000 {@linkplain #holdPair held} pairs at most, which {@link #stalledPairs} omits} */
   public CompletionStage<List<StalledPair>> heldPairs() {
-    return post.audit().list(true);
+    return post.audit().heldPairs();
   }
 
   /**

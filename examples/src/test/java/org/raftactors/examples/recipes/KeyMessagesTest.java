@@ -242,6 +242,10 @@ class KeyMessagesTest {
     assertThat(admin(0, "stalled-pairs", "--audit"))
         .containsPattern("1 +%s +%s +refused +5 +1 +1 +2 +%s touch".formatted(A, B, B));
 
+    assertThat(admin(0, "stalled-pairs", "--limit", "1", "--page", "ffffffff"))
+        .contains("This page has 0 of 1 stalled or held pairs. It is the last page.");
+    assertThat(admin(0, "stalled-pairs", "--json")).contains("\"total\":1,\"next\":null");
+
     assertThat(admin(1, "drop-message", "p1", "--from", A, "--to", B, "--number", "3"))
         .contains("not the next message");
     admin(0, "drop-message", "p1", "--from", A, "--to", B, "--number", "2");

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.Codec;
 import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.StalledPairPage;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.system.MappedPartition;
 import org.raftactors.core.post.Letter;
@@ -171,9 +172,22 @@ public final class Audit {
 
   /** Lists the pairs at which relays have stalled, and the misfits that audits have found. */
   public CompletionStage<List<StalledPair>> stalledPairs() {
-    return Posts.get(system).unaudited().get()
-        ? run().thenCompose(done -> list(false))
-        : list(false);
+    return afterAudit(new StallPage("", StalledPairPage.MAX_PAIRS, held -> !held))
+        .thenApply(StalledPairPage::pairs);
+  }
+
+  public CompletionStage<List<StalledPair>> heldPairs() {
+    return fill(new StallPage("", StalledPairPage.MAX_PAIRS, held -> held))
+        .thenApply(StalledPairPage::held);
+  }
+
+  /** Lists a part of both kinds of pairs, or throws an {@link IllegalArgumentException}. */
+  public CompletionStage<StalledPairPage> page(String token, int limit) {
+    return afterAudit(new StallPage(token, limit, held -> true));
+  }
+
+  private CompletionStage<StalledPairPage> afterAudit(StallPage page) {
+    return Posts.get(system).unaudited().get() ? run().thenCompose(done -> fill(page)) : fill(page);
   }
 
   /** Reads the numbers of some pairs in rows. */
@@ -198,21 +212,15 @@ public final class Audit {
         .thenApply(done -> List.copyOf(all));
   }
 
-  /** Lists either the pairs that an operator holds, or the other pairs that need an operator. */
-  public CompletionStage<List<StalledPair>> list(boolean held) {
-    List<StalledPair> all = new ArrayList<>();
+  private CompletionStage<StalledPairPage> fill(StallPage page) {
     return forEach(
             (pairs, partitions) ->
-                pairs
-                    .find(partitions, Kind.LIST_STALLED)
-                    .thenCompose(
-                        stalled ->
-                            pairs.describe(
-                                stalled.stream().filter(at -> held == (at.hash() == 0)).toList(),
-                                held ? List.of() : misfitsOf(pairs),
-                                command -> text(partitions.get(0).application(), command)))
-                    .thenAccept(all::addAll))
-        .thenApply(done -> List.copyOf(all));
+                page.read(
+                    pairs,
+                    partitions,
+                    misfitsOf(pairs),
+                    command -> text(partitions.get(0).application(), command)))
+        .thenCompose(done -> page.describe());
   }
 
   private synchronized List<Letter> misfitsOf(Pairs pairs) {

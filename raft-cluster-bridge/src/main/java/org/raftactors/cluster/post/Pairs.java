@@ -38,7 +38,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
     return last;
   }
 
-  /** Gives the stalled letters, or the misfits among the pairs of other lists. */
+  /** Gives the misfits among the pairs of some lists. */
   CompletionStage<List<Letter>> find(List<MappedPartition> partitions, Kind... lists) {
     Map<List<String>, Letter> found = new LinkedHashMap<>();
     return inTurn(
@@ -54,7 +54,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
             page ->
                 (page.isEmpty() || found.size() >= MOST_FOUND)
                     ? completedStage(true)
-                    : (list == Kind.LIST_STALLED ? completedStage(page) : misfits(page))
+                    : misfits(page)
                         .thenCompose(
                             pairs -> {
                               found.putAll(byPair(pairs));

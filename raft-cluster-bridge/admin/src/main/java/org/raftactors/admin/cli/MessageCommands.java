@@ -3,6 +3,7 @@ package org.raftactors.admin.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,22 +23,43 @@ final class MessageCommands {
   private static final List<String> COLUMNS =
       List.of("partition", "from", "to", "cause", "sent", "settled", "received", "next", "command");
 
+  private static final String LIST = "/raft/stalled-pairs";
   private static final String TOO_OLD = "too-old";
 
   private MessageCommands() {}
 
   @Command(name = "stalled-pairs")
-  static boolean list(@Option(names = "--audit") boolean audit, @Mixin Target.Json target)
+  static boolean list(
+      @Option(names = "--audit") boolean audit,
+      @Option(names = "--page", paramLabel = "PAGE") Optional<String> page,
+      @Option(names = "--limit", paramLabel = "N") Optional<Long> limit,
+      @Mixin Target.Json target)
       throws InterruptedException {
     Conversation cluster = new Conversation(target);
-    return cluster.show(cluster.get("/raft/stalled-pairs?audit=" + audit), MessageCommands::table);
+    String path = LIST + "?audit=" + audit;
+    path += page.map(token -> "&page=" + Conversation.encode(token)).orElse("");
+    path += limit.map(pairs -> "&limit=" + pairs).orElse("");
+    return cluster.show(cluster.get(path), MessageCommands::table);
   }
 
   private static List<String> table(JsonNode answer) {
     List<JsonNode> pairs = new ArrayList<>();
     List.of("pairs", "held", "cycling", "late")
         .forEach(list -> answer.path(list).forEach(pairs::add));
-    return pairs.isEmpty() ? List.of("No pair is stalled.") : lines(pairs);
+    long total = answer.path("total").asLong();
+    int shown = answer.path("pairs").size() + answer.path("held").size();
+    if (pairs.isEmpty() && total == 0) {
+      return List.of("No pair is stalled.");
+    }
+    List<String> lines = new ArrayList<>(lines(pairs));
+    if (total > shown) {
+      String next =
+          answer.hasNonNull("next")
+              ? "For the next page, run: stalled-pairs --page " + answer.path("next").asText()
+              : "It is the last page.";
+      lines.add("This page has %s of %s stalled or held pairs. %s".formatted(shown, total, next));
+    }
+    return lines;
   }
 
   private static List<String> lines(Iterable<JsonNode> pairs) {
@@ -71,7 +93,7 @@ final class MessageCommands {
     String path = "/raft/resume-key?partition=" + partition.value();
     path += "&key=" + Conversation.encode(key);
     path += grant.map(time -> "&grant-millis=" + time.toMillis()).orElse("");
-    return post(target, path, "The key is resumed. Its waiting messages are retried every minute.");
+    return post(target, path, "The key is resumed. Its waiting messages are retried automatically.");
   }
 
   @Command(name = "hold-pair")
@@ -101,7 +123,7 @@ final class MessageCommands {
   @Command(name = "redeliver-refused")
   static boolean redeliverRefused(@Mixin Target.Json target) throws InterruptedException {
     Conversation cluster = new Conversation(target);
-    return redeliverAll(cluster, cluster.get("/raft/stalled-pairs"), "refused");
+    return redeliverAll(cluster, allPages(cluster), "refused");
   }
 
   @Command(name = "old-messages")
@@ -110,7 +132,7 @@ final class MessageCommands {
       @Mixin Target.Json target)
       throws InterruptedException {
     Conversation cluster = new Conversation(target);
-    Conversation.Reply list = cluster.get("/raft/stalled-pairs");
+    Conversation.Reply list = allPages(cluster);
     List<JsonNode> pairs = withCause(list, TOO_OLD);
     if (confirmed.isEmpty() || !list.isSuccess()) {
       return cluster.show(list, body -> tableOfOld(pairs));
@@ -120,6 +142,19 @@ final class MessageCommands {
       return false;
     }
     return redeliverAll(cluster, list, TOO_OLD);
+  }
+
+  /** Returns the last page with the stalled and held pairs of all pages, or the first failure. */
+  private static Conversation.Reply allPages(Conversation cluster) throws InterruptedException {
+    Conversation.Reply all = cluster.get(LIST);
+    while (all.isSuccess() && all.body().hasNonNull("next")) {
+      JsonNode earlier = all.body();
+      all = cluster.get(LIST + "?page=" + earlier.path("next").asText());
+      for (String list : all.isSuccess() ? List.of("pairs", "held") : List.<String>of()) {
+        ((ArrayNode) all.body().path(list)).addAll((ArrayNode) earlier.path(list));
+      }
+    }
+    return all;
   }
 
   /** Pairs stall one after the other, so a confirmation covers only the list that was seen. */

@@ -17,6 +17,7 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.raftactors.cluster.RaftCluster;
 import org.raftactors.cluster.StalledPair;
+import org.raftactors.cluster.StalledPairPage;
 import org.raftactors.process.Stages;
 
 /** Routes about the rows and messages of keys. They show the application's data, so need admin. */
@@ -34,7 +35,7 @@ record MessageRoutes(RaftCluster cluster) {
             concat(
                 path(
                     "stalled-pairs",
-                    () -> get(() -> Parameters.answer(List.of("audit"), this::list))),
+                    () -> get(() -> Parameters.answer(List.of("audit", "page", "limit"), this::list))),
                 path("rows", () -> get(() -> Parameters.answer(page, this::rows))),
                 path("resume-key", () -> post(() -> Parameters.answer(grant, this::resume))),
                 path("hold-pair", () -> post(() -> Parameters.answer(keys, this::hold))),
@@ -57,9 +58,15 @@ record MessageRoutes(RaftCluster cluster) {
   }
 
   private CompletionStage<HttpResponse> list(Parameters given) {
-    return (given.flag("audit", false) ? cluster.auditPairs() : cluster.stalledPairs())
-        .thenApply(stalled -> add(Reports.object(), "pairs", stalled, "refused"))
-        .thenCombine(cluster.heldPairs(), (report, held) -> add(report, "held", held, "held"))
+    String page = given.has("page") ? given.matching("page", "|[0-9a-f]{8}", "an answer's 'next'") : "";
+    int limit =
+        given.has("limit")
+            ? Integer.parseInt(given.matching("limit", "[1-9][0-9]{0,3}|10000", "from 1 to 10000"))
+            : StalledPairPage.MAX_PAIRS;
+    return (given.flag("audit", false)
+            ? cluster.auditPairs().thenCompose(done -> cluster.pageOfStalledPairs(page, limit))
+            : cluster.pageOfStalledPairs(page, limit))
+        .thenApply(MessageRoutes::reportOf)
         .thenCombine(
             cluster.cyclingPairs(), (report, busy) -> add(report, "cycling", busy, "cycle"))
         .thenCombine(cluster.latePairs(), (report, late) -> add(report, "late", late, "late"))
@@ -67,6 +74,13 @@ record MessageRoutes(RaftCluster cluster) {
         .exceptionally(
             failure ->
                 AdminRoutes.error(StatusCodes.SERVICE_UNAVAILABLE, "unavailable", text(failure)));
+  }
+
+  private static ObjectNode reportOf(StalledPairPage page) {
+    ObjectNode report = add(Reports.object(), "pairs", page.pairs(), "refused");
+    return add(report, "held", page.held(), "held")
+        .put("total", page.total())
+        .put("next", page.next().orElse(null));
   }
 
   private static ObjectNode add(
