@@ -64,6 +64,19 @@ public interface Post {
   /** Some letters, and the letter after which their scan continues; null at its end. */
   record Page(List<Letter> letters, @Nullable Letter last) {}
 
+  /**
+   * A stalled pair.
+   *
+   * @param letter the first letter that is held back, or only a mark with the hash 0 for a hold
+   * @param commandClass the name of the class of its command; empty if that cannot be decoded
+   * @param waiting the number of letters that are held back
+   */
+  record Stall(Letter letter, String commandClass, long waiting) {
+    boolean isHold() {
+      return letter.hash() == 0;
+    }
+  }
+
   /** The key of a scheduled command that is due and not yet sent, and the log time since when. */
   record Overdue(String key, long sinceMillis) {
     Forwarding.Pair pairIn(long partition) {
@@ -111,14 +124,26 @@ public interface Post {
   /** Finds letters to some keys that are not stalled, in a short time and in the pairs' order. */
   Page scan(KeyRange targets, @Nullable Letter after, int limit, long weight);
 
+  /** Lists the stalled pairs after a pair, in the pairs' order. Only their end gives none. */
+  List<Stall> stalls(@Nullable Letter after, int limit, long weight);
+
   /** Returns marks of the letters that other letters have caused since {@link #takeDue}. */
   List<Letter> forwarded();
 
   /** Hands over the letters that became due since the last call; null if only a scan finds all. */
   @Nullable List<Letter> takeDue();
 
-  /** Returns null as long as the state has neither sent nor received a letter. */
+  /**
+   * Returns null as long as the state has neither sent nor received a letter. Until it {@link
+   * #isCounted}, the figures may be too low, but there is at least one message.
+   */
   @Nullable Backlog backlog();
+
+  /** Tells whether the backlog is complete. After a start, a split or a merge, it may not be. */
+  boolean isCounted();
+
+  /** Counts a further part of the backlog in a short time. Call it only between entries. */
+  void countMore();
 
   /** Tells whether the state machine records, as {@link Recorder#records} does. */
   boolean records();

@@ -3,6 +3,7 @@ package org.raftactors.post;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toSet;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -13,12 +14,12 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
@@ -38,7 +39,8 @@ import org.raftactors.util.BackOff;
  * <p>Each target partition has a lane with one entry in flight, so a target delays no other.
  * Normally a lane gets its letters from the batch that has sent them, and reads nothing. After any
  * failure or overflow it <i>lags</i>: it forgets its queue, scans the stored letters, and asks the
- * target for its marks before it delivers them.
+ * target for its marks before it delivers them. A stall that begins or ends needs no scan: the lane
+ * leaves out the pair's letters, and gets them again from the batch that ends the stall.
  *
  * <p>The relays of a node have one share of the heap for letters. The letters for a target that is
  * down delay other targets only while they fill that room, which lasts for some seconds.
@@ -80,26 +82,20 @@ public final class Relay {
   /** After so many deliveries in time, a lane that was slowed down tries twice as many letters. */
   private static final int DELIVERIES_BEFORE_GROWTH = 8;
 
-  private static final Duration RETRY_PAUSE = Duration.ofMinutes(1);
-  private static final StepBound MOST_RETRIED = new StepBound("stalled pairs in a retry", 64, 2);
-
-  /** Each page of a sweep at the target raises its floor, and spoils the resets under way. */
-  private static final int MOST_RESETS_IN_A_RETRY = 16;
-
   private final Host host;
   private final Post post;
   private final Carrier carrier;
   private final Posts shared;
   private final KeyRange allKeys;
-  private final int mostDelivered;
-  private final long heaviestEntry;
+  final int mostDelivered;
+  final long heaviestEntry;
   private final Map<KeyRange, Lane> lanes = new LinkedHashMap<>();
 
   /** The mark of the letter that each lane has last tried to deliver. Any thread may read it. */
   private final Map<KeyRange, Letter> attempted = new ConcurrentHashMap<>();
 
   private final Letters delivered = new Letters();
-  private @Nullable Retry retry;
+  private @Nullable Retries retries;
   private BackOff settlePause = PAUSES;
   private long deliveredWeight;
   private boolean hasSettleTimer;
@@ -135,7 +131,12 @@ public final class Relay {
    */
   public void batchEnded(@Nullable List<Letter> due, Post.Backlog backlog) {
     boolean takesOver = shared.backlogs.put(this, backlog) == null;
-    planRetry(backlog, takesOver);
+    if (retries == null && backlog.stalledPairs() > 0 && post.records()) {
+      retries = new Retries(this, host, post, carrier, shared.held);
+    }
+    if (retries != null) {
+      retries.plan(backlog.stalledPairs(), takesOver);
+    }
     if (due == null) {
       laneOf(allKeys).lag().step();
       return;
@@ -153,22 +154,44 @@ public final class Relay {
     shared.backlogs.remove(this);
     delivered.clear();
     lanes.values().forEach(Lane::forget);
-    if (retry != null) {
-      retry.page.clear();
+    if (retries != null) {
+      retries.close();
     }
   }
 
-  /**
-   * A relay that takes over stalled pairs counts the minutes from the oldest letter. Otherwise,
-   * frequent changes of the leader would postpone the retry for ever.
-   */
-  private void planRetry(Post.Backlog backlog, boolean takesOver) {
-    if (retry == null && backlog.stalledPairs() > 0 && post.records()) {
-      retry = new Retry();
-      long age = takesOver ? host.wallClockMillis() - backlog.oldestMillis() : 0;
-      long passed = Math.floorMod(age, RETRY_PAUSE.toMillis());
-      host.after(RETRY_PAUSE.minusMillis(passed), whileOpen(retry::nextPage));
+  /** Retries leave a quarter of the node's room to healthy letters, and await their settlement. */
+  boolean hasRoomForRetries() {
+    return shared.held.used() <= shared.held.size() * 3 / 4 && delivered.weight <= 2 * heaviestEntry;
+  }
+
+  /** Tells whether the letters of further pairs that go on could overflow a working lane. */
+  boolean hasBusyLane() {
+    return lanes.values().stream().anyMatch(Lane::isBusy);
+  }
+
+  /** Settles the letters that retries have found at their targets, and tells if there are any. */
+  boolean settleRetried(List<Letter> marks) {
+    List<Letter> next = nextAfter(marks);
+    int before = delivered.letters.size();
+    for (int i = 0; i < marks.size(); i++) {
+      // An interrupted drop waits for its operator, because the next letter would erase its note.
+      if (!marks.get(i).isDropped() && next.get(i).follows(marks.get(i))) {
+        delivered.add(marks.get(i));
+      }
     }
+    if (delivered.letters.size() == before) {
+      return false;
+    }
+    settle();
+    return true;
+  }
+
+  /** Returns the failure of a proposal if its entry was too large, and else null. */
+  static @Nullable Declined tooLarge(Throwable failure) {
+    return Stages.cause(failure) instanceof Declined no
+            && no.rejection().reason() == RejectReason.TOO_LARGE
+        ? no
+        : null;
   }
 
   boolean leads() {
@@ -195,7 +218,7 @@ public final class Relay {
    *
    * @return the verdict on the reset
    */
-  private CompletionStage<Integer> reopen(Letter mark) {
+  CompletionStage<Integer> reopen(Letter mark) {
     return carrier
         .read(mark.from(), new Packet(Kind.NEXT, List.of(mark)))
         .thenApply(next -> next.get(0))
@@ -211,7 +234,7 @@ public final class Relay {
     return lanes.computeIfAbsent(range, Lane::new);
   }
 
-  private <T> void when(CompletionStage<T> work, Consumer<T> next, Consumer<Throwable> failed) {
+  <T> void when(CompletionStage<T> work, Consumer<T> next, Consumer<Throwable> failed) {
     host.when(
         work.handle(
             (result, failure) ->
@@ -219,7 +242,7 @@ public final class Relay {
                     failure == null ? () -> next.accept(result) : () -> failed.accept(failure))));
   }
 
-  private Runnable whileOpen(Runnable next) {
+  Runnable whileOpen(Runnable next) {
     return () -> {
       if (!closed) {
         next.run();
@@ -303,6 +326,11 @@ public final class Relay {
       }
     }
 
+    void removeIf(Predicate<Letter> unwanted) {
+      weigh(-letters.stream().filter(unwanted).mapToLong(Letter::weight).sum());
+      letters.removeIf(unwanted);
+    }
+
     void clear() {
       remove(letters.size());
     }
@@ -310,83 +338,6 @@ public final class Relay {
     private void weigh(long more) {
       weight += more;
       shared.held.add(more);
-    }
-  }
-
-  /**
-   * Offers the first letter of each stalled pair once more, since new code may accept it. Its
-   * settlement ends the stall. The target's mark decides between a delivery and an operator's drop.
-   */
-  private final class Retry {
-    final Letters page = new Letters();
-    private final Set<KeyRange> unreachable = new HashSet<>();
-    private List<Letter> cursor = List.of();
-    private int unanswered;
-
-    void nextPage() {
-      page.clear();
-      if (shared.isFull()) {
-        host.after(Duration.ofSeconds(1), whileOpen(this::nextPage));
-        return;
-      }
-      List<Letter> stalls = post.query(new Packet(Kind.LIST_STALLED, cursor));
-      if (stalls.isEmpty()) {
-        retry = null;
-        planRetry(Objects.requireNonNull(shared.backlogs.get(Relay.this)), false);
-        return;
-      }
-      int most = Math.min(stalls.size(), MOST_RETRIED.get());
-      for (int i = 0; i < most && page.weight < heaviestEntry; i++) {
-        Letter stall = stalls.get(i);
-        cursor = List.of(stall);
-        boolean isHold = stall.hash() == 0;
-        if (!isHold && !unreachable.contains(carrier.rangeOf(stall.to()))) {
-          nextAfter(List.of(stall.before())).stream().filter(stall::matches).forEach(page::add);
-        }
-      }
-      unanswered = page.letters.size() + 1;
-      page.letters.forEach(each -> when(offer(each, 0), this::answered, e -> failed(each, e)));
-      host.when(completedStage(whileOpen(() -> answered(List.of()))));
-    }
-
-    /** Gives the target's mark if the target has the letter, perhaps from an earlier offer. */
-    private CompletionStage<List<Letter>> offer(Letter letter, int resets) {
-      return carrier
-          .read(letter.to(), new Packet(Kind.MARKS, List.of(letter.none())))
-          .thenCompose(marks -> offer(letter, marks.get(0), resets));
-    }
-
-    private CompletionStage<List<Letter>> offer(Letter letter, Letter mark, int resets) {
-      if (letter.follows(mark)) {
-        return carrier
-            .propose(letter.to(), Body.carrying(Kind.DELIVER, List.of(letter)))
-            .thenApply(end -> end == Post.DONE ? List.of(letter.mark()) : List.of());
-      } else if (letter.isTooOldFor(mark) && carrier.mayReopen(letter)) {
-        return resets < MOST_RESETS_IN_A_RETRY
-            ? reopen(mark).thenCompose(end -> offer(letter, resets + 1))
-            : completedStage(List.of());
-      }
-      return completedStage(
-          mark.numberBeside(letter) >= letter.number() ? List.of(mark) : List.of());
-    }
-
-    private void failed(Letter letter, Throwable failure) {
-      if (!(Stages.cause(failure) instanceof Declined no
-          && no.rejection().reason() == RejectReason.TOO_LARGE)) {
-        unreachable.add(carrier.rangeOf(letter.to()));
-      }
-      answered(List.of());
-    }
-
-    private void answered(List<Letter> marks) {
-      // An interrupted drop waits for its operator, because the next letter would erase its note.
-      marks.stream()
-          .filter(mark -> !mark.isDropped() && nextAfter(List.of(mark)).get(0).follows(mark))
-          .forEach(delivered::add);
-      if (--unanswered == 0) {
-        settle();
-        nextPage();
-      }
     }
   }
 
@@ -439,6 +390,10 @@ public final class Relay {
       lagging = true;
       queue.clear();
       return this;
+    }
+
+    boolean isBusy() {
+      return !probes && queue.weight > HEAVIEST_QUEUE.get() / 4;
     }
 
     void forget() {
@@ -571,12 +526,15 @@ public final class Relay {
       }
       settle();
       List<Letter> due = new ArrayList<>();
+      Set<List<String>> stalling = stalls.keySet().stream().map(Letter::pair).collect(toSet());
       for (Letter letter : letters) {
         Letter mark = reached.get(letter.pair());
         if (mark != null && letter.follows(mark)) {
           reached.put(letter.pair(), letter);
           due.add(letter);
-        } else if (mark == null || letter.number() > mark.numberBeside(letter)) {
+        } else if (mark == null
+            ? !stalling.contains(letter.pair())
+            : letter.number() > mark.numberBeside(letter)) {
           lag();
         }
       }
@@ -629,8 +587,8 @@ public final class Relay {
             finish();
           },
           failure -> {
-            if (Stages.cause(failure) instanceof Declined no
-                && no.rejection().reason() == RejectReason.TOO_LARGE) {
+            Declined no = tooLarge(failure);
+            if (no != null) {
               String reason = "its target has rejected the command as " + no.rejection();
               narrow(letters, later, letters.size() / 2, reason);
             } else {
@@ -663,6 +621,22 @@ public final class Relay {
       }
     }
 
+    /**
+     * Forgets the queued letters of pairs that have just stalled. The end of a stall hands them
+     * over again. Only a scan is sure to find them if a pair is not held back as this lane has asked.
+     */
+    private void leaveOut(List<Letter> stalledAt) {
+      List<Letter> stored = post.query(new Packet(Kind.STALLS, stalledAt));
+      Set<List<String>> pairs = new HashSet<>();
+      for (int i = 0; i < stored.size(); i++) {
+        if (stored.get(i).number() != stalledAt.get(i).number()) {
+          lag();
+        }
+        pairs.add(stored.get(i).pair());
+      }
+      queue.removeIf(letter -> pairs.contains(letter.pair()));
+    }
+
     /** Ends a step once all its deliveries are answered. */
     private void finish() {
       if (unanswered > 0) {
@@ -679,7 +653,8 @@ public final class Relay {
               }
               stalls.forEach(host::stalled);
               stalls.clear();
-              lag().finish();
+              leaveOut(letters);
+              finish();
             },
             failure -> failed());
       } else if (broken) {

@@ -5,7 +5,7 @@ import org.raftactors.PartitionId;
 
 /**
  * A sender and a target between which no message is delivered until an operator acts, or until the
- * target accepts a refused message, which a recording leader retries every minute. Obtained from
+ * target accepts a refused message, which a recording leader retries by itself. Obtained from
  * {@link RaftCluster#stalledPairs}. The messages of a pair are numbered from 1. The numbers begin
  * again if the pair was forgotten, because one of its keys had no rows.
  *

@@ -127,7 +127,7 @@ record MessageRules(NodeId node, Findings findings) {
                   + "If the pair is held or its target has refused a message, remove the cause and"
                   + " run `redeliver`, or run `drop-message`. If the numbers differ, correct both"
                   + " keys from your own records first. For the cause `too-old`, see"
-                  + " `old-messages`. A recording leader retries refused messages every minute, so"
+                  + " `old-messages`. A recording leader retries refused messages by itself, so"
                   + " refund one only after a successful drop.");
     }
     if (facts.oldestMillis() >= Posts.LATE_MILLIS) {

@@ -177,13 +177,15 @@ public interface Rows {
    *   <li>{@code message-too-large}: the message weighs more than 64 KiB. Its weight is the size of
    *       the encoded command, two bytes for each character of both keys, and 128 bytes more.
    *   <li>{@code message-backlog-full}: the messages that wait in this partition for the target's
-   *       1,024th of all keys weigh 64 KiB, and those for its 64th weigh 1 MiB. For a stalled pair,
-   *       the first condition is enough. A command that a key or a timer has sent may always send.
+   *       1,024th of all keys weigh 64 KiB, and those for its 64th weigh 1 MiB. Without recording,
+   *       the first condition is enough for a stalled pair. With recording, the messages of stalled
+   *       pairs count only for their own target, where the bound is about 32 MiB, or 64 KiB if
+   *       this pair is stalled. A command that a key or a timer has sent may always send.
    * </ul>
    *
    * <p>If the target refuses the command, for example because it touches a key of another
    * partition, the message and all later messages to that target wait. With {@link
-   * StateStore#recording}, the message is retried every minute, and otherwise only by an operator.
+   * StateStore#recording}, the message is retried automatically, and otherwise only by an operator.
    * In a partition that was created by name, a group or a plain actor, all keys are in that
    * partition.
    *

@@ -72,6 +72,12 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
   private @Nullable PairSweep sweep;
   private @Nullable Cancellable sweepTimer;
 
+  /** The next step in counting the backlog, if one is under way. */
+  private @Nullable Runnable counting;
+
+  /** Whether the letters had to wait at the end of the last batch. */
+  private boolean isHeld;
+
   /** The cursor at which this replica continues its sweep when it leads again. */
   private List<Letter> swept = List.of();
 
@@ -106,6 +112,10 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
     if (post == null || backlog == null) {
       return;
     }
+    isHeld = held;
+    if (counting == null && !post.isCounted()) {
+      countLater(post);
+    }
     Posts shared = Posts.get(actor.getSystem());
     if (!post.forwarded().isEmpty() && leads()) {
       shared.forwarding().count(partition(), post.forwarded());
@@ -129,9 +139,25 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
       return;
     } else if (relay == null) {
       relay = new Relay(this, post, carrier, shared, takesBatches, maxEntryBytes);
-      due = due != null && due.size() == backlog.messages() ? due : null;
+      due = due != null && post.isCounted() && due.size() == backlog.messages() ? due : null;
     }
     relay.batchEnded(due, backlog);
+  }
+
+  /** Lets commands come between the steps. Followers count too, since they may lead at any time. */
+  private void countLater(Post post) {
+    counting =
+        new Runnable() {
+          @Override
+          public void run() {
+            if (equals(counting)) {
+              counting = null;
+              post.countMore();
+              batchEnded(isHeld);
+            }
+          }
+        };
+    actor.getSelf().tell(new HostMessage.Continue(counting));
   }
 
   /** Returns the log time at which a leader must call {@link #addDue}. */
@@ -206,6 +232,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
   /** Ends the relay and the sweep, which must not outlive their keys or their state machine. */
   void stop() {
     pause();
+    counting = null;
     swept = List.of();
   }
 
@@ -291,7 +318,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
             HexFormat.of().toHexDigits(keys.position(letter.to())),
             reason,
             Objects.requireNonNull(tenancy.post()).records()
-                ? "A refused message is offered again every minute, so refund it only after a"
+                ? "A refused message is retried automatically, so refund it only after a"
                     + " successful drop. "
                 : "");
   }

@@ -217,6 +217,7 @@ class HostReplayTest {
               (proxy, method, arguments) ->
                   switch (method.getName()) {
                     case "backlog" -> new Post.Backlog(1, 0, 0);
+                    case "isCounted" -> true;
                     case "timetable" -> new NothingScheduled();
                     case "stored" -> new StoredTimers(HostedState.empty(new PartitionId(1), 0, 0));
                     case "records" -> recorder.records();

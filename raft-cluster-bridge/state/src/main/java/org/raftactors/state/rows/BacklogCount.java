@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.raftactors.KeySpace;
 import org.raftactors.core.post.Letter;
 import org.raftactors.post.Post;
@@ -21,6 +22,10 @@ final class BacklogCount {
   private static final int SLICE_BITS = 10;
   private static final int SLICES_PER_SHARE = 16;
 
+  // Only a recording leader applies these bounds, so a release may change them.
+  private static final long HEAVIEST_STALLED_TARGET = 32 << 20;
+  private static final long HEAVIEST_FOR_STALLED_PAIR = 64 << 10;
+
   /** Beyond this many different seconds, a letter counts towards an earlier second. */
   private static final int MOST_SECONDS = 256;
 
@@ -33,10 +38,15 @@ final class BacklogCount {
   private static final long JUST_NOW = Long.MAX_VALUE;
 
   /** What a letter adds to the sums. A slice is a 1,024th of the targets, and a share a 64th. */
-  record Item(long slice, long weight, long second, boolean ofStalledPair) {
+  record Item(long slice, long target, long weight, long second, boolean ofStalledPair) {
     static Item of(Letter letter, KeySpace keys, boolean ofStalledPair) {
-      long slice = keys.position(letter.to()) >>> (Long.SIZE - SLICE_BITS);
-      return new Item(slice, letter.weight(), Math.floorDiv(letter.sentAt(), 1000), ofStalledPair);
+      long position = keys.position(letter.to());
+      return new Item(
+          position >>> (Long.SIZE - SLICE_BITS),
+          31 * position + letter.to().hashCode(),
+          letter.weight(),
+          Math.floorDiv(letter.sentAt(), 1000),
+          ofStalledPair);
     }
   }
 
@@ -46,6 +56,9 @@ final class BacklogCount {
    * The part of the weights that belongs to stalled pairs. Only leaders' decisions depend on it.
    */
   private final Map<Long, Long> stalledWeights = new HashMap<>(0);
+
+  /** Null while no letter is stalled. */
+  private @Nullable HeavyTargets stalledTargets;
 
   private final TreeMap<Long, Long> bySecond = new TreeMap<>();
 
@@ -77,17 +90,39 @@ final class BacklogCount {
     addTo(weights, item.slice(), sign * item.weight());
     addTo(bySecond, second, sign);
     if (item.ofStalledPair()) {
-      addTo(stalledWeights, item.slice(), sign * item.weight());
+      addStalled(item, sign * item.weight());
     }
   }
 
   /** Notes that the pair of a counted letter has stalled, or goes on. */
   void stallChanged(Item item) {
-    addTo(stalledWeights, item.slice(), item.ofStalledPair() ? item.weight() : -item.weight());
+    addStalled(item, item.ofStalledPair() ? item.weight() : -item.weight());
+  }
+
+  private void addStalled(Item item, long weight) {
+    addTo(stalledWeights, item.slice(), weight);
+    HeavyTargets targets = stalledTargets == null ? new HeavyTargets() : stalledTargets;
+    targets.add(item.target(), weight);
+    stalledTargets = stalledWeights.isEmpty() ? null : targets;
   }
 
   private static void addTo(Map<Long, Long> sums, long key, long amount) {
     sums.merge(key, amount, (a, b) -> a + b == 0 ? null : a + b);
+  }
+
+  /**
+   * Decides at a recording leader whether a caller may send a letter. Stalled letters count only
+   * against their own target.
+   *
+   * @param heldBack the number of earlier letters of the pair that its stall holds back
+   */
+  boolean admitsCaller(Item item, long heldBack) {
+    long ofTarget = stalledTargets == null ? 0 : stalledTargets.weightOf(item.target());
+    if (!item.ofStalledPair()) {
+      return ofTarget < HEAVIEST_STALLED_TARGET && hasRoomFor(item, false, true, 1);
+    }
+    // The pair's own letters bound it even if the target is one among very many.
+    return Math.max(ofTarget, heldBack * item.weight()) < HEAVIEST_FOR_STALLED_PAIR;
   }
 
   /**
@@ -99,7 +134,7 @@ final class BacklogCount {
    * @param divisor of the bounds, by which scheduled commands leave room for callers
    */
   boolean hasRoomFor(Item item, boolean stalled, boolean leaderDecides, int divisor) {
-    Map<Long, Long> leftOut = leaderDecides && !item.ofStalledPair() ? stalledWeights : Map.of();
+    Map<Long, Long> leftOut = leaderDecides ? stalledWeights : Map.of();
     LongUnaryOperator weight =
         slice -> weights.getOrDefault(slice, 0L) - leftOut.getOrDefault(slice, 0L);
     long most = HEAVIEST_SHARE / divisor;

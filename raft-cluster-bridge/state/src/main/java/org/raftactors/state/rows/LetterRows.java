@@ -124,6 +124,14 @@ record LetterRows(Call call) {
         });
   }
 
+  /** Tells whether {@link #visit} comes to one row before another. */
+  boolean isBefore(Section section, Letter row, Letter other) {
+    byte[] first = address(section, row);
+    byte[] second = address(section, other);
+    int from = Layout.PORTABLE - Long.BYTES; // The position comes first, whatever its space is.
+    return Arrays.compareUnsigned(first, from, first.length, second, from, second.length) < 0;
+  }
+
   byte[] address(Section section, Letter letter) {
     boolean ofTarget = section == Section.RECEIVED;
     String key = ofTarget ? letter.to() : letter.from();

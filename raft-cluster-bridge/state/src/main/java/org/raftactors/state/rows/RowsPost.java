@@ -6,6 +6,7 @@ import static org.raftactors.state.rows.Section.STALLED;
 import static org.raftactors.state.rows.Section.WAITING;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.raftactors.RejectCause;
 import org.raftactors.ReplicaContext;
 import org.raftactors.actor.machine.applying.BatchContext;
 import org.raftactors.codec.CodecException;
+import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.codec.bounded.ValueTooLargeException;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
@@ -54,6 +56,9 @@ final class RowsPost implements Post {
 
   private static final int HEAVIEST_FORWARDED = 1 << 20;
 
+  /** The due commands of stalled keys are looked at again so rarely that the work stays constant. */
+  private static final long MILLIS_FOR_EACH_STALL = 10;
+
   private final ReplicaContext replica;
   private final Reads reads;
   private final Writes writes;
@@ -65,11 +70,11 @@ final class RowsPost implements Post {
   private final LeaderReads leader;
 
   /** Lacks the letters of the open entry. Null until it is needed. */
-  private @Nullable BacklogCount count;
+  private @Nullable BacklogCounter counter;
 
   private final ArrayList<BacklogCount.Item> ofEntry = new ArrayList<>(0);
 
-  /** The letters for {@link #takeDue}; null if they were too many, or a stall has ended. */
+  /** The letters for {@link #takeDue}; null if they were too many, or the rows were replaced. */
   private @Nullable List<Letter> due = new ArrayList<>(0);
 
   private List<Letter> forwarded = new ArrayList<>(0);
@@ -210,15 +215,15 @@ final class RowsPost implements Post {
   /** Returns 0 if a key may send its due commands, or else the milliseconds until the next look. */
   long pauseOf(Call call, String key) {
     LetterRows rows = new LetterRows(call);
-    BacklogCount.Item item = itemOf(rows, count(rows), Letter.none(key, key));
+    BacklogCount.Item item = counter(rows).itemOf(rows, Letter.none(key, key));
     if (item.ofStalledPair()) {
-      return 10_000;
+      return Math.max(10_000, MILLIS_FOR_EACH_STALL * count(rows).stalledPairs);
     }
     return count(rows).hasRoomFor(item, false, true, 2) ? 0 : Timetable.PAUSE_MILLIS;
   }
 
   boolean holdsBackDue(long now) {
-    return count != null && count.holdsBackDue(now);
+    return counter != null && counter.sums.holdsBackDue(now);
   }
 
   /** Sends a key's first due command, and further commands within its part of the entry. */
@@ -243,6 +248,8 @@ final class RowsPost implements Post {
     boolean bounded =
         context.index() != withoutCaller
             && !(context instanceof BatchContext batch && !batch.boundsMessages());
+    LetterRows rows = new LetterRows(call);
+    counter(rows).step(rows, Long.MAX_VALUE); // All replicas must find the same weights.
     send(call, context, from, to, encodeMessage(call, to, command), bounded);
   }
 
@@ -253,7 +260,7 @@ final class RowsPost implements Post {
   void send(Call call, ApplyContext context, String from, String to, byte[] body, boolean bounded) {
     LetterRows rows = new LetterRows(call);
     Letter none = Letter.none(from, to);
-    boolean needsMark = !call.isOnDraft() || call.notesMark() || count(rows).stalledPairs > 0;
+    boolean needsMark = !call.isOnDraft() || call.notesMark() || counter(rows).mayHaveStalls();
     sendAfter(rows, context, needsMark ? rows.mark(SENT, none) : none, body, bounded);
   }
 
@@ -268,11 +275,16 @@ final class RowsPost implements Post {
     Call call = rows.call();
     long millis = forgetting.timeAfter(last, context.timestamp().toEpochMilli());
     Letter letter = last.followedBy(millis, body);
-    BacklogCount.Item item = itemOf(rows, count(rows), letter);
-    boolean heldBack = item.ofStalledPair() && isHeldBack(rows, letter);
+    Letter stall = counter(rows).stallOf(rows, letter);
+    BacklogCount.Item item = BacklogCount.Item.of(letter, call.keySpace, stall != null);
+    long placeInStall = stall == null ? -1 : letter.number() - stall.number();
+    boolean heldBack = placeInStall >= 0;
     if (letter.weight() > Letter.MAX_WEIGHT) {
       throw new Declined(RejectCause.MESSAGE_TOO_LARGE);
-    } else if (!count(rows).hasRoomFor(item, heldBack, call.isOnDraft(), 1) && bounded) {
+    } else if (bounded
+        && !(call.isOnDraft()
+            ? count(rows).admitsCaller(item, placeInStall)
+            : count(rows).hasRoomFor(item, heldBack, false, 1))) {
       throw new Declined(RejectCause.MESSAGE_BACKLOG_FULL);
     } else if (call.isOnDraft()) {
       byte[] mark = call.notesMark() ? LetterRows.recorded(last) : new byte[0];
@@ -281,9 +293,11 @@ final class RowsPost implements Post {
     }
     rows.put(SENT, letter);
     rows.addWaiting(letter);
-    ofEntry.add(item);
     if (context.sender().filter(last.from()::equals).isPresent()) {
       count(rows).sentByScheduled(item);
+    }
+    if (counter(rows).covers(rows, WAITING, letter)) {
+      ofEntry.add(item);
     }
     stored.noteAddition();
     dueWeight += letter.weight();
@@ -304,8 +318,8 @@ final class RowsPost implements Post {
 
   /** Makes the letters of the entry before final. */
   void endEntry() {
-    if (count != null) {
-      ofEntry.forEach(count::add);
+    if (counter != null) {
+      ofEntry.forEach(counter.sums::add);
     }
     ofEntry.clear();
     dueBeforeEntry = due == null ? 0 : due.size();
@@ -322,54 +336,50 @@ final class RowsPost implements Post {
   void rowsReplaced() {
     timetable.forget();
     suspended.rowsReplaced();
-    count = null;
+    counter = null;
     due = null;
     ofEntry.clear();
   }
 
-  private BacklogCount count(LetterRows rows) {
-    if (count == null) {
+  private BacklogCounter counter(LetterRows rows) {
+    if (counter == null) {
       Call call = rows.call();
-      BacklogCount counted = new BacklogCount();
-      counted.used =
-          forgetting.hasBegun()
-              || call.access.get(() -> LetterRows.hasMarks(call.reader, call.spaces));
-      if (counted.used) {
-        rows.visit(STALLED, null, mark -> ++counted.stalledPairs > 0);
-        rows.visit(
-            WAITING,
-            null,
-            letter -> {
-              counted.add(itemOf(rows, counted, letter));
-              return true;
-            });
-      }
-      count = counted;
+      BacklogCounter begun =
+          new BacklogCounter(
+              forgetting.hasBegun()
+                  || call.access.get(() -> LetterRows.hasMarks(call.reader, call.spaces)));
+      begun.step(rows, MOST_SCANNED.get());
+      counter = begun;
     }
-    return count;
+    return counter;
   }
 
-  private static BacklogCount.Item itemOf(LetterRows rows, BacklogCount counted, Letter letter) {
-    boolean stalled = counted.stalledPairs > 0 && rows.get(STALLED, letter) != null;
-    return BacklogCount.Item.of(letter, rows.call().keySpace, stalled);
+  private BacklogCounter counter() {
+    return counter != null ? counter : reads.read(call -> counter(new LetterRows(call)));
   }
 
-  /**
-   * Counts a pair and its letters as stalled or not. Call it before the pair's stall is written.
-   */
-  private void countStall(LetterRows rows, Letter pair, boolean stalled) {
-    if (stalled == (rows.get(STALLED, pair) != null)) {
-      return;
-    }
-    count(rows).stalledPairs += stalled ? 1 : -1;
-    Letter letter = rows.get(WAITING, rows.mark(SENT, pair));
-    for (; letter != null; letter = rows.get(WAITING, letter.before())) {
-      count(rows).stallChanged(BacklogCount.Item.of(letter, rows.call().keySpace, stalled));
-    }
+  private BacklogCount count(LetterRows rows) {
+    return counter(rows).sums;
+  }
+
+  @Override
+  public boolean isCounted() {
+    return counter().isComplete();
+  }
+
+  @Override
+  public void countMore() {
+    endEntry();
+    BacklogCounter begun = counter();
+    reads.read(
+        call -> {
+          begun.step(new LetterRows(call), MOST_SCANNED.get());
+          return begun;
+        });
   }
 
   private boolean isHeldBack(LetterRows rows, Letter letter) {
-    Letter stall = count(rows).stalledPairs == 0 ? null : rows.get(STALLED, letter);
+    Letter stall = counter(rows).stallOf(rows, letter);
     return stall != null && stall.number() <= letter.number();
   }
 
@@ -439,7 +449,7 @@ final class RowsPost implements Post {
 
   private void stall(LetterRows rows, Letter mark) {
     if (waiting(rows, mark) != null && !isHeldBack(rows, mark)) {
-      countStall(rows, mark, true);
+      counter(rows).changeStall(rows, mark, true);
       rows.put(STALLED, isOnHold(rows, mark) ? mark.before().unsent() : mark);
     }
   }
@@ -452,7 +462,7 @@ final class RowsPost implements Post {
   /** A hold is a stall that only an operator ends. Its mark has the hash 0. */
   private void hold(LetterRows rows, Letter pair) {
     Letter stall = rows.get(STALLED, pair);
-    countStall(rows, pair, true);
+    counter(rows).changeStall(rows, pair, true);
     rows.put(STALLED, (stall == null ? rows.mark(SENT, pair) : stall.before()).unsent());
   }
 
@@ -462,15 +472,70 @@ final class RowsPost implements Post {
     boolean endsStall = resumes || (letter != null && isHeldBack(rows, letter));
     while (letter != null) {
       rows.delete(WAITING, letter);
-      count(rows).remove(itemOf(rows, count(rows), letter));
+      counter(rows).remove(rows, letter);
       letter = letter.number() == 1 ? null : rows.get(WAITING, letter.before());
     }
     if (endsStall && !resumes && isOnHold(rows, mark)) {
       rows.put(STALLED, mark.unsent()); // A retry was under way when the hold began.
     } else if (endsStall) {
-      countStall(rows, mark, false);
+      counter(rows).changeStall(rows, mark, false);
       rows.delete(STALLED, mark);
-      due = null;
+      handOver(rows, mark);
+    }
+  }
+
+  /** Makes the waiting letters of a pair that goes on due, and its key's scheduled commands. */
+  private void handOver(LetterRows rows, Letter pair) {
+    if (pair.from().equals(pair.to())) {
+      timetable.note(rows.call().keySpace.position(pair.from()), 0);
+    }
+    if (due == null) {
+      return;
+    }
+    ArrayDeque<Letter> letters = new ArrayDeque<>();
+    Letter letter = rows.get(WAITING, rows.mark(SENT, pair));
+    for (; letter != null; letter = rows.get(WAITING, letter.before())) {
+      letters.addFirst(letter);
+      dueWeight += letter.weight();
+      if (dueWeight > HEAVIEST_DUE.get()) {
+        due = null;
+        return;
+      }
+    }
+    due.addAll(letters);
+  }
+
+  @Override
+  public List<Stall> stalls(@Nullable Letter after, int limit, long weight) {
+    return reads.read(
+        call -> {
+          LetterRows rows = new LetterRows(call);
+          Filling page = new Filling(limit, weight);
+          rows.visit(
+              STALLED,
+              after,
+              mark -> {
+                Letter first = waiting(rows, mark);
+                return page.add(first != null ? first : mark.before().unsent());
+              });
+          return page.letters.stream()
+              .map(
+                  first ->
+                      new Stall(
+                          first,
+                          first.hash() == 0 ? "" : classOf(first.body()),
+                          rows.mark(SENT, first).number() - first.number() + 1))
+              .toList();
+        });
+  }
+
+  private String classOf(byte[] command) {
+    try {
+      return CodecCalls.decode(host().commands(), command).getClass().getName();
+    } catch (VirtualMachineError fatal) {
+      throw fatal;
+    } catch (Throwable unreadable) {
+      return ""; // The target reports that, and the name only decides on the order of retries.
     }
   }
 
@@ -635,7 +700,13 @@ final class RowsPost implements Post {
   @Override
   public @Nullable Backlog backlog() {
     endEntry();
-    BacklogCount counted = count != null ? count : reads.read(call -> count(new LetterRows(call)));
-    return counted.used ? counted.backlog() : null;
+    BacklogCount sums = counter().sums;
+    if (!sums.used) {
+      return null;
+    }
+    Backlog counted = sums.backlog();
+    return counted.messages() > 0 || isCounted()
+        ? counted
+        : new Backlog(1, counted.stalledPairs(), counted.oldestMillis());
   }
 }

@@ -9,6 +9,7 @@ final class CountedDatabase implements Database {
 
   private final Database database;
   int steps;
+  int gets;
   int writes;
   int gets;
   int puts;

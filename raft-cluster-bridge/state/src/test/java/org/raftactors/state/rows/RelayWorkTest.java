@@ -90,7 +90,6 @@ class RelayWorkTest {
     boolean refuses = true;
     boolean losesSettlements;
     int resetsThatComeTooLate;
-    int largestMailbox;
     int mostInTime = Integer.MAX_VALUE;
     Duration longestPause = Duration.ZERO;
     final ArrayDeque<Integer> nextVerdicts = new ArrayDeque<>();
@@ -140,7 +139,6 @@ class RelayWorkTest {
     /** Answers all requests that are in flight. */
     boolean step() {
       roundTrips++;
-      largestMailbox = Math.max(largestMailbox, mailbox.size());
       for (int left = mailbox.size(); left > 0; left--) {
         mailbox.remove().run();
       }
@@ -428,22 +426,6 @@ class RelayWorkTest {
   }
 
   @Test
-  void stalledPairs_areRetriedInPages_untilTheirTargetsAccept() {
-    Scene scene = new Scene(2, true);
-    IntStream.range(0, 600).forEach(i -> scene.sender.send("from" + i, "to" + i, REFUSED));
-    scene.drain();
-    scene.largestMailbox = 0;
-    scene.passMinute();
-    assertThat(scene.stalls).isEqualTo(600);
-    assertThat(scene.largestMailbox).isLessThan(100);
-
-    scene.refuses = false;
-    scene.passMinute();
-    assertThat(scene.applied).hasSize(600);
-    assertThat(scene.sender.post.backlog()).isEqualTo(Post.Backlog.NONE);
-  }
-
-  @Test
   void stalledPair_waitsForAnOperator_withoutRecording() {
     assertThat(stalledAndFixed(false).minutes).isEmpty();
   }
@@ -505,6 +487,7 @@ class RelayWorkTest {
   void hold_outlastsARetryThatIsUnderWay() {
     Scene scene = stalledAndFixed(true);
     scene.minutes.remove().run();
+    scene.step();
     scene.operate(Kind.HOLD, Letter.none("payer", "payee"));
     scene.drain();
     scene.passMinute();

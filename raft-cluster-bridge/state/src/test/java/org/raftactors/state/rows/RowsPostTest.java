@@ -250,7 +250,8 @@ class RowsPostTest {
     assertThat(commands(sender.waiting())).containsExactly("1", "other");
     assertThat(sender.backlog().stalledPairs()).isOne();
     sender.take(Kind.RESUME, Letter.none("a", "b"));
-    assertThat(sender.post.takeDue()).isNull();
+    assertThat(commands(Objects.requireNonNull(sender.post.takeDue())))
+        .containsExactly("1", "2", "3");
     assertThat(sender.waiting()).hasSize(4);
     assertThat(sender.backlog().stalledPairs()).isZero();
   }

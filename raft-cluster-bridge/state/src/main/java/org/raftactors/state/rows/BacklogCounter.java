@@ -1,0 +1,100 @@
+package org.raftactors.state.rows;
+
+import static org.raftactors.state.rows.Section.SENT;
+import static org.raftactors.state.rows.Section.STALLED;
+import static org.raftactors.state.rows.Section.WAITING;
+
+import org.jspecify.annotations.Nullable;
+import org.raftactors.core.post.Letter;
+
+/**
+ * Builds a {@link BacklogCount} from the rows in short steps, and keeps it right while they change.
+ * It counts the stalls first, and then the letters. A change counts only if the steps have passed
+ * its row, because a later step sees all other changes. Belongs to the {@link RowsPost}; nothing is
+ * durable.
+ */
+final class BacklogCounter {
+
+  final BacklogCount sums = new BacklogCount();
+
+  /** The section in which the next step goes on; null once all rows are counted. */
+  private @Nullable Section section;
+
+  private @Nullable Letter last;
+  private long workLeft;
+
+  /** Makes a counter. A state that has never had marks needs no step. */
+  BacklogCounter(boolean used) {
+    sums.used = used;
+    section = used ? STALLED : null;
+  }
+
+  boolean isComplete() {
+    return section == null;
+  }
+
+  /** Counts about so many further rows. No entry may be open that has sent a letter. */
+  void step(LetterRows rows, long mostRows) {
+    workLeft = mostRows;
+    while (section != null && workLeft > 0) {
+      rows.visit(section, last, row -> count(rows, row));
+      if (workLeft > 0) {
+        section = section == STALLED ? WAITING : null;
+        last = null;
+      }
+    }
+  }
+
+  private boolean count(LetterRows rows, Letter row) {
+    if (section == STALLED) {
+      sums.stalledPairs++;
+    } else {
+      sums.add(itemOf(rows, row));
+    }
+    last = row.mark();
+    workLeft -= 1 + row.body().length / 1024;
+    return workLeft > 0;
+  }
+
+  /** Tells whether the steps have passed the place of a row. */
+  boolean covers(LetterRows rows, Section of, Letter row) {
+    if (section != of) {
+      return section != STALLED;
+    }
+    return last != null && !rows.isBefore(of, last, row);
+  }
+
+  /** Is false only if no pair is stalled, which spares reads. */
+  boolean mayHaveStalls() {
+    return section == STALLED || sums.stalledPairs > 0;
+  }
+
+  @Nullable Letter stallOf(LetterRows rows, Letter pair) {
+    return mayHaveStalls() ? rows.get(STALLED, pair) : null;
+  }
+
+  BacklogCount.Item itemOf(LetterRows rows, Letter letter) {
+    return BacklogCount.Item.of(letter, rows.call().keySpace, stallOf(rows, letter) != null);
+  }
+
+  void remove(LetterRows rows, Letter letter) {
+    if (covers(rows, WAITING, letter)) {
+      sums.remove(itemOf(rows, letter));
+    }
+  }
+
+  /** Counts a pair and its letters as stalled or not. Call it before the stall is written. */
+  void changeStall(LetterRows rows, Letter pair, boolean stalled) {
+    if (stalled == (rows.get(STALLED, pair) != null)) {
+      return;
+    } else if (covers(rows, STALLED, pair)) {
+      sums.stalledPairs += stalled ? 1 : -1;
+    }
+    Letter letter = rows.get(WAITING, rows.mark(SENT, pair));
+    for (; letter != null; letter = rows.get(WAITING, letter.before())) {
+      if (covers(rows, WAITING, letter)) {
+        sums.stallChanged(BacklogCount.Item.of(letter, rows.call().keySpace, stalled));
+      }
+    }
+  }
+}
