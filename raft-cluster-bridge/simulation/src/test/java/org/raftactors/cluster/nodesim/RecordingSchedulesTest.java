@@ -16,6 +16,7 @@ import org.raftactors.cluster.nodesim.clients.BackupAction;
 import org.raftactors.cluster.nodesim.clients.BadCommand;
 import org.raftactors.cluster.nodesim.clients.EndedKeys;
 import org.raftactors.cluster.nodesim.clients.HealthyKeys;
+import org.raftactors.cluster.nodesim.clients.MassStall;
 import org.raftactors.cluster.nodesim.clients.PaymentAction;
 import org.raftactors.cluster.nodesim.clients.Payments;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
@@ -78,6 +79,13 @@ class RecordingSchedulesTest {
         seed -> storm(seed, bad, bad, bad).with(ApplicationFault.THREADS_THAT_MAY_HANG),
         Packets.DIVIDED,
         Packets.TWICE_IN_A_ROUND);
+  }
+
+  @Test
+  void backlog_drainsByItself_afterAMassStallIsFixed() {
+    reach(
+        seed -> storm(seed, MassStall.MASS_STALL).with(Map.of(MassStall.SETTING, true)),
+        MassStall.DRAINED);
   }
 
   @Test

@@ -279,6 +279,10 @@ public final class Payments {
       operator.finish();
       new HealthyKeys(calls, this).demandBeside(bad.get(), operator);
     }
+    if (site.shape().settings().containsKey(MassStall.SETTING)) {
+      operator.finish();
+      MassStall.demandDrain(calls, this);
+    }
     if (reminders.isPresent()) {
       operator.finish();
       reminders.get().finish();

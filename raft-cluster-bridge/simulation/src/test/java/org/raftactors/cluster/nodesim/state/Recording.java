@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.clients.BadCommand;
+import org.raftactors.cluster.nodesim.clients.MassStall;
 import org.raftactors.cluster.nodesim.clients.Flows;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
@@ -96,7 +97,7 @@ public final class Recording {
             new Shape(shape.nodes(), shape.zones(), shape.networkNanos(), settings),
             schedule.rounds(),
             transfers.steps());
-    return random.nextBoolean() ? BadCommand.addTo(recorded) : recorded;
+    return MassStall.addSometimesTo(random.nextBoolean() ? BadCommand.addTo(recorded) : recorded);
   }
 
   /** Tells whether request ids expire within a run. */
