@@ -161,7 +161,8 @@ public final class Relay {
 
   /** Retries leave a quarter of the node's room to healthy letters, and await their settlement. */
   boolean hasRoomForRetries() {
-    return shared.held.used() <= shared.held.size() * 3 / 4 && delivered.weight <= 2 * heaviestEntry;
+    return shared.held.used() <= shared.held.size() * 3 / 4
+        && delivered.weight <= 2 * heaviestEntry;
   }
 
   /** Tells whether the letters of further pairs that go on could overflow a working lane. */
@@ -623,7 +624,8 @@ public final class Relay {
 
     /**
      * Forgets the queued letters of pairs that have just stalled. The end of a stall hands them
-     * over again. Only a scan is sure to find them if a pair is not held back as this lane has asked.
+     * over again. Only a scan is sure to find them if a pair is not held back as this lane has
+     * asked.
      */
     private void leaveOut(List<Letter> stalledAt) {
       List<Letter> stored = post.query(new Packet(Kind.STALLS, stalledAt));

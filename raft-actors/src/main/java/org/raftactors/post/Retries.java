@@ -30,9 +30,9 @@ import org.raftactors.post.Post.Stall;
  * {@link Relay}; nothing is durable.
  *
  * <p>A <i>pass</i> reads all stalled pairs in pages. It begins once a minute, and also after a new
- * leader or a successful pass. Each failed offer costs a log entry. So a pass normally <i>probes</i>:
- * it offers one letter of each page, and pauses between the pages. It chooses a letter that is
- * unlike the {@link RecentFailures}.
+ * leader or a successful pass. Each failed offer costs a log entry. So a pass normally
+ * <i>probes</i>: it offers one letter of each page, and pauses between the pages. It chooses a
+ * letter that is unlike the {@link RecentFailures}.
  *
  * <p>A success gives the pass a <i>credit</i> of some failures. While that lasts, the pass offers
  * whole pages without a pause, and leaves out only the pairs that are like many failures.
@@ -335,7 +335,8 @@ final class Retries {
         Letter mark = marks.get(i);
         if (!letter.matches(present.get(i))) {
           continue;
-        } else if (letter.follows(mark)) {
+        }
+        if (letter.follows(mark)) {
           due.add(batch.get(i));
         } else if (letter.isTooOldFor(mark) && carrier.mayReopen(letter)) {
           if (resets < MOST_RESETS) {

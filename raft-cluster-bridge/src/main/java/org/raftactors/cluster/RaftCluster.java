@@ -247,7 +247,10 @@ public final class RaftCluster {
             });
   }
 
-  /** {@return about 10,000 {@linkplain #holdPair held} pairs at most, which {@link #stalledPairs} omits} */
+  /**
+   * {@return about 10,000 {@linkplain #holdPair held} pairs at most, which {@link #stalledPairs}
+   * omits}
+   */
   public CompletionStage<List<StalledPair>> heldPairs() {
     return post.audit().heldPairs();
   }

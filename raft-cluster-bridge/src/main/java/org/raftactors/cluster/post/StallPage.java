@@ -81,7 +81,10 @@ final class StallPage {
   }
 
   private CompletionStage<Boolean> read(
-      Source source, MappedPartition partition, List<Letter> last, Map<List<String>, Letter> unstalled) {
+      Source source,
+      MappedPartition partition,
+      List<Letter> last,
+      Map<List<String>, Letter> unstalled) {
     NodeCarrier carrier = source.pairs.carrier();
     return carrier
         .read(
@@ -110,7 +113,9 @@ final class StallPage {
     total++;
     long hash = Integer.toUnsignedLong(mark.from().hashCode() * 0x9e3779b1 + mark.to().hashCode());
     if (hash > after) {
-      byHash.computeIfAbsent(hash, any -> new ArrayList<>(1)).add(new Found(total, source, mark, isStall));
+      byHash
+          .computeIfAbsent(hash, any -> new ArrayList<>(1))
+          .add(new Found(total, source, mark, isStall));
       kept++;
       if (kept - byHash.lastEntry().getValue().size() >= limit) {
         kept -= byHash.pollLastEntry().getValue().size();
@@ -129,7 +134,9 @@ final class StallPage {
     List<StalledPair> pairs = new ArrayList<>();
     List<StalledPair> held = new ArrayList<>();
     Optional<String> next =
-        hasMore ? Optional.of(HexFormat.of().toHexDigits(byHash.lastKey().intValue())) : Optional.empty();
+        hasMore
+            ? Optional.of(HexFormat.of().toHexDigits(byHash.lastKey().intValue()))
+            : Optional.empty();
     return inTurn(
             bySource.entrySet(),
             each ->
@@ -137,8 +144,9 @@ final class StallPage {
                     .thenAccept((each.getKey().held ? held : pairs)::addAll))
         .thenApply(
             done -> {
-              long repaired = kept - pairs.size() - held.size();
-              return new StalledPairPage(List.copyOf(pairs), List.copyOf(held), total - repaired, next);
+              int repaired = kept - pairs.size() - held.size();
+              return new StalledPairPage(
+                  List.copyOf(pairs), List.copyOf(held), total - repaired, next);
             });
   }
 

@@ -179,8 +179,8 @@ public interface Rows {
    *   <li>{@code message-backlog-full}: the messages that wait in this partition for the target's
    *       1,024th of all keys weigh 64 KiB, and those for its 64th weigh 1 MiB. Without recording,
    *       the first condition is enough for a stalled pair. With recording, the messages of stalled
-   *       pairs count only for their own target, where the bound is about 32 MiB, or 64 KiB if
-   *       this pair is stalled. A command that a key or a timer has sent may always send.
+   *       pairs count only for their own target, where the bound is about 32 MiB, or 64 KiB if this
+   *       pair is stalled. A command that a key or a timer has sent may always send.
    * </ul>
    *
    * <p>If the target refuses the command, for example because it touches a key of another

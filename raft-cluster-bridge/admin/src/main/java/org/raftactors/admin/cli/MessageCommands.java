@@ -93,7 +93,8 @@ final class MessageCommands {
     String path = "/raft/resume-key?partition=" + partition.value();
     path += "&key=" + Conversation.encode(key);
     path += grant.map(time -> "&grant-millis=" + time.toMillis()).orElse("");
-    return post(target, path, "The key is resumed. Its waiting messages are retried automatically.");
+    return post(
+        target, path, "The key is resumed. Its waiting messages are retried automatically.");
   }
 
   @Command(name = "hold-pair")

@@ -35,7 +35,10 @@ record MessageRoutes(RaftCluster cluster) {
             concat(
                 path(
                     "stalled-pairs",
-                    () -> get(() -> Parameters.answer(List.of("audit", "page", "limit"), this::list))),
+                    () ->
+                        get(
+                            () ->
+                                Parameters.answer(List.of("audit", "page", "limit"), this::list))),
                 path("rows", () -> get(() -> Parameters.answer(page, this::rows))),
                 path("resume-key", () -> post(() -> Parameters.answer(grant, this::resume))),
                 path("hold-pair", () -> post(() -> Parameters.answer(keys, this::hold))),
@@ -58,7 +61,8 @@ record MessageRoutes(RaftCluster cluster) {
   }
 
   private CompletionStage<HttpResponse> list(Parameters given) {
-    String page = given.has("page") ? given.matching("page", "|[0-9a-f]{8}", "an answer's 'next'") : "";
+    String page =
+        given.has("page") ? given.matching("page", "|[0-9a-f]{8}", "an answer's 'next'") : "";
     int limit =
         given.has("limit")
             ? Integer.parseInt(given.matching("limit", "[1-9][0-9]{0,3}|10000", "from 1 to 10000"))

@@ -85,7 +85,9 @@ class MassStallsTest {
       next = page.next();
     }
     assertThat(first.pairs()).hasSize(900);
-    assertThat(listed.stream().map(StalledPair::from).distinct()).hasSize(KEYS).hasSameSizeAs(listed);
+    assertThat(listed.stream().map(StalledPair::from).distinct())
+        .hasSize(KEYS)
+        .hasSameSizeAs(listed);
 
     failures = 0;
     node.cluster.pass(60);

@@ -56,7 +56,9 @@ final class RowsPost implements Post {
 
   private static final int HEAVIEST_FORWARDED = 1 << 20;
 
-  /** The due commands of stalled keys are looked at again so rarely that the work stays constant. */
+  /**
+   * The due commands of stalled keys are looked at again so rarely that the work stays constant.
+   */
   private static final long MILLIS_FOR_EACH_STALL = 10;
 
   private final ReplicaContext replica;

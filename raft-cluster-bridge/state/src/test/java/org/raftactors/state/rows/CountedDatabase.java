@@ -9,7 +9,6 @@ final class CountedDatabase implements Database {
 
   private final Database database;
   int steps;
-  int gets;
   int writes;
   int gets;
   int puts;

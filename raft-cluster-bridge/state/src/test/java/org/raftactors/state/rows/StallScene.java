@@ -172,7 +172,8 @@ final class StallScene implements Relay.Host, Carrier, AutoCloseable {
     if (verdict == Post.DONE && packet.kind() == Kind.DELIVER) {
       arrivals += letters.size();
       letters.forEach(
-          each -> arrived.computeIfAbsent(each.pair(), any -> new ArrayList<>()).add(each.number()));
+          each ->
+              arrived.computeIfAbsent(each.pair(), any -> new ArrayList<>()).add(each.number()));
     }
     if (atTarget) {
       target.end();

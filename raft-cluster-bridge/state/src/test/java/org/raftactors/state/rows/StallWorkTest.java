@@ -79,9 +79,13 @@ class StallWorkTest {
     scene.failedEntries = 0;
     long millis = scene.passUntil(() -> scene.arrivals == letters, MINUTE);
     assertThat(scene.arrivals).isEqualTo(letters);
-    scene.arrived.values().forEach(
-        numbers -> assertThat(numbers)
-            .isEqualTo(LongStream.rangeClosed(1, numbers.size()).boxed().toList()));
+    scene
+        .arrived
+        .values()
+        .forEach(
+            numbers ->
+                assertThat(numbers)
+                    .isEqualTo(LongStream.rangeClosed(1, numbers.size()).boxed().toList()));
     return millis;
   }
 
@@ -240,7 +244,8 @@ class StallWorkTest {
     String neighbour =
         IntStream.iterate(0, i -> i + 1)
             .mapToObj(i -> "n" + i)
-            .filter(key -> (TestNode.KEYS.position(key) ^ TestNode.KEYS.position("shop")) >>> 54 == 0)
+            .filter(
+                key -> (TestNode.KEYS.position(key) ^ TestNode.KEYS.position("shop")) >>> 54 == 0)
             .findFirst()
             .orElseThrow();
     stall(MANY, i -> i == 0 ? neighbour : "t" + i, i -> "order");
@@ -266,7 +271,7 @@ class StallWorkTest {
   }
 
   @Test
-  void stalledPair_isBounded_amongVeryManyTargets() {
+  void stalledPair_isBoundedAmongVeryManyTargets() {
     stall(MANY, i -> "t" + i, i -> "x".repeat(1_000));
     assertThatThrownBy(
             () -> IntStream.range(0, 70).forEach(i -> scene.send("k0", "t0", "x".repeat(1_000))))
@@ -274,7 +279,7 @@ class StallWorkTest {
   }
 
   @Test
-  void heavyTargets_neverOverstate_andFindOneAmongMany() {
+  void heavyTargets_findOneAmongManyAndNeverOverstate() {
     HeavyTargets targets = new HeavyTargets();
     for (int i = 1; i <= 100_000; i++) {
       targets.add(i, 200);
@@ -287,7 +292,7 @@ class StallWorkTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1_000, MANY})
-  void dueCommandsOfStalledKeys_costFewReads_andAreSentWhenTheStallEnds(int keys) {
+  void dueCommandsOfStalledKeys_costFewReads_untilTheStallEnds(int keys) {
     stall(keys, i -> "k" + i, i -> "expire");
     IntStream.range(0, keys)
         .forEach(i -> scene.run(state -> state.of("k" + i).schedule("", Instant.EPOCH, "next")));

@@ -63,7 +63,8 @@ public enum MassStall implements Action {
     on.say(name());
     on.endsWith(
         "the cause of the mass stall is removed",
-        () -> on.site().serving().stream().limit(1).forEach(at -> fix(payments, at.process(), all)));
+        () ->
+            on.site().serving().stream().limit(1).forEach(at -> fix(payments, at.process(), all)));
     return true;
   }
 
@@ -73,7 +74,8 @@ public enum MassStall implements Action {
       for (String to : Bank.ACCOUNTS.stream().filter(each -> !each.equals(from)).toList()) {
         Order refused = new Order(from, Order.Kind.PAY, payments.newId() + Order.REFUSED, 0, to);
         Order later = new Order(from, Order.Kind.PAY, payments.newId(), 0, to);
-        var bothSent = payments.send(at, refused).thenCombine(payments.send(at, later), (a, b) -> a && b);
+        var bothSent =
+            payments.send(at, refused).thenCombine(payments.send(at, later), (a, b) -> a && b);
         all.add(new Stalled(refused, later, bothSent));
       }
     }
@@ -81,7 +83,8 @@ public enum MassStall implements Action {
   }
 
   /** Gives, for each pair, whether its target has confirmed the fix. */
-  private static List<CompletableFuture<Boolean>> fix(Payments payments, Caller at, List<Stalled> some) {
+  private static List<CompletableFuture<Boolean>> fix(
+      Payments payments, Caller at, List<Stalled> some) {
     return some.stream()
         .map(each -> payments.permit(at, each.refused.other(), each.refused.id()))
         .toList();
