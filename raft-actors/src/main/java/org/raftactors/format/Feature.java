@@ -94,6 +94,12 @@ public enum Feature {
 
   /** Snapshots do not list the entries whose own records show that they had no effect. */
   UNLISTED_FAILURES(7, 6),
+
+  /** Recording leaders also forget idle pairs of keys with rows, and such pairs can be held. */
+  IDLE_PAIRS(8, 6),
+
+  /** A cluster that a restore or a recovery has made notes the floors that it has inherited. */
+  INHERITED_FLOORS(8, 6),
   ;
 
   /** The highest format level that this release reads. All its new formats share this level. */

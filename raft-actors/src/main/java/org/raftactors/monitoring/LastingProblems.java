@@ -32,6 +32,7 @@ public final class LastingProblems implements Extension {
     WAITING_COMMANDS_UNCHECKED,
     LOG_TIME_AHEAD,
     CLEANUP_FAILS,
+    FORGETTING_BEHIND,
     SNAPSHOTS_FAIL,
     HOST_UNRESOLVED,
     PEKKO_MEMBER_STUCK,

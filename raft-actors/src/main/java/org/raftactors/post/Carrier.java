@@ -30,11 +30,19 @@ public interface Carrier {
     return false;
   }
 
+  /** Returns a number that names the cluster. Each restore and each recovery changes it. */
+  default long cluster() {
+    return Letter.NO_CLUSTER;
+  }
+
   /**
    * Tells whether a letter that still waits proves that its target has not forgotten it. A target
-   * forgets a pair only after the sender, but an uneven restore can bring the sender's letter back.
+   * forgets a pair only after the sender, but an uneven restore can bring back a letter that the
+   * target had forgotten before that restore.
    */
-  default boolean mayReopen(Letter pair) {
-    return isEven() || pair.from().equals(pair.to());
+  default boolean mayReopen(Letter letter, Letter mark) {
+    return isEven()
+        || letter.from().equals(letter.to())
+        || letter.isLaterThanInherited(mark, cluster());
   }
 }

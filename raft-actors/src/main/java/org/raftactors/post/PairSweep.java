@@ -3,11 +3,10 @@ package org.raftactors.post;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.raftactors.KeyRange;
@@ -17,11 +16,13 @@ import org.raftactors.core.post.Letter.Stage;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.format.Feature;
 
 /**
- * Forgets the pairs in which a key has no rows. It passes over the marks of one partition's targets
- * twice in each <i>quiet time</i>, which is the setting {@code forget-pairs-after}, and compares
- * the old marks with those of their senders. A pair whose marks differ is never forgotten.
+ * Forgets idle pairs. Below format level 8, a key of the pair must also have no rows. It passes
+ * over the marks of one partition's targets twice in each <i>quiet time</i>, which is the setting
+ * {@code forget-pairs-after}, and compares the old marks with those of their senders. A pair whose
+ * marks differ is never forgotten.
  *
  * <ol>
  *   <li>A quiet time after the last letter, the target retires its mark.
@@ -33,6 +34,9 @@ import org.raftactors.core.step.StepBound;
  * <p>Exactly-once delivery needs only the order of these steps. The pauses serve the audit:
  * neighbouring steps fit each other, so a restore whose partitions differ by less than the quiet
  * time neither hides nor invents a loss.
+ *
+ * <p>A pass reads one page at a time, and pauses between pages. While it is {@linkplain SweepPace
+ * late}, it reads several pages at once, and does not pause.
  *
  * <p>A sweep belongs to the state machine's thread at a leader, and nothing here is durable. Each
  * step names the mark that it expects, so sweeps may overlap, and the next pass repeats what
@@ -46,8 +50,11 @@ public final class PairSweep {
 
     long wallClockMillis();
 
-    /** Tells whether the cluster has the format level for forgetting. */
-    boolean mayForget();
+    /** Returns the monotonic time. */
+    long nanos();
+
+    /** Tells whether the cluster has the format level of a feature. */
+    boolean allows(Feature feature);
 
     void when(CompletionStage<Runnable> next);
 
@@ -56,21 +63,40 @@ public final class PairSweep {
 
     /** Reports that the last marks of some pairs are deleted. */
     void forgot(int pairs);
+
+    /** Reports that a pass has lasted for too long, and has yet to end. */
+    void fellBehind(Duration lasted);
+
+    /** Reports that a pass has ended in time. */
+    void keptUp();
+  }
+
+  /**
+   * How far a pass has come.
+   *
+   * @param cursor the last mark that it has read, or nothing before its first page
+   * @param spent the time for which this replica has led since the pass became due
+   */
+  public record Progress(List<Letter> cursor, Duration spent) {
+    public static final Progress NONE = new Progress(List.of(), Duration.ZERO);
   }
 
   private static final StepBound MOST_MARKS = new StepBound("marks in a page of a sweep", 256, 4);
   private static final long PAGE_PAUSE_MILLIS = 50;
+  private static final int PAGES_AT_ONCE = 8;
   private static final long PERMIT_PERIOD_MILLIS = 10_000;
+  private static final long UNREACHABLE_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final Host host;
   private final Post post;
   private final Carrier carrier;
   private final Posts shared;
   private final long quietMillis;
-  private final int maxEntryBytes;
+  private final long heaviestPacket;
+  private final SweepPace pace;
 
-  /** The partitions that have failed in this pass. Each page would wait for them again. */
-  private final Set<KeyRange> unreachable = new HashSet<>();
+  /** When partitions have failed. For a while, the pages do not wait for them again. */
+  private final Map<KeyRange, Long> unreachable = new HashMap<>();
 
   private final Map<Kind, List<Letter>> ownSteps = new EnumMap<>(Kind.class);
   private List<Letter> cursor = List.of();
@@ -86,32 +112,59 @@ public final class PairSweep {
     this.carrier = carrier;
     this.shared = shared;
     this.quietMillis = quiet.toMillis();
-    this.maxEntryBytes = maxEntryBytes;
+    this.heaviestPacket = Math.min(Letter.MAX_WEIGHT, maxEntryBytes);
+    this.pace = new SweepPace(host::nanos, quietMillis);
   }
 
   /**
    * Soon continues an interrupted pass, or else waits for the next pass. Otherwise a pass that
    * takes longer than a leadership would never reach the last marks.
    *
-   * @param reached empty, or the {@link #cursor()} of an earlier sweep over the same key range
+   * @param reached the {@link #progress()} of an earlier sweep over the same key range, or none
    */
-  public void start(List<Letter> reached) {
-    cursor = reached;
-    beginWithin(reached.isEmpty() ? quietMillis / 2 : retryMillis());
+  public void start(Progress reached) {
+    if (reached.equals(Progress.NONE)) {
+      awaitPass(quietMillis / 2);
+    } else {
+      cursor = reached.cursor();
+      pace.dueIn(reached.spent().negated());
+      beginWithin(retryMillis());
+    }
   }
 
-  /** Returns the last mark that the present pass has read, or nothing between passes. */
-  public List<Letter> cursor() {
-    return cursor;
+  /** Returns how far the present pass has come. */
+  public Progress progress() {
+    return new Progress(cursor, pace.spent());
+  }
+
+  private boolean isLate() {
+    return cursor.isEmpty()
+        ? pace.isLateAt(0)
+        : pace.isLateAt(cursor.get(0).to(), carrier.rangeOf(cursor.get(0).to()));
+  }
+
+  private void reportIfBehind() {
+    if (pace.isBehind()) {
+      host.fellBehind(pace.spent());
+    }
   }
 
   private long retryMillis() {
     return Math.min(PERMIT_PERIOD_MILLIS, quietMillis / 10);
   }
 
-  private void awaitPass() {
+  private void awaitPass(long periodMillis) {
+    pace.dueIn(beginWithin(periodMillis));
+  }
+
+  private void endPass() {
+    if (!pace.isBehind()) {
+      host.keptUp();
+    }
+    cursor = List.of();
+    unreachable.clear();
     releasePermit();
-    beginWithin(quietMillis / 2);
+    awaitPass(pace.hasMissedTheNextPass() ? retryMillis() : quietMillis / 2);
   }
 
   /** Ignores all answers and timers from now on. */
@@ -128,47 +181,72 @@ public final class PairSweep {
   }
 
   /** Each partition has its own moment in a period, so changes of the leader postpone no pass. */
-  private void beginWithin(long periodMillis) {
+  private Duration beginWithin(long periodMillis) {
     long offset = (host.partition() * 0x9e3779b97f4a7c15L) >>> 16;
     long delay = periodMillis - Math.floorMod(host.wallClockMillis() + offset, periodMillis);
     host.resumeSweepAfter(Duration.ofMillis(delay), whileOpen(this::begin));
+    return Duration.ofMillis(delay);
   }
 
   private void begin() {
-    if (!host.mayForget()) {
-      awaitPass();
+    if (!host.allows(Feature.FORGOTTEN_PAIRS)) {
+      awaitPass(quietMillis / 2);
     } else if (shared.sweeps.tryAcquire()) {
       hasPermit = true;
       nextPage();
     } else {
+      reportIfBehind();
       beginWithin(retryMillis());
     }
   }
 
   private void nextPage() {
-    List<Letter> marks = post.query(new Packet(Kind.LIST_RECEIVED, cursor));
-    if (marks.isEmpty()) {
-      cursor = List.of();
-      unreachable.clear();
-      awaitPass();
+    reportIfBehind();
+    List<Letter> old = new ArrayList<>();
+    boolean hasMore = readPage(old);
+    for (int i = 1; hasMore && i < PAGES_AT_ONCE && isLate(); i++) {
+      hasMore = readPage(old);
+    }
+    if (!hasMore && old.isEmpty()) {
+      endPass();
       return;
     }
     Map<KeyRange, List<Letter>> bySenders = new LinkedHashMap<>();
-    long room = maxEntryBytes;
-    for (int i = 0; i < Math.min(marks.size(), MOST_MARKS.get()); i++) {
-      Letter mark = marks.get(i);
-      room -= mark.weight();
-      if (room < 0 && i > 0) {
-        break;
-      } else if (isOld(mark)) {
-        bySenders.computeIfAbsent(carrier.rangeOf(mark.from()), any -> new ArrayList<>()).add(mark);
+    for (Letter mark : old) {
+      bySenders.computeIfAbsent(carrier.rangeOf(mark.from()), any -> new ArrayList<>()).add(mark);
+    }
+    unreachable.values().removeIf(failedAt -> host.nanos() - failedAt > UNREACHABLE_NANOS);
+    bySenders.keySet().removeAll(unreachable.keySet());
+    unanswered++;
+    bySenders.values().forEach(marks -> inPackets(marks, this::askSenders));
+    answered();
+  }
+
+  /** Adds the old marks of the next page to a list. Returns false if no mark was left. */
+  private boolean readPage(List<Letter> old) {
+    List<Letter> marks = post.query(new Packet(Kind.LIST_RECEIVED, cursor));
+    for (Letter mark : marks.subList(0, Math.min(marks.size(), MOST_MARKS.get()))) {
+      if (isOld(mark)) {
+        old.add(mark);
       }
       cursor = List.of(mark);
     }
-    bySenders.keySet().removeAll(unreachable);
-    unanswered++;
-    bySenders.values().forEach(this::askSenders);
-    answered();
+    return !marks.isEmpty();
+  }
+
+  /** Divides marks into lists that each fit into an entry, and are quickly applied. */
+  private void inPackets(List<Letter> marks, Consumer<List<Letter>> send) {
+    int first = 0;
+    long weight = 0;
+    for (int i = 0; i < marks.size(); i++) {
+      weight += marks.get(i).weight();
+      if (weight > heaviestPacket && i > first) {
+        send.accept(List.copyOf(marks.subList(first, i)));
+        first = i;
+        weight = marks.get(i).weight();
+      }
+    }
+    send.accept(List.copyOf(marks.subList(first, marks.size())));
   }
 
   private boolean isOld(Letter mark) {
@@ -191,7 +269,7 @@ public final class PairSweep {
         plan(Kind.FADE, mark);
       } else if (agree && mark.stage() == Stage.RETIRED) {
         forgettable.add(mark);
-      } else if (agree && (mark.stage() == Stage.ALONE || hasEnded(last))) {
+      } else if (agree && (mark.stage() == Stage.ALONE || mayRetire(last))) {
         plan(Kind.RETIRE, mark); // If it was alone, a restore has brought the sender's mark back.
       }
     }
@@ -200,9 +278,9 @@ public final class PairSweep {
     }
   }
 
-  private boolean hasEnded(Letter lastSent) {
+  private boolean mayRetire(Letter lastSent) {
     boolean senderHasRows = lastSent.body().length > 0;
-    return !senderHasRows || !post.hasRows(lastSent.to());
+    return !senderHasRows || host.allows(Feature.IDLE_PAIRS) || !post.hasRows(lastSent.to());
   }
 
   private void plan(Kind step, Letter mark) {
@@ -211,9 +289,13 @@ public final class PairSweep {
 
   private void propose(Kind step, List<Letter> marks) {
     String key = step.isForTargets() ? marks.get(0).to() : marks.get(0).from();
+    List<Letter> letters = new ArrayList<>(marks);
+    if (!carrier.isEven() && host.allows(Feature.INHERITED_FLOORS)) {
+      letters.add(Letter.proposer(carrier.cluster()));
+    }
     await(
         key,
-        carrier.propose(key, Body.carrying(step, marks)),
+        carrier.propose(key, Body.carrying(step, letters)),
         verdict -> {
           if (step == Kind.FADE && verdict == Post.DONE) {
             host.forgot((int) marks.stream().filter(mark -> mark.stage() == Stage.ALONE).count());
@@ -231,7 +313,7 @@ public final class PairSweep {
                       if (failure == null) {
                         next.accept(answer);
                       } else {
-                        unreachable.add(carrier.rangeOf(key));
+                        unreachable.put(carrier.rangeOf(key), host.nanos());
                       }
                       answered();
                     })));
@@ -242,10 +324,10 @@ public final class PairSweep {
     if (--unanswered > 0) {
       return;
     } else if (ownSteps.isEmpty()) {
-      Duration pause = Duration.ofMillis(Math.min(PAGE_PAUSE_MILLIS, quietMillis / 100));
-      host.resumeSweepAfter(pause, whileOpen(this::nextPage));
+      long pause = isLate() ? 0 : Math.min(PAGE_PAUSE_MILLIS, quietMillis / 100);
+      host.resumeSweepAfter(Duration.ofMillis(pause), whileOpen(this::nextPage));
     } else {
-      ownSteps.forEach(this::propose);
+      ownSteps.forEach((step, all) -> inPackets(all, marks -> propose(step, marks)));
       ownSteps.clear();
     }
   }

@@ -513,7 +513,7 @@ public final class Relay {
           if (mark.numberBeside(next.get(i)) >= oldest.get(i).number()) {
             delivered.add(mark);
           }
-        } else if (isTooOld && carrier.mayReopen(mark)) {
+        } else if (isTooOld && carrier.mayReopen(next.get(i), mark)) {
           unanswered++;
           when(reopen(mark), end -> reopened(end == Post.DONE), failure -> reopened(false));
         } else if (nextAfter(List.of(mark.none())).get(0).matches(oldest.get(i))) {

@@ -338,7 +338,7 @@ final class Retries {
         }
         if (letter.follows(mark)) {
           due.add(batch.get(i));
-        } else if (letter.isTooOldFor(mark) && carrier.mayReopen(letter)) {
+        } else if (letter.isTooOldFor(mark) && carrier.mayReopen(letter, mark)) {
           if (resets < MOST_RESETS) {
             due.add(batch.get(i));
             reopened.add(relay.reopen(mark));

@@ -232,8 +232,10 @@ public final class RaftCluster {
    * the format level to 6. A pair that has stalled is held at that message.
    *
    * @param pair only its partition and its keys count
-   * @return fails with an {@link IllegalArgumentException} if the pair has never used {@code
-   *     Rows.send}, or a node cannot read the level. A retry is safe after any failure
+   * @return fails with an {@link IllegalArgumentException} if a node cannot read the level, or if
+   *     the pair is not known to have used {@code Rows.send}. From format level 8 on, it is enough
+   *     that the sender has rows and its partition has forgotten any pair. A retry is safe after
+   *     any failure
    */
   public CompletionStage<Done> holdPair(StalledPair pair) {
     return post.hold(pair)
@@ -241,7 +243,8 @@ public final class RaftCluster {
             held -> {
               if (!held) {
                 throw new IllegalArgumentException(
-                    "the first key has never sent the second key a message with Rows.send");
+                    "the first key has never sent the second key a message with Rows.send, or a key"
+                        + " has ended and the pair is forgotten");
               }
               return Done.getInstance();
             });

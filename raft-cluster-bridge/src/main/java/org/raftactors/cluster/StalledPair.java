@@ -7,7 +7,7 @@ import org.raftactors.PartitionId;
  * A sender and a target between which no message is delivered until an operator acts, or until the
  * target accepts a refused message, which a recording leader retries by itself. Obtained from
  * {@link RaftCluster#stalledPairs}. The messages of a pair are numbered from 1. The numbers begin
- * again if the pair was forgotten, because one of its keys had no rows.
+ * again if the pair was forgotten, because it had been idle for days.
  *
  * @param partition the partition of the sender
  * @param from the sender's key

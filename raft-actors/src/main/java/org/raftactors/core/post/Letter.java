@@ -34,12 +34,23 @@ public record Letter(
     RETIRED,
     /** The mark is retired, and the sender was seen to have forgotten the pair. */
     ALONE,
-    /** No mark is stored, but one may have been deleted. Its time is the partition's floor. */
-    ABSENT
+    /**
+     * No mark is stored, but one may have been deleted. Its time is the partition's floor. If
+     * {@code previous} names a cluster, {@code since} is the floor that this cluster has inherited.
+     */
+    ABSENT,
+    /**
+     * The letter is no mark. It ends a step of forgetting, and its {@code previous} names the
+     * uneven cluster that has proposed the step. Needs format level 8.
+     */
+    PROPOSER
   }
 
   /** The floor of a partition that has never forgotten a pair. */
   public static final long NO_FLOOR = Long.MIN_VALUE;
+
+  /** The number that names no cluster. */
+  public static final long NO_CLUSTER = 0;
 
   /** The greatest weight of a letter. Replicas must decide alike, so it can never change. */
   public static final int MAX_WEIGHT = 64 << 10;
@@ -88,9 +99,25 @@ public record Letter(
 
   /** Returns the mark of a target that stores none for this pair. */
   public Letter absent(long floor) {
-    return floor == NO_FLOOR
-        ? none()
-        : new Letter(from, to, 0, floor, 0, 0, NO_BODY, Stage.ABSENT, 0);
+    return floor == NO_FLOOR ? none() : absent(floor, NO_CLUSTER, 0);
+  }
+
+  /** Returns such a mark for a target that knows which floor a cluster has inherited. */
+  public Letter absent(long floor, long cluster, long inherited) {
+    return new Letter(from, to, 0, floor, cluster, 0, NO_BODY, Stage.ABSENT, inherited);
+  }
+
+  /** Returns the letter that names a cluster as the {@link Stage#PROPOSER} of a step. */
+  public static Letter proposer(long cluster) {
+    return new Letter("", "", 0, 0, cluster, 0, NO_BODY, Stage.PROPOSER, 0);
+  }
+
+  /** Tells whether a target's mark proves that no cluster before this one forgot this letter. */
+  public boolean isLaterThanInherited(Letter mark, long cluster) {
+    return mark.stage == Stage.ABSENT
+        && cluster != NO_CLUSTER
+        && mark.previous == cluster
+        && sentAt > mark.since;
   }
 
   /** Returns a mark that this first letter follows, and no first letter that was sent earlier. */

@@ -68,7 +68,9 @@ public record Packet(Kind kind, List<Letter> letters) {
      * Asks the sender of each pair for its mark, which has a body of one byte if the sender has
      * rows. Needs format level 7.
      */
-    LAST_SENT;
+    LAST_SENT,
+    /** Holds pairs that their senders may have forgotten. Needs format level 8. */
+    HOLD_FORGOTTEN;
 
     /** Tells whether a command is a step in forgetting pairs. */
     public boolean forgets() {
@@ -81,7 +83,12 @@ public record Packet(Kind kind, List<Letter> letters) {
     }
 
     public boolean isCommand() {
-      return compareTo(RESET) <= 0 || this == HOLD || this == DUE || this == SUSPEND || forgets();
+      return compareTo(RESET) <= 0
+          || this == HOLD
+          || this == HOLD_FORGOTTEN
+          || this == DUE
+          || this == SUSPEND
+          || forgets();
     }
   }
 

@@ -70,7 +70,7 @@ final class ProtocolMeters {
     count("raft.lease.reads", "Reads served under a lease", Counter.LEASE_READS);
     count(
         "raft.messages.forgotten.pairs",
-        "Pairs of keys whose marks were deleted, because one key had no rows",
+        "Pairs of keys whose marks were deleted, because they were idle",
         Counter.FORGOTTEN_PAIRS);
     count(
         "raft.replica.crashes",

@@ -149,6 +149,12 @@ enum Code {
    */
   MESSAGES_CYCLE,
   /**
+   * A leader's pass over the marks of its pairs has lasted for longer than {@code
+   * forget-pairs-after}, so idle pairs are forgotten late. The finding ends with a pass that is in
+   * time.
+   */
+  FORGETTING_BEHIND,
+  /**
    * The log archive has had no new restore point for five minutes, its newest point cannot be
    * restored, a base is a day overdue, or its audits or prunings keep failing. The finding names
    * the cause.

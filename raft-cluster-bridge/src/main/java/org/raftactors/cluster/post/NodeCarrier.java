@@ -6,6 +6,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
@@ -26,6 +28,7 @@ import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.hosted.Id;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
+import org.raftactors.format.Feature;
 import org.raftactors.post.Carrier;
 import org.raftactors.post.Declined;
 import org.raftactors.post.Post;
@@ -35,7 +38,8 @@ import org.raftactors.post.Post;
  *
  * @param hasLevel takes a step towards the format level of packets, and tells whether it is reached
  * @param clusterIsEven answers {@link #isEven} for the whole cluster
- * @param mayForget tells whether the cluster has the format level for retired marks
+ * @param clusterId gives the id of the cluster
+ * @param allows tells whether the cluster has the format level of a feature
  * @param named the partition that has all keys, because it was created by name; else null
  * @param outbox wraps the packets for an application with an outbox; else null
  */
@@ -45,7 +49,8 @@ record NodeCarrier(
     Routes routes,
     BooleanSupplier hasLevel,
     BooleanSupplier clusterIsEven,
-    BooleanSupplier mayForget,
+    Supplier<String> clusterId,
+    Predicate<Feature> allows,
     @Nullable PartitionId named,
     NodePost.@Nullable Wrapping outbox)
     implements Carrier {
@@ -55,12 +60,22 @@ record NodeCarrier(
 
   NodeCarrier with(@Nullable PartitionId only, NodePost.@Nullable Wrapping wrapping) {
     return new NodeCarrier(
-        engine, sender, routes, hasLevel, clusterIsEven, mayForget, only, wrapping);
+        engine, sender, routes, hasLevel, clusterIsEven, clusterId, allows, only, wrapping);
   }
 
   @Override
   public boolean isEven() {
     return named != null || clusterIsEven.getAsBoolean();
+  }
+
+  /** Floors store this hash of the id, so it must never change. */
+  @Override
+  public long cluster() {
+    return clusterId.get().chars().asLongStream().reduce(0, NodeCarrier::mix) | 1;
+  }
+
+  private static long mix(long hash, long character) {
+    return Long.rotateLeft((hash + character) * 0x9e3779b97f4a7c15L, 29);
   }
 
   private KeySpace keys() {

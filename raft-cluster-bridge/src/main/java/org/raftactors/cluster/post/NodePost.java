@@ -139,7 +139,8 @@ public final class NodePost {
             state.map().allows(Feature.KEY_MESSAGES)
                 || (gate.request(Feature.KEY_MESSAGES) && state.map().allows(Feature.KEY_MESSAGES)),
         state::isEven,
-        () -> state.map().allows(Feature.FORGOTTEN_PAIRS),
+        state::clusterId,
+        feature -> state.map().allows(feature),
         null,
         null);
   }

@@ -21,6 +21,7 @@ import org.raftactors.core.hosted.Body;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
+import org.raftactors.format.Feature;
 import org.raftactors.post.Post;
 
 /** Examines and repairs the pairs of one application, while its relays go on. Keeps nothing. */
@@ -97,12 +98,13 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
 
   /** Tells whether only an operator can know if the target has had a waiting letter before. */
   private boolean isInDoubt(Letter mark, Letter next) {
-    return mayForget(mark) && next.mayBeForgottenBy(mark) && !carrier.mayReopen(next);
+    return mayForget(mark) && next.mayBeForgottenBy(mark) && !carrier.mayReopen(next, mark);
   }
 
   /** A mark with a stage proves the format level, even if this node has yet to learn it. */
   private boolean mayForget(Letter mark) {
-    return !mark.isLive() || (carrier.outbox() == null && carrier.mayForget().getAsBoolean());
+    return !mark.isLive()
+        || (carrier.outbox() == null && carrier.allows().test(Feature.FORGOTTEN_PAIRS));
   }
 
   private CompletionStage<List<Letter>> keep(
@@ -376,9 +378,13 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
     return carrier.outbox() != null && now.next.number() == now.mark.number();
   }
 
-  /** Holds back the letters that a pair sends from now on. Gives false if it has never sent any. */
+  /**
+   * Holds back the letters that a pair sends from now on. Gives false if the pair has no mark at
+   * its sender, and is no forgotten pair of a sender with rows.
+   */
   CompletionStage<Boolean> hold(StalledPair pair, Supplier<CompletionStage<Boolean>> level) {
-    Body hold = Body.carrying(Kind.HOLD, List.of(Letter.none(pair.from(), pair.to())));
+    Kind kind = carrier.allows().test(Feature.IDLE_PAIRS) ? Kind.HOLD_FORGOTTEN : Kind.HOLD;
+    Body hold = Body.carrying(kind, List.of(Letter.none(pair.from(), pair.to())));
     return carrier.outbox() != null
         ? completedStage(false)
         : level

@@ -32,6 +32,7 @@ import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.format.Feature;
 import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.LastingProblems;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.post.Carrier;
@@ -78,8 +79,8 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
   /** Whether the letters had to wait at the end of the last batch. */
   private boolean isHeld;
 
-  /** The cursor at which this replica continues its sweep when it leads again. */
-  private List<Letter> swept = List.of();
+  /** The place at which this replica continues its sweep when it leads again. */
+  private PairSweep.Progress swept = PairSweep.Progress.NONE;
 
   /** Null unless this replica has searched it as a leader. */
   private Post.@Nullable Schedule searched;
@@ -233,14 +234,15 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
   void stop() {
     pause();
     counting = null;
-    swept = List.of();
+    swept = PairSweep.Progress.NONE;
   }
 
   private void pause() {
     stopRelay();
     if (sweep != null) {
-      swept = sweep.cursor();
+      swept = sweep.progress();
       sweep.close();
+      keptUp();
       sweep = null;
       Objects.requireNonNull(sweepTimer).cancel();
       sweepTimer = null;
@@ -286,8 +288,32 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
   }
 
   @Override
-  public boolean mayForget() {
-    return blueprint.environment().lookup().allows(Feature.FORGOTTEN_PAIRS);
+  public long nanos() {
+    return blueprint.environment().clock().nanos();
+  }
+
+  @Override
+  public boolean allows(Feature feature) {
+    return blueprint.environment().lookup().allows(feature);
+  }
+
+  @Override
+  public void fellBehind(Duration lasted) {
+    LastingProblems.Problem problem =
+        LastingProblems.Problem.of(
+            LastingProblems.Kind.FORGETTING_BEHIND,
+            "forgets idle pairs too slowly, so their marks take up ever more room",
+            "No message is at risk. If the load stays this high, add nodes and split the"
+                + " partition. Otherwise the node catches up by itself.");
+    LastingProblems.get(actor.getSystem())
+        .show(
+            this,
+            problem.in(blueprint.spec().partition()).withFigure("passSeconds", lasted.toSeconds()));
+  }
+
+  @Override
+  public void keptUp() {
+    LastingProblems.get(actor.getSystem()).end(this);
   }
 
   @Override

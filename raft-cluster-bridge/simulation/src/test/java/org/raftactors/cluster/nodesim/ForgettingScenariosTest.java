@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.raftactors.KeySpace;
+import org.raftactors.PartitionId;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.cluster.nodesim.operator.Recovering;
 import org.raftactors.cluster.nodesim.state.Recording;
@@ -34,10 +36,15 @@ class ForgettingScenariosTest {
   private boolean refuses;
 
   private RecordingNode start(int nodes, String quiet) {
+    return start(nodes, quiet, true);
+  }
+
+  private RecordingNode start(int nodes, String quiet, boolean newest) {
     var node =
         new RecordingNode(
             nodes,
-            Map.of(Recording.FORGET_AFTER, quiet, "raft-actors.node.begin-at-newest-level", true));
+            Map.of(
+                Recording.FORGET_AFTER, quiet, "raft-actors.node.begin-at-newest-level", newest));
     node.code =
         (context, key, verb, state) -> {
           if (verb.startsWith("send ")) {
@@ -67,17 +74,105 @@ class ForgettingScenariosTest {
     }
   }
 
-  /** Stalls some messages to the key "stock", and makes them too old by a recovery. */
-  private StalledPair tooOldPair(RecordingNode node, String messages) throws IOException {
+  @ParameterizedTest
+  @CsvSource({"7, 0", "8, 1"})
+  void idlePairOfLastingKeys_isForgotten_fromLevelEightOn(int level, long pairs) {
+    try (var node = start(1, "1s", false)) {
+      node.cluster.ask(node.machine, at -> at.cluster().raiseLevel(level));
+      node.propose("bank", "add").resultOrThrow();
+
+      for (int turn = 1; turn <= 2; turn++) {
+        node.propose("bank", "send stock add,bank" + turn + " look").resultOrThrow();
+        node.cluster.pass(10);
+        assertThat(node.countOf("stock")).isEqualTo(turn);
+        assertThat(forgotten(node)).isEqualTo(turn * (1 + pairs));
+      }
+    }
+  }
+
+  @Test
+  void forgottenPair_canBeHeld_unlessItsSenderHasNoRows() {
+    try (var node = start(1, "1s")) {
+      SteeredCluster cluster = node.cluster;
+      node.propose("bank", "add").resultOrThrow();
+      node.propose("bank", "send stock add").resultOrThrow();
+      cluster.pass(10);
+      assertThat(forgotten(node)).isOne();
+
+      assertThatThrownBy(() -> cluster.ask(node.machine, at -> at.cluster().holdPair(from("bnak"))))
+          .hasMessageContaining("has never sent");
+      cluster.ask(node.machine, at -> at.cluster().holdPair(from("bank")));
+      node.propose("bank", "send stock add,stock add").resultOrThrow();
+      node.propose("other", "send stock look").resultOrThrow(); // This raises the target's floor.
+      cluster.pass(70);
+      assertThat(node.countOf("stock")).isOne();
+
+      StalledPair held = cluster.ask(node.machine, at -> at.cluster().heldPairs()).get(0);
+      cluster.ask(node.machine, at -> at.cluster().redeliver(held));
+      cluster.pass(10);
+      assertThat(node.countOf("stock")).isEqualTo(3);
+    }
+  }
+
+  private static StalledPair from(String sender) {
+    PartitionId home = KEYS.initialPartition(KEYS.position(sender));
+    return new StalledPair(home, sender, "stock", true, 0, 0, 0, 0, Optional.empty());
+  }
+
+  private static void recover(RecordingNode node) throws IOException {
     SteeredCluster cluster = node.cluster;
-    refuses = true;
-    node.propose("early", "send " + messages).resultOrThrow();
-    cluster.pass(2);
-    node.propose("late", "send stock look").resultOrThrow();
     node.machine.kill();
     new Recovering(cluster.site, List.of(node.machine), cluster.world.random("operator")).recover();
     cluster.start().pass(10);
+  }
+
+  /** Stalls messages to the key "stock" until its partition has forgotten a later pair. */
+  private void stallUntilOld(RecordingNode node, String messages) {
+    refuses = true;
+    node.propose("early", "send " + messages).resultOrThrow();
+    node.cluster.pass(2);
+    node.propose("late", "send stock look").resultOrThrow();
+    node.cluster.pass(10);
     assertThat(forgotten(node)).isOne();
+  }
+
+  @Test
+  void oldMessage_arrivesByItself_ifItWasSentAfterTheRecovery() throws IOException {
+    try (var node = start(1, "1s")) {
+      node.propose("before", "send stock look again").resultOrThrow();
+      node.cluster.pass(10);
+      recover(node);
+      stallUntilOld(node, "stock add");
+      node.machine.kill();
+      node.cluster.start().pass(10);
+      assertThat(stalledPair(node).tooOld()).isFalse();
+
+      refuses = false;
+      node.cluster.pass(70);
+
+      assertThat(node.countOf("stock")).isOne();
+    }
+  }
+
+  @Test
+  void oldMessage_isInDoubt_afterTheNextRecovery() throws IOException {
+    try (var node = start(1, "1s")) {
+      recover(node);
+      stallUntilOld(node, "stock add");
+      recover(node);
+
+      refuses = false;
+      node.cluster.pass(70);
+
+      assertThat(stalledPair(node).tooOld()).isTrue();
+      assertThat(node.countOf("stock")).isZero();
+    }
+  }
+
+  /** Stalls some messages to the key "stock", and makes them too old by a recovery. */
+  private StalledPair tooOldPair(RecordingNode node, String messages) throws IOException {
+    stallUntilOld(node, messages);
+    recover(node);
     refuses = false;
     StalledPair pair = stalledPair(node);
     assertThat(pair.tooOld()).isTrue();
@@ -147,13 +242,14 @@ class ForgettingScenariosTest {
       cluster.ask(node.machine, at -> at.cluster().redeliverOld(pair));
       cluster.pass(10);
       assertThat(node.countOf("stock")).isOne();
-      assertThat(forgotten(node)).isEqualTo(2);
+      assertThat(forgotten(node)).isOne();
     }
   }
 
   @Test
   void lastPair_isForgotten_whenEachLeadershipIsShorterThanAPass() {
-    try (var node = start(3, "5s")) {
+    try (var node = start(3, "5s", false)) {
+      node.cluster.ask(node.machine, at -> at.cluster().raiseLevel(7));
       node.propose("bank", "add").resultOrThrow();
       // Only the last target gets no row.
       node.propose("bank", "send " + String.join(" add,", TARGETS) + " look").resultOrThrow();

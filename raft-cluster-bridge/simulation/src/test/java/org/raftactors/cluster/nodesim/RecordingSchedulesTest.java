@@ -101,6 +101,8 @@ class RecordingSchedulesTest {
     reach(
         RecordingSchedulesTest::unevenRestore,
         Packets.BEGUN_AGAIN,
+        Packets.LASTING_BEGUN_AGAIN,
+        EndedKeys.ALL_GONE,
         EndedKeys.CONFIRMED,
         EndedKeys.GONE);
   }

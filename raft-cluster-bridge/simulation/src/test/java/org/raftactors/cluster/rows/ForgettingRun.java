@@ -29,6 +29,7 @@ import org.raftactors.core.hosted.Body;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
+import org.raftactors.format.Feature;
 import org.raftactors.memory.HeapShare;
 import org.raftactors.post.Carrier;
 import org.raftactors.post.PairSweep;
@@ -52,7 +53,13 @@ final class ForgettingRun implements Carrier {
     /** The restored partitions differ by less than the quiet time, so the audit must be exact. */
     NEAR,
     /** They differ by any time, and still no letter may arrive twice. */
-    FAR
+    FAR,
+    /** Like {@link #FAR}, but the restored cluster is lost and restored, too. */
+    TWICE;
+
+    boolean isFar() {
+      return this == FAR || this == TWICE;
+    }
   }
 
   private static final long QUIET = 8_000;
@@ -81,7 +88,10 @@ final class ForgettingRun implements Carrier {
   private final List<Backup> backups = new ArrayList<>();
   private final List<Leader> leaders = new ArrayList<>();
   private final long levelRisesAt;
+  private final long levelEightAt;
   private final int clockSpread;
+  private long cluster = 1;
+  private long restoredAt;
   private long now;
   private long order;
   private boolean even = true;
@@ -93,6 +103,7 @@ final class ForgettingRun implements Carrier {
     this.random = new SplittableRandom(seed);
     this.mode = mode;
     levelRisesAt = random.nextLong(4 * QUIET);
+    levelEightAt = seed % 3 == 0 ? Long.MAX_VALUE : levelRisesAt + 2 * QUIET;
     clockSpread = pick(List.of(2, 6, 60));
     for (int left = random.nextInt(2, 5); left > 0; left--) {
       PairHistory history = new PairHistory(pick(NAMES), pick(NAMES));
@@ -112,14 +123,14 @@ final class ForgettingRun implements Carrier {
       ownerOf(key).run(state -> state.of(key).put("balance", PlainCodecs.TEXT, "0"));
     }
     int disaster = random.nextInt(STEPS / 4, STEPS * 3 / 4);
-    for (int step = 0; step < STEPS; step++) {
+    for (int step = 0; step < (mode == Mode.TWICE ? 2 : 1) * STEPS; step++) {
       disturb(pick(List.copyOf(pairs.values())));
       pass(random.nextLong(QUIET / 2));
-      if (even && leaders.size() == 2 && step >= disaster - (mode == Mode.FAR ? 40 : 5)) {
+      if (leaders.size() == 2 && step >= disaster - (mode.isFar() ? 40 : 5)) {
         backUp();
         if (step >= disaster) {
           restore();
-          disaster = Integer.MAX_VALUE;
+          disaster = mode == Mode.TWICE && cluster == 2 ? step + STEPS / 2 : Integer.MAX_VALUE;
         }
       }
       pairs.values().forEach(this::audit);
@@ -143,7 +154,10 @@ final class ForgettingRun implements Carrier {
         sender.replica.restart(false);
         leaders.set(leaders.indexOf(sender), new Leader(sender.replica, sender.range));
       }
-      case 8 -> take(new Proposal(pair.from(), new Packet(Kind.HOLD, List.of(pair))));
+      case 8 -> {
+        Kind hold = now < levelEightAt ? Kind.HOLD : Kind.HOLD_FORGOTTEN;
+        take(new Proposal(pair.from(), new Packet(hold, List.of(pair))));
+      }
       case 9 -> history.refuses = true;
       case 10, 11, 12, 13 -> history.refuses = false;
       case 14, 15, 16, 17 -> resume(pair);
@@ -174,12 +188,12 @@ final class ForgettingRun implements Carrier {
     Letter next = ask(Kind.NEXT, mark);
     boolean fits = next.follows(mark) || next.isTooOldFor(mark);
     check(fits || history.damaged, "the audit reports a sound pair");
-    check(!fits || !history.damaged || mode == Mode.FAR, "the audit misses a loss");
+    check(!fits || !history.damaged || mode.isFar(), "the audit misses a loss");
     check(mark.isLive() || mark.number() == 0 || !lasts(history), "a lasting pair is retired");
   }
 
-  private static boolean lasts(PairHistory history) {
-    return WITH_ROWS.containsAll(history.pair.pair());
+  private boolean lasts(PairHistory history) {
+    return now < levelEightAt && WITH_ROWS.containsAll(history.pair.pair());
   }
 
   private void comeToRest() {
@@ -194,6 +208,9 @@ final class ForgettingRun implements Carrier {
       Letter mark = ask(Kind.MARKS, history.pair);
       if (!even && ask(Kind.NEXT, mark).isTooOldFor(mark)) {
         check(ask(Kind.STALLS, mark).number() == 1, "no operator learns of an old letter");
+        check(
+            restoredAt < levelEightAt || ask(Kind.NEXT, mark).sentAt() < restoredAt,
+            "a letter from after the restore is doubted");
       } else if (!history.damaged) {
         check(history.received.equals(history.sent), "a letter never arrives");
         check(
@@ -242,11 +259,13 @@ final class ForgettingRun implements Carrier {
   private void restore() throws IOException {
     backups.removeIf(each -> mode == Mode.NEAR && now - each.millis >= QUIET);
     even = mode == Mode.WILD;
-    Backup older = mode == Mode.FAR ? pick(backups) : backups.get(0);
+    Backup older = mode.isFar() ? pick(backups) : backups.get(0);
     Backup newer = even ? older : backups.get(backups.size() - 1);
     List<Backup> chosen = random.nextBoolean() ? List.of(older, newer) : List.of(newer, older);
     Stream.of(events, proposals, leaders).forEach(Collection::clear);
-    now++;
+    backups.clear();
+    restoredAt = ++now;
+    cluster++;
     for (int half = 0; half < 2; half++) {
       leaders.add(new Leader(restored(chosen.get(half).halves.get(half)), HALVES.get(half)));
     }
@@ -260,8 +279,7 @@ final class ForgettingRun implements Carrier {
       }
       resume(each.pair); // A scan leaves out the letters of stalled pairs.
       Post sender = ownerOf(each.pair.from()).replica.post();
-      each.damaged =
-          mode == Mode.FAR || each.hasLoss(sender.scan(ALL, null, 999, 1 << 20).letters());
+      each.damaged = mode.isFar() || each.hasLoss(sender.scan(ALL, null, 999, 1 << 20).letters());
     }
   }
 
@@ -347,13 +365,27 @@ final class ForgettingRun implements Carrier {
     Proposal proposal = new Proposal(key, overTheWire(Objects.requireNonNull(body.packet())));
     if (proposal.packet.kind().forgets()) {
       check(now >= levelRisesAt, "release 0.5.0 cannot read a packet");
+      check(
+          now >= levelEightAt || proposal.packet.letters().stream().allMatch(this::isMark),
+          "release 0.6.0 cannot read a packet");
       for (Letter mark : proposal.packet.letters()) {
         long age = now - Math.max(mark.sentAt(), mark.since());
-        check(mode == Mode.WILD || age >= QUIET, "a step comes before the quiet time");
+        check(
+            !isMark(mark) || mode == Mode.WILD || age >= QUIET,
+            "a step comes before the quiet time");
       }
     }
     proposals.add(proposal);
     return request(() -> take(proposal));
+  }
+
+  private boolean isMark(Letter letter) {
+    return letter.stage() != Letter.Stage.PROPOSER;
+  }
+
+  @Override
+  public long cluster() {
+    return cluster;
   }
 
   @Override
@@ -399,7 +431,7 @@ final class ForgettingRun implements Carrier {
       relay = new Relay(this, replica.post(), carrier, shared, true, 1 << 16);
       sweep =
           new PairSweep(this, replica.post(), carrier, shared, Duration.ofMillis(QUIET), 1 << 16);
-      sweep.start(List.of());
+      sweep.start(PairSweep.Progress.NONE);
       later(0, this::scan);
     }
 
@@ -454,9 +486,22 @@ final class ForgettingRun implements Carrier {
     }
 
     @Override
-    public boolean mayForget() {
-      return now >= levelRisesAt;
+    public long nanos() {
+      return Duration.ofMillis(now).toNanos();
     }
+
+    @Override
+    public boolean allows(Feature feature) {
+      return now >= (feature.isIn(7) ? levelRisesAt : levelEightAt);
+    }
+
+    @Override
+    public void fellBehind(Duration lasted) {
+      check(!calm || lasted.toMinutes() < 10, "a pass never ends");
+    }
+
+    @Override
+    public void keptUp() {}
 
     @Override
     public void when(CompletionStage<Runnable> next) {

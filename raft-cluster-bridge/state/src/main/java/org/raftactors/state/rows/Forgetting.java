@@ -5,8 +5,8 @@ import static org.raftactors.state.rows.Section.SENT;
 import static org.raftactors.state.rows.Section.STALLED;
 import static org.raftactors.state.rows.Section.WAITING;
 
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Letter.Stage;
 import org.raftactors.core.post.Packet;
@@ -16,24 +16,30 @@ import org.raftactors.core.post.Packet;
  * step may arrive late or twice, so it does nothing unless its mark is as the sweep has seen it.
  * Replicas must decide alike, so these rules can never change.
  *
- * @param floor gives the partition's floor, which is at least the time of every deleted mark
- * @param raiseFloor raises the floor in the open batch, which stores it together with the rows
+ * @param floor gives the partition's floor
+ * @param setFloor replaces the floor in the open batch, which stores it together with the rows
  */
-record Forgetting(LongSupplier floor, LongConsumer raiseFloor) {
+record Forgetting(Supplier<Floor> floor, Consumer<Floor> setFloor) {
 
   boolean hasBegun() {
-    return floor.getAsLong() != Letter.NO_FLOOR;
+    return floor.get().exists();
+  }
+
+  /** Tells whether a pair has a mark at its sender, or may be a forgotten pair of a lasting key. */
+  boolean mayHaveSent(Call call, Letter pair) {
+    LetterRows rows = new LetterRows(call);
+    return rows.get(SENT, pair) != null || (hasBegun() && rows.hasAny(Section.ROWS, pair.from()));
   }
 
   /** Reads a target's mark, for which the floor stands in if there is none. */
   Letter received(LetterRows rows, Letter pair) {
     Letter mark = rows.get(RECEIVED, pair);
-    return mark != null ? mark : pair.absent(floor.getAsLong());
+    return mark != null ? mark : floor.get().markOf(pair);
   }
 
   /** A first letter is later than all forgotten letters, even if the clock has gone back. */
   long timeAfter(Letter last, long millis) {
-    return last.number() == 0 ? Math.max(millis, floor.getAsLong() + 1) : millis;
+    return last.number() == 0 ? Math.max(millis, floor.get().millis() + 1) : millis;
   }
 
   /** Answers {@link Packet.Kind#LAST_SENT} for one pair. */
@@ -47,10 +53,14 @@ record Forgetting(LongSupplier floor, LongConsumer raiseFloor) {
   void apply(LetterRows rows, Packet step, long millis) {
     // A deletion always changes the floor, so that a late reset cannot take the absent mark for the
     // one that it has read. One millisecond for each mark could outrun the clock.
-    long higherFloor = floor.getAsLong() + 1;
-    for (Letter expected : step.letters()) {
+    long higherFloor = floor.get().millis() + 1;
+    Letter end = step.letters().get(step.letters().size() - 1);
+    boolean namesCluster = end.stage() == Stage.PROPOSER;
+    long cluster = namesCluster ? end.previous() : Letter.NO_CLUSTER;
+    for (Letter expected :
+        step.letters().subList(0, step.letters().size() - (namesCluster ? 1 : 0))) {
       if (step.kind() == Packet.Kind.FORGET) {
-        forget(rows, expected);
+        forget(rows, expected, cluster);
         continue;
       }
       Letter mark = rows.get(RECEIVED, expected);
@@ -63,20 +73,24 @@ record Forgetting(LongSupplier floor, LongConsumer raiseFloor) {
         rows.put(RECEIVED, mark.inStage(Stage.ALONE, millis));
       } else if (mark.stage() == Stage.ALONE) {
         rows.delete(RECEIVED, mark);
-        raiseFloor.accept(Math.max(higherFloor, mark.sentAt()));
+        raiseFloor(Math.max(higherFloor, mark.sentAt()), cluster);
       }
     }
   }
 
   /** Letters are settled in their order, so none waits if the last letter does not. */
-  private void forget(LetterRows rows, Letter retired) {
+  private void forget(LetterRows rows, Letter retired, long cluster) {
     Letter last = rows.get(SENT, retired);
     if (last != null
         && last.matches(retired)
         && rows.get(WAITING, last) == null
         && rows.get(STALLED, last) == null) {
       rows.delete(SENT, last);
-      raiseFloor.accept(Math.max(last.sentAt(), retired.sentAt()));
+      raiseFloor(Math.max(last.sentAt(), retired.sentAt()), cluster);
     }
+  }
+
+  private void raiseFloor(long least, long cluster) {
+    setFloor.accept(floor.get().raisedTo(least, cluster));
   }
 }

@@ -5,7 +5,6 @@ import java.io.OutputStream;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.StorageFailure;
-import org.raftactors.core.post.Letter;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.state.storage.Database;
 import org.raftactors.state.storage.Reader;
@@ -22,7 +21,7 @@ final class FrozenRows implements AutoCloseable {
   private final Overlay overlay;
   private final int keySpace;
   private final long clock;
-  private final long floor;
+  private final Floor floor;
   private final Spaces spaces;
 
   FrozenRows(
@@ -30,7 +29,7 @@ final class FrozenRows implements AutoCloseable {
       @Nullable Overlay overlay,
       int keySpace,
       long clock,
-      long floor,
+      Floor floor,
       Spaces spaces) {
     this.access = access;
     this.overlay = overlay == null ? new Overlay() : overlay.copy();
@@ -62,7 +61,9 @@ final class FrozenRows implements AutoCloseable {
   }
 
   private int lowestVersion(Reader reader) {
-    if (floor != Letter.NO_FLOOR || Section.SUSPENDED.hasRows(reader, spaces)) {
+    if (floor.namesCluster()) {
+      return SnapshotWriter.WITH_INHERITED_FLOOR;
+    } else if (floor.exists() || Section.SUSPENDED.hasRows(reader, spaces)) {
       return SnapshotWriter.WITH_FLOOR;
     } else if (Section.OF_IDS.stream().anyMatch(section -> section.hasRows(reader, spaces))
         || Section.SCHEDULED.hasRows(reader, spaces)) {

@@ -22,10 +22,10 @@ final class OpenBatch {
 
   Spaces spaces;
   long clock;
-  long floor;
+  Floor floor;
   private long clockBeforeEntry;
-  private long floorBeforeEntry;
-  private long floorBeforeCommand;
+  private Floor floorBeforeEntry;
+  private Floor floorBeforeCommand;
   private long bytesOfEarlierBatches;
   private @Nullable SpilledEntry spilled;
 
@@ -37,6 +37,7 @@ final class OpenBatch {
     clockBeforeEntry = clock;
     floor = before.floor();
     floorBeforeEntry = floor;
+    floorBeforeCommand = floor;
   }
 
   /** Estimates the memory of this batch's own changes. */
@@ -54,15 +55,11 @@ final class OpenBatch {
     floorBeforeCommand = floor;
   }
 
-  void raiseFloor(long least) {
-    floor = Math.max(floor, least);
-  }
-
   /** Takes over the clock that a command has left, and gives the hash of all its changes. */
   long endCommand(long raised) {
     long hash = rows.hash() + (raised == clock ? 0 : WriteHash.ofClock(raised));
     clock = raised;
-    return hash + (floor == floorBeforeCommand ? 0 : WriteHash.ofFloor(floor));
+    return hash + (floor.equals(floorBeforeCommand) ? 0 : WriteHash.ofFloor(floor));
   }
 
   /** Moves all changes so far from the heap to the database. Call it between two commands. */

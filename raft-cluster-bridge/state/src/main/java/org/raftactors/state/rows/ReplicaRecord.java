@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.raftactors.core.post.Letter;
 
 /**
  * Tells which rows belong to a replica, and up to which entry they are applied. It is written in
@@ -18,7 +17,8 @@ import org.raftactors.core.post.Letter;
  * number of extents (4), and for each extent its space (8) and its last position (8)
  * </pre>
  *
- * <p>Version 2 is for a partition that has a floor (8), which follows the clock.
+ * <p>Version 2 is for a partition that has a floor (8), which follows the clock. Version 3 adds the
+ * cluster (8) and the inherited floor (8) of a {@link Floor} that names a cluster.
  *
  * <p>A record of an unknown version is not refused but deleted with its rows, and the replica then
  * restores a snapshot. So a new version of the record needs no format level.
@@ -26,33 +26,40 @@ import org.raftactors.core.post.Letter;
  * @param keySpace the number of partitions of the key space that gave the rows their positions
  * @param index the last applied entry
  * @param clock the partition's clock
- * @param floor the partition's floor, which {@link Forgetting} describes
+ * @param floor the partition's floor
  * @param digest what the replica handed over with the index
  * @param spaces the place of the rows
  */
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
 record ReplicaRecord(
-    int keySpace, long index, long clock, long floor, byte[] digest, Spaces spaces) {
+    int keySpace, long index, long clock, Floor floor, byte[] digest, Spaces spaces) {
 
   static final byte[] NO_DIGEST = new byte[0];
 
   private static final byte VERSION = 1;
   private static final byte WITH_FLOOR = 2;
+  private static final byte WITH_INHERITED_FLOOR = 3;
   private static final int FIXED_BYTES = 1 + 4 + 8 + 8 + 4 + 4;
 
   /** Makes the record of a partition that has never forgotten a pair. */
   ReplicaRecord(int keySpace, long index, long clock, byte[] digest, Spaces spaces) {
-    this(keySpace, index, clock, Letter.NO_FLOOR, digest, spaces);
+    this(keySpace, index, clock, Floor.NONE, digest, spaces);
   }
 
   byte[] encode() {
-    boolean hasFloor = floor != Letter.NO_FLOOR;
+    boolean hasFloor = floor.exists();
+    boolean inherits = hasFloor && floor.namesCluster();
+    byte version = inherits ? WITH_INHERITED_FLOOR : hasFloor ? WITH_FLOOR : VERSION;
+    int floorBytes = (hasFloor ? 8 : 0) + (inherits ? 16 : 0);
     List<Extent> extents = spaces.extents();
     ByteBuffer out =
-        ByteBuffer.allocate(FIXED_BYTES + (hasFloor ? 8 : 0) + digest.length + 16 * extents.size());
-    out.put(hasFloor ? WITH_FLOOR : VERSION).putInt(keySpace).putLong(index).putLong(clock);
+        ByteBuffer.allocate(FIXED_BYTES + floorBytes + digest.length + 16 * extents.size());
+    out.put(version).putInt(keySpace).putLong(index).putLong(clock);
     if (hasFloor) {
-      out.putLong(floor);
+      out.putLong(floor.millis());
+    }
+    if (inherits) {
+      out.putLong(floor.cluster()).putLong(floor.inherited());
     }
     out.putInt(digest.length).put(digest).putInt(extents.size());
     for (Extent extent : extents) {
@@ -68,13 +75,16 @@ record ReplicaRecord(
     ByteBuffer in = ByteBuffer.wrap(bytes);
     try {
       byte version = in.get();
-      if (version != VERSION && version != WITH_FLOOR) {
+      if (version < VERSION || version > WITH_INHERITED_FLOOR) {
         return null;
       }
       int keySpace = in.getInt();
       long index = in.getLong();
       long clock = in.getLong();
-      long floor = version == WITH_FLOOR ? in.getLong() : Letter.NO_FLOOR;
+      Floor floor = version >= WITH_FLOOR ? Floor.of(in.getLong()) : Floor.NONE;
+      if (version >= WITH_INHERITED_FLOOR) {
+        floor = new Floor(floor.millis(), in.getLong(), in.getLong());
+      }
       int digestBytes = in.getInt();
       if (digestBytes < 0 || digestBytes > in.remaining()) {
         return null;

@@ -18,10 +18,10 @@ import org.raftactors.state.storage.Fault;
  *
  * @param spaces the place of the rows
  * @param clock the partition's clock
- * @param floor the partition's floor, which {@link Forgetting} describes
+ * @param floor the partition's floor
  * @param copiedBytes the size of the rows, or 0 if they were taken over from the parent of a split
  */
-record Restore(Spaces spaces, long clock, long floor, long copiedBytes) {
+record Restore(Spaces spaces, long clock, Floor floor, long copiedBytes) {
 
   private static final StepBound BATCH_BYTES =
       new StepBound("bytes in a batch of a restore", 1 << 20, 1);

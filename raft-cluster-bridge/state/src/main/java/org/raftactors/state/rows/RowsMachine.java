@@ -72,7 +72,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
             this::read,
             this::write,
             records,
-            new Forgetting(this::floor, least -> openBatch().raiseFloor(least)),
+            new Forgetting(this::floor, next -> openBatch().floor = next),
             new LeaderReads(stored, this::unwritten));
   }
 
@@ -179,7 +179,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     return batch == null ? lastEnded().clock() : batch.clock;
   }
 
-  private long floor() {
+  private Floor floor() {
     return batch == null ? lastEnded().floor() : batch.floor;
   }
 
@@ -339,7 +339,7 @@ final class RowsMachine<C, Q, R> implements StateMachine<C, Q, R>, FinalResults 
     open.adopted.addAll(theirs.extents());
     open.spaces = open.spaces.with(range.first(), range.last(), theirs);
     open.clock = Math.max(open.clock, source.clock());
-    open.raiseFloor(source.floor());
+    open.floor = open.floor.mergedWith(source.floor());
     source.stored.surrender();
   }
 

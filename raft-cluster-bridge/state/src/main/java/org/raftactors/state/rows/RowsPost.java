@@ -389,8 +389,13 @@ final class RowsPost implements Post {
   public boolean admits(ApplyContext context, Packet command) {
     List<Letter> letters = command.letters();
     boolean atTarget = command.kind().isForTargets();
-    if (!letters.stream().allMatch(each -> context.owns(atTarget ? each.to() : each.from()))) {
+    if (!letters.stream()
+        .filter(each -> each.stage() != Letter.Stage.PROPOSER)
+        .allMatch(each -> context.owns(atTarget ? each.to() : each.from()))) {
       return false;
+    } else if (command.kind() == Packet.Kind.HOLD_FORGOTTEN) {
+      return reads.read(
+          call -> letters.stream().allMatch(each -> forgetting.mayHaveSent(call, each)));
     } else if (command.kind() == Packet.Kind.HOLD) {
       return reads.read(
           call -> letters.stream().allMatch(each -> new LetterRows(call).get(SENT, each) != null));
@@ -435,7 +440,7 @@ final class RowsPost implements Post {
               case RESET -> rows.put(RECEIVED, letter.inStage(letter.stage(), millis));
               case STALL -> stall(rows, letter);
               case DUE -> sendDue(call, context, letter.from(), command.letters().size());
-              case HOLD -> hold(rows, letter);
+              case HOLD, HOLD_FORGOTTEN -> hold(rows, letter);
               case SUSPEND -> suspended.change(rows, letter, context.timestamp().toEpochMilli());
               default -> settle(rows, letter, command.kind() == Packet.Kind.RESUME);
             }

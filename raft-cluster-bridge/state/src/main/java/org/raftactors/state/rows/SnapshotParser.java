@@ -22,10 +22,10 @@ final class SnapshotParser {
    *
    * @param keySpace the number of partitions of the key space by which the rows are ordered
    * @param clock the partition's clock
-   * @param floor the partition's floor, which {@link Forgetting} describes
+   * @param floor the partition's floor
    * @param seed names the detached rows that the snapshot was written from, if there were any
    */
-  record Header(int keySpace, long clock, long floor, @Nullable UUID seed) {}
+  record Header(int keySpace, long clock, Floor floor, @Nullable UUID seed) {}
 
   private final CRC32C checksum = new CRC32C();
   private final DataInputStream in;
@@ -40,14 +40,18 @@ final class SnapshotParser {
     }
     try {
       int version = in.readUnsignedByte();
-      if (version < SnapshotWriter.VERSION || version > SnapshotWriter.WITH_FLOOR) {
+      if (version < SnapshotWriter.VERSION || version > SnapshotWriter.WITH_INHERITED_FLOOR) {
         throw new IOException(
             "the snapshot's rows have format version %d, but this release reads only up to version %d"
-                .formatted(version, SnapshotWriter.WITH_FLOOR));
+                .formatted(version, SnapshotWriter.WITH_INHERITED_FLOOR));
       }
       int keySpace = in.readInt();
       long clock = in.readLong();
-      long floor = version >= SnapshotWriter.WITH_FLOOR ? in.readLong() : Letter.NO_FLOOR;
+      long millis = version >= SnapshotWriter.WITH_FLOOR ? in.readLong() : Letter.NO_FLOOR;
+      Floor floor =
+          version >= SnapshotWriter.WITH_INHERITED_FLOOR
+              ? new Floor(millis, in.readLong(), in.readLong())
+              : Floor.of(millis);
       UUID seed = in.readBoolean() ? new UUID(in.readLong(), in.readLong()) : null;
       checkSum();
       return new Header(keySpace, clock, floor, seed);

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * header: "RAFTROWS", version (1 byte), key space (4), clock (8), 0 or 1 and a seed's id (16), CRC
  *         From version 4 on, the floor (8) follows the clock
+ *         From version 5 on, its cluster (8) and the inherited floor (8) follow the floor
  * key:    1, length, key. It stands before the key's first row
  * row:    2, length, name, length, value
  * section: 3, number of the {@link Section} of the rows that follow. From version 2 on
@@ -25,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Each CRC is the CRC-32C of all bytes before it. Rows are ordered as in the database.
  *
  * <p>The snapshot holds no spaces, and only request ids have positions. So it can be restored on
- * any node and into any key space. It has version 4 if the partition has a floor or a suspended
- * key, version 3 if it holds request ids or scheduled commands, version 2 if the state has sent or
- * received a message, and otherwise version 1. A seed is the first snapshot of a partition that a
- * split has made. With the seed's random id, the new replica takes over the rows that its parent
- * has left on the same node, instead of copying them.
+ * any node and into any key space. It has version 5 if its {@link Floor} names a cluster, version 4
+ * if the partition has a floor or a suspended key, version 3 if it holds request ids or scheduled
+ * commands, version 2 if the state has sent or received a message, and otherwise version 1. A seed
+ * is the first snapshot of a partition that a split has made. With the seed's random id, the new
+ * replica takes over the rows that its parent has left on the same node, instead of copying them.
  */
 final class SnapshotWriter {
 
@@ -40,6 +41,7 @@ final class SnapshotWriter {
   static final int WITH_MESSAGES = 2;
   static final int WITH_IDS = 3;
   static final int WITH_FLOOR = 4;
+  static final int WITH_INHERITED_FLOOR = 5;
   static final int END = 0;
   static final int KEY = 1;
   static final int ROW = 2;
@@ -56,11 +58,14 @@ final class SnapshotWriter {
     this.out = out;
   }
 
-  void header(int keySpace, long clock, long floor, @Nullable UUID seed, int version)
+  void header(int keySpace, long clock, Floor floor, @Nullable UUID seed, int version)
       throws IOException {
     buffer.putLong(MAGIC).put((byte) version).putInt(keySpace).putLong(clock);
     if (version >= WITH_FLOOR) {
-      buffer.putLong(floor);
+      buffer.putLong(floor.millis());
+    }
+    if (version >= WITH_INHERITED_FLOOR) {
+      buffer.putLong(floor.cluster()).putLong(floor.inherited());
     }
     buffer.put((byte) (seed == null ? 0 : 1));
     if (seed != null) {

@@ -118,7 +118,7 @@ final class StoredState {
     if (!rows.isEmpty()
         || (results != null && results.hasChanges())
         || next.clock() != record.clock()
-        || next.floor() != record.floor()
+        || !next.floor().equals(record.floor())
         || !next.spaces().equals(record.spaces())
         || writtenIndex == NO_RECORD
         || next.index() - writtenIndex >= MOST_UNWRITTEN_ENTRIES.get()) {

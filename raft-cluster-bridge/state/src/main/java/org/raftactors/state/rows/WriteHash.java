@@ -31,8 +31,9 @@ final class WriteHash {
     return mix(mix(4, clock), 0);
   }
 
-  static long ofFloor(long floor) {
-    return mix(mix(6, floor), 0);
+  static long ofFloor(Floor floor) {
+    long hash = mix(mix(6, floor.millis()), 0);
+    return floor.namesCluster() ? mix(mix(hash, floor.cluster()), floor.inherited()) : hash;
   }
 
   static long ofSection(Section dropped) {

@@ -86,6 +86,24 @@ class FormatsTest {
   }
 
   @Test
+  void recordWithAnInheritedFloor_hasItsBytes() {
+    Floor floor = new Floor(8, -1, 4);
+    byte[] record = new ReplicaRecord(3, 9, 7, floor, new byte[0], Spaces.of(5)).encode();
+
+    assertThat(HEX.formatHex(record))
+        .startsWith(
+            "03"
+                + "00000003"
+                + "0000000000000009"
+                + "0000000000000007"
+                + "0000000000000008"
+                + "ffffffffffffffff"
+                + "0000000000000004"
+                + "00000000");
+    assertThat(ReplicaRecord.decode(record)).extracting(ReplicaRecord::floor).isEqualTo(floor);
+  }
+
+  @Test
   void hashesOfWrites_haveTheirReleasedValues() {
     TestReplica replica =
         node.start(1)
@@ -149,10 +167,10 @@ class FormatsTest {
   @Test
   void restore_namesSnapshotsOfOtherStateMachinesAndLaterReleases() {
     byte[] later = example().snapshot();
-    later[8] = 5;
+    later[8] = 6;
     TestReplica replica = node.start(2);
 
-    assertThatThrownBy(() -> replica.restore(1, later)).hasMessageContaining("format version 5");
+    assertThatThrownBy(() -> replica.restore(1, later)).hasMessageContaining("format version 6");
     for (byte[] other : List.of(new byte[0], new byte[] {1, 0, 0, 0, 0}, new byte[100])) {
       assertThatThrownBy(() -> replica.restore(1, other))
           .hasMessageContaining("another kind of state machine");

@@ -8,13 +8,19 @@ import org.raftactors.cluster.nodesim.money.Books;
 import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.format.Feature;
 
-/** Judges that the short-lived accounts leave no marks of their pairs once they are closed. */
+/**
+ * Judges that the short-lived accounts leave no marks of their pairs once they are closed. From
+ * format level 8 on, no idle pair may leave a mark.
+ */
 public final class EndedKeys {
 
   public static final String JUDGE = "ended keys";
 
   /** Counts the runs in which all pairs of the closed accounts were gone in the end. */
   public static final String GONE = "forgetting: closed accounts have left nothing";
+
+  /** Counts the runs in which the pairs of the lasting accounts were gone, too. */
+  public static final String ALL_GONE = "forgetting: idle accounts have left nothing";
 
   /** Counts the messages that were too old, and whose delivery the operator has confirmed. */
   public static final String CONFIRMED = "forgetting: too old message confirmed";
@@ -35,6 +41,7 @@ public final class EndedKeys {
       if (at == null || !Feature.FORGOTTEN_PAIRS.isIn(at.node().cluster().level())) {
         return;
       }
+      boolean lasting = Feature.IDLE_PAIRS.isIn(at.node().cluster().level());
       for (String account : Bank.SHORT_LIVED) {
         calls.watch(
             payments.send(at, new Order(account, Order.Kind.CLOSE, payments.newId(), 0, "-")));
@@ -42,13 +49,16 @@ public final class EndedKeys {
       calls.world.runFor(quiet.multipliedBy(5).plusSeconds(5L * attempt));
       Books books = backups.demandOne().books();
       // A clock that was ahead has left times that have yet to come.
-      left = books.shortLivedPairsUpTo(at.process().currentTimeMillis());
+      left = books.pairsUpTo(at.process().currentTimeMillis(), lasting);
       if (left.isEmpty()) {
-        boolean areGone = books.shortLivedPairsUpTo(Long.MAX_VALUE).isEmpty();
+        boolean areGone = books.pairsUpTo(Long.MAX_VALUE, lasting).isEmpty();
         calls.world.count(areGone ? GONE : "excused: marks have the time of a wrong clock");
+        if (areGone && lasting) {
+          calls.world.count(ALL_GONE);
+        }
         return;
       }
     }
-    calls.world.fail(JUDGE, "closed accounts keep the pairs " + left);
+    calls.world.fail(JUDGE, "idle accounts keep the pairs " + left);
   }
 }

@@ -96,7 +96,7 @@ final class PairOperator {
         calls.watch(
             mistake == 11
                 ? hold(at, pair, item)
-                : resume(at, item, mistake % 3 == 0 && !pair.isShortLived()));
+                : resume(at, item, mistake % 3 == 0 && !pair.mayBeginAgain()));
       }
     }
   }
@@ -147,7 +147,7 @@ final class PairOperator {
 
   /** A target that has forgotten its pair cannot tell, so the operator looks into its bookings. */
   private boolean hasTakenEffect(StalledPair item) {
-    return money.pair(item.from(), item.to()).isShortLived()
+    return money.pair(item.from(), item.to()).mayBeginAgain()
         && item.command().map(Order::parse).filter(money::hasBooked).isPresent();
   }
 

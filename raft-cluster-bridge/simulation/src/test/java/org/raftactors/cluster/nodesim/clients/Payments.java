@@ -19,6 +19,7 @@ import org.raftactors.cluster.nodesim.money.Order;
 import org.raftactors.cluster.nodesim.money.Order.Kind;
 import org.raftactors.cluster.nodesim.money.Pair;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.state.Levels;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.Spills;
 import org.raftactors.cluster.nodesim.state.Switch;
@@ -63,7 +64,8 @@ public final class Payments {
     this.batches =
         site.shape().settings().containsKey(Spills.SETTING)
             || Recording.isIn(site.shape().settings());
-    Recording.quietTime(site.shape().settings()).ifPresent(any -> money.expectForgetting());
+    Recording.quietTime(site.shape().settings())
+        .ifPresent(any -> money.expectForgetting(Levels.ofLastingPairs(site.shape().settings())));
     this.operator = new PairOperator(calls, this);
     this.retries =
         Optional.of(site.shape().settings())

@@ -120,6 +120,7 @@ final class Claims {
     refute("messages-differ", (claims, of) -> claims.isTheOnlyCluster() || !claims.mayStall());
     refute("messages-unaudited", (claims, finding) -> claims.isTheOnlyCluster());
     refute("messages-cycle", (claims, finding) -> true); // No account returns a refund.
+    refute("forgetting-behind", (claims, finding) -> claims.isAllWell());
     refute("messages-stalled", (claims, finding) -> !claims.mayStall());
     refute(
         "messages-waiting scheduled-commands-late",

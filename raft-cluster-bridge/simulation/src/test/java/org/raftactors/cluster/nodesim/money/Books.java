@@ -24,6 +24,7 @@ public final class Books {
 
   private static final int VERSION_AT = 8;
   private static final int FIRST_VERSION_WITH_FLOOR = 4;
+  private static final int FIRST_VERSION_WITH_INHERITED_FLOOR = 5;
   private static final int SEED_FLAG_WITHOUT_FLOOR = 21;
   private static final int FIRST_SECTION_OF_IDS = 5;
   private static final int SECTION_OF_SCHEDULED = 9;
@@ -76,6 +77,7 @@ public final class Books {
   final Set<Order> scheduled = new HashSet<>();
 
   private boolean hasIds;
+  private long highestFloor = Long.MIN_VALUE;
 
   /** Adds the state of one partition, and closes the view. */
   public void add(SnapshotView view) throws IOException {
@@ -92,8 +94,11 @@ public final class Books {
     if (in.getInt(0) != DiskLedger.SNAPSHOT_BEGINNING) {
       return;
     }
-    int seedFlag =
-        SEED_FLAG_WITHOUT_FLOOR + (in.get(VERSION_AT) >= FIRST_VERSION_WITH_FLOOR ? Long.BYTES : 0);
+    int seedFlag = SEED_FLAG_WITHOUT_FLOOR;
+    if (in.get(VERSION_AT) >= FIRST_VERSION_WITH_FLOOR) {
+      highestFloor = Math.max(highestFloor, in.getLong(seedFlag));
+      seedFlag += (in.get(VERSION_AT) >= FIRST_VERSION_WITH_INHERITED_FLOOR ? 3 : 1) * Long.BYTES;
+    }
     in.position(seedFlag + 1 + (in.get(seedFlag) == 0 ? 0 : 16) + Integer.BYTES);
     int section = 0;
     String key = "";
@@ -171,10 +176,18 @@ public final class Books {
     return pairs.keySet().stream().filter(name -> !pairs.get(name).fit()).toList();
   }
 
-  /** Returns the pairs of short-lived accounts, except those with times after some log time. */
-  public List<String> shortLivedPairsUpTo(long millis) {
+  long highestFloor() {
+    return highestFloor;
+  }
+
+  /**
+   * Returns the pairs that must be forgotten, except those with times after some log time.
+   *
+   * @param lasting whether the pairs of lasting accounts count
+   */
+  public List<String> pairsUpTo(long millis, boolean lasting) {
     return pairs.keySet().stream()
-        .filter(Pair::isShortLived)
+        .filter(name -> lasting || Pair.isShortLived(name))
         .filter(name -> pairs.get(name).retiredAt.orElse(pairs.get(name).received.millis) <= millis)
         .toList();
   }

@@ -44,8 +44,10 @@ public final class Money {
   private long cents;
 
   private boolean forgets;
+  private Pair.Forgetting idlePairs = Pair.Forgetting.NEVER;
   private boolean isRestoredEvenly;
   private boolean doubtsOldMessages;
+  private long inheritedFloor = Long.MIN_VALUE;
 
   public Money(World world, String cluster) {
     this.world = world;
@@ -90,9 +92,10 @@ public final class Money {
     return from + ">" + to;
   }
 
-  /** Notes that pairs can be forgotten within this run. */
-  public void expectForgetting() {
+  /** Notes that pairs can be forgotten within this run, and whether lasting pairs can. */
+  public void expectForgetting(Pair.Forgetting ofLastingPairs) {
     forgets = true;
+    idlePairs = ofLastingPairs;
   }
 
   /** Notes that the first state will be a point in time of a cluster that has lost nothing. */
@@ -103,11 +106,12 @@ public final class Money {
   /** Sets the first state, which a restore or a recovery has taken from another cluster. */
   public void beginWith(Books books, Money parent) {
     doubtsOldMessages = forgets && !isRestoredEvenly;
+    inheritedFloor = books.highestFloor();
     books.bookings.forEach((account, all) -> bookings.put(account, new ArrayList<>(all)));
     bookings.values().forEach(all -> all.forEach(each -> applied.add(each.command())));
     books.pairs.forEach(
         (name, numbers) -> {
-          pairs.put(name, new Pair(world, name, numbers, applied, doubtsOldMessages));
+          pairs.put(name, new Pair(world, name, numbers, applied, rules()));
           world.count("money: inherited pair " + (numbers.fit() ? "fits" : "does not fit"));
         });
     cents = books.cents() + pairs.values().stream().mapToLong(Pair::centsAway).sum();
@@ -215,8 +219,11 @@ public final class Money {
 
   public Pair pair(String from, String to) {
     return pairs.computeIfAbsent(
-        nameOf(from, to),
-        name -> new Pair(world, name, new Books.Numbers(), Set.of(), doubtsOldMessages));
+        nameOf(from, to), name -> new Pair(world, name, new Books.Numbers(), Set.of(), rules()));
+  }
+
+  private Pair.Rules rules() {
+    return new Pair.Rules(idlePairs, doubtsOldMessages, inheritedFloor);
   }
 
   public List<Pair> pairs() {

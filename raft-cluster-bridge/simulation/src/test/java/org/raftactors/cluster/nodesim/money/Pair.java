@@ -18,15 +18,31 @@ import org.raftactors.core.post.Letter;
  * in its order, unless the operator drops it.
  *
  * <p>The numbers of this judge never begin again. So they differ from those of the product once a
- * pair with a short-lived account has been forgotten.
+ * pair has been forgotten.
  */
 public final class Pair {
+
+  /** When a run has the format level at which the pairs of lasting accounts are forgotten. */
+  public enum Forgetting {
+    NEVER,
+    PERHAPS_LATER,
+    FROM_THE_START
+  }
+
+  /**
+   * What the pairs of a cluster may do.
+   *
+   * @param doubtsOldMessages whether the cluster forgets pairs, and has begun with an uneven state
+   * @param inheritedFloor the highest floor of a partition in the first state
+   */
+  record Rules(Forgetting ofLastingPairs, boolean doubtsOldMessages, long inheritedFloor) {}
 
   private record Message(long number, long millis, Order order) {}
 
   private final World world;
   private final String name;
   private final Books.Numbers first;
+  private final Rules rules;
   private final ArrayDeque<Message> due = new ArrayDeque<>();
   private final List<Message> skipped = new ArrayList<>();
   private final Set<Long> arrived = new HashSet<>();
@@ -44,26 +60,19 @@ public final class Pair {
   private final boolean mayBeTooOld;
 
   private long sent;
+  private long earliestMillis = Long.MAX_VALUE;
   private boolean mayStall;
   private boolean isTouched;
   private long repairedAt = Long.MAX_VALUE;
 
-  /**
-   * Begins with stored numbers, and with the commands that the target has already applied.
-   *
-   * @param doubtsOldMessages whether the cluster forgets pairs, and has begun with an uneven state
-   */
-  Pair(
-      World world,
-      String name,
-      Books.Numbers first,
-      Set<String> applied,
-      boolean doubtsOldMessages) {
+  /** Begins with stored numbers, and with the commands that the target has already applied. */
+  Pair(World world, String name, Books.Numbers first, Set<String> applied, Rules rules) {
+    this.rules = rules;
     this.world = world;
     this.name = name;
     this.first = first;
     this.sent = first.sent.number();
-    this.mayBeTooOld = doubtsOldMessages && (isShortLived(name) || !first.hasLiveMark());
+    this.mayBeTooOld = rules.doubtsOldMessages && (mayBeginAgain() || !first.hasLiveMark());
     this.mayStall = first.isStalled || !first.fit();
     Books.Mark mark = first.received;
     this.notedDrop = new Letter("", "", mark.number(), 0, mark.previous(), mark.hash()).notedDrop();
@@ -81,21 +90,21 @@ public final class Pair {
     return Bank.SHORT_LIVED.stream().anyMatch(name::contains);
   }
 
-  /** Tells whether one of the accounts can end, after which the product's numbers begin again. */
-  public boolean isShortLived() {
-    return isShortLived(name);
+  /** Tells whether the pair can be forgotten, after which the product's numbers begin again. */
+  public boolean mayBeginAgain() {
+    return isShortLived(name) || rules.ofLastingPairs != Forgetting.NEVER;
   }
 
   /** Returns this judge's number of a listed message, or -1 if the message was never due. */
   public long numberOf(StalledPair item) {
-    return isShortLived()
+    return mayBeginAgain()
         ? numbers.getOrDefault(item.command().orElse("").strip(), -1L)
         : item.next();
   }
 
-  /** Judges a state at rest. Two lasting accounts need their marks for the audit. */
+  /** Judges a state at rest. Below level 8, two lasting accounts need their marks for the audit. */
   void demandMarkIn(Books books) {
-    if (!isShortLived()
+    if (!mayBeginAgain()
         && !arrived.isEmpty()
         && !books.pairs.getOrDefault(name, new Books.Numbers()).hasLiveMark()) {
       fail("is being forgotten, although both accounts have rows");
@@ -105,6 +114,7 @@ public final class Pair {
   private void owe(Message message) {
     numbers.put(message.order.toString(), message.number);
     due.add(message);
+    earliestMillis = Math.min(earliestMillis, message.millis);
     mayStall |= message.order.id().endsWith(Order.REFUSED);
   }
 
@@ -231,7 +241,9 @@ public final class Pair {
 
   /** Judges an item of a list that the operator has asked for at some time. */
   void listed(StalledPair item, long askedAt) {
-    if (mayBeTooOld && !item.refused() && mayComeFromForgetting(item)) {
+    if (item.tooOld() && !awaitsRepair() && hasOnlyNewMessages()) {
+      fail("doubts a message that was sent after the restore, in " + item);
+    } else if (mayBeTooOld && !item.refused() && mayComeFromForgetting(item)) {
       mayStall = true;
     } else if (item.refused() ? !mayStall : (first.fit() || repairedAt < askedAt)) {
       fail("is listed without a cause as " + item);
@@ -243,16 +255,25 @@ public final class Pair {
     }
   }
 
+  /** A clock that was set back can make a new message look older than the inherited floor. */
+  private boolean hasOnlyNewMessages() {
+    return rules.ofLastingPairs == Forgetting.FROM_THE_START
+        && first.waiting.isEmpty()
+        && first.fit()
+        && !isTouched
+        && earliestMillis > rules.inheritedFloor;
+  }
+
   private boolean mayComeFromForgetting(StalledPair item) {
     // The sender may be older than the forgetting at its target, which no mark can show.
-    boolean senderMayBeOlder = isShortLived() && !first.hasLiveMark();
+    boolean senderMayBeOlder = mayBeginAgain() && !first.hasLiveMark();
     // After the drop of a first message that is too old, the later messages count as reused.
     boolean followsADrop =
         drops.entrySet().stream()
             .anyMatch(
                 calls ->
                     calls.getValue() > 0
-                        && (isShortLived() ? calls.getKey() != 0 : calls.getKey() == 1));
+                        && (mayBeginAgain() ? calls.getKey() != 0 : calls.getKey() == 1));
     return item.tooOld() || senderMayBeOlder || followsADrop;
   }
 

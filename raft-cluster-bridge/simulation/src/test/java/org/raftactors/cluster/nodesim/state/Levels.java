@@ -3,6 +3,7 @@ package org.raftactors.cluster.nodesim.state;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
+import org.raftactors.cluster.nodesim.money.Pair;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.testkit.actors.Randoms;
 
@@ -18,6 +19,14 @@ public final class Levels {
   public static final String RAISED = "simulation.raised-level";
 
   private Levels() {}
+
+  /** Tells when a run with these settings forgets the idle pairs of lasting accounts. */
+  public static Pair.Forgetting ofLastingPairs(Map<String, Object> settings) {
+    if (Boolean.TRUE.equals(settings.get(NodeConfiguration.NEWEST_LEVEL))) {
+      return Pair.Forgetting.FROM_THE_START;
+    }
+    return settings.containsKey(RAISED) ? Pair.Forgetting.PERHAPS_LATER : Pair.Forgetting.NEVER;
+  }
 
   /**
    * Lets two thirds of the clusters begin at the newest level. The others begin as upgraded

@@ -1,10 +1,12 @@
 package org.raftactors.cluster.nodesim.state;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.store.Change;
@@ -29,6 +31,7 @@ public final class Packets {
   public static final String TWICE_IN_A_ROUND = "recording: second delivery of a pair in a round";
 
   public static final String BEGUN_AGAIN = "forgetting: pair begun again";
+  public static final String LASTING_BEGUN_AGAIN = "forgetting: lasting pair begun again";
 
   private record Place(String cluster, String partition, long term, long index) {}
 
@@ -85,6 +88,9 @@ public final class Packets {
     Long earlier = firstLetters.put(List.of(at.cluster, letter.from(), letter.to()), letter.hash());
     if (earlier != null && earlier != letter.hash()) {
       world.count(BEGUN_AGAIN);
+      if (Collections.disjoint(Bank.SHORT_LIVED, letter.pair())) {
+        world.count(LASTING_BEGUN_AGAIN);
+      }
     }
   }
 
