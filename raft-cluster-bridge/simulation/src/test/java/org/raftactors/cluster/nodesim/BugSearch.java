@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.faults.ApplicationFault;
+import org.raftactors.cluster.nodesim.faults.Outage;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.planted.Results;
@@ -116,8 +117,13 @@ public final class BugSearch implements Callable<List<String>> {
     return next == null || sought.fits(new Traits(next)) ? next : nextFor(sought);
   }
 
-  /** The state is on disk only in the schedules with transfers or a changed apply. */
+  /** Outages make a run longer, and few bugs need them. */
   private static Schedule draw(long seed) {
+    return seed % 5 == 0 ? Outage.addTo(withoutOutages(seed)) : withoutOutages(seed);
+  }
+
+  /** The state is on disk only in the schedules with transfers or a changed apply. */
+  private static Schedule withoutOutages(long seed) {
     Schedule plain = Run.draw(seed);
     if (HeavySchedules.isDue(seed)) {
       return Scarcity.addTo(plain);

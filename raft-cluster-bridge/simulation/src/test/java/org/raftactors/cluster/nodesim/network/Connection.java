@@ -68,9 +68,8 @@ final class Connection {
     return socket.isSilent();
   }
 
-  /** Loses the messages in the socket. Later messages open a new socket. */
-  void reset() {
-    socket.abort();
+  Socket socket() {
+    return socket;
   }
 
   /** Sends a message, whose delivery runs as a task of the receiving process. */

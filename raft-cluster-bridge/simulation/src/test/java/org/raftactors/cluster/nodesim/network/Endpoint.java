@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -29,6 +30,7 @@ import org.raftactors.cluster.nodesim.process.Remoting;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.codec.PeerMessage;
+import org.raftactors.process.RemotingSockets;
 import org.raftactors.stream.FollowLog;
 
 /**
@@ -88,6 +90,9 @@ public final class Endpoint implements Remoting {
     this.links = new SimulatedLinks(this);
     this.begunAt = world.now();
     process.onEnd(() -> endedAt = world.now());
+    if (network.usesTcp()) {
+      process.shared(RemotingSockets.class, () -> new SimulatedSockets(this));
+    }
   }
 
   /** Names the actor system that has been started with this endpoint. */
@@ -101,13 +106,9 @@ public final class Endpoint implements Remoting {
     restartPause = artery.getDuration("outbound-restart-backoff").toNanos();
   }
 
-  /** Aborts the connection of remoting from this process to an address, if it is established. */
-  public void reset(Address address) {
+  List<RemotingSockets.Socket> socketsTo(Address address) {
     Connection connection = connections.get(address);
-    if (connection != null) {
-      world.count("connection of remoting reset");
-      connection.reset();
-    }
+    return connection == null ? List.of() : connection.socket().find();
   }
 
   /** Lets this process end without closing its sockets, as it does in a power cut. */

@@ -36,7 +36,7 @@ public final class SimulatedLinks implements ReplicaLinks {
 
   private static final long TIMEOUT = 2_000_000_000L;
   private static final long DOUBTFUL_AFTER = TIMEOUT / 4;
-  private static final BackOff RECONNECT_PAUSES = BackOff.of(1_000_000_000L, 30_000_000_000L);
+  private static final BackOff RECONNECT_PAUSES = BackOff.of(1_000_000_000L, 4_000_000_000L);
 
   private static final long CLOSE_ARRIVES_AFTER = 200_000;
   private static final long REOPENS_AFTER = 5_000_000;

@@ -1,10 +1,12 @@
 package org.raftactors.cluster.nodesim.network;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.World;
+import org.raftactors.process.RemotingSockets;
 import org.raftactors.testkit.actors.EventLoop;
 import org.raftactors.util.BackOff;
 
@@ -38,6 +40,10 @@ final class Socket {
   /** The process that was last found at the address. */
   private @Nullable Endpoint peer;
 
+  /** Counts the attempts to connect. */
+  private int attempts;
+
+  private boolean isConnecting;
   private boolean isEstablished;
   private long establishedAt;
   private long lostAt = Long.MIN_VALUE;
@@ -56,6 +62,7 @@ final class Socket {
     if (wait == null && isEstablished) {
       transmit(RETRANSMISSIONS, 0);
     } else if (wait == null) {
+      attempts++;
       connect(0);
     }
     return wait == null && isEstablished;
@@ -71,12 +78,43 @@ final class Socket {
     return lostAt;
   }
 
-  /** Ends an established connection. Pekko ignores that command while it is still connecting. */
+  /** Ends the connection, or the attempt to connect. */
   void abort() {
-    if (isEstablished) {
+    if (isEstablished || isConnecting) {
+      lostAt = isEstablished ? world.now() : lostAt;
       isEstablished = false;
-      lostAt = world.now();
+      isConnecting = false;
       after(from.restartPause(), () -> {});
+    }
+  }
+
+  /** Returns the present connection or attempt as the product sees it, if there is one. */
+  List<RemotingSockets.Socket> find() {
+    return isEstablished || isConnecting
+        ? List.of(new Found(this, attempts, isEstablished))
+        : List.of();
+  }
+
+  /** A find stays equal to an earlier find when its attempt succeeds. */
+  private record Found(Socket socket, int attempt, boolean isEstablished)
+      implements RemotingSockets.Socket {
+
+    @Override
+    public void reset() {
+      if (attempt == socket.attempts) {
+        socket.world.count(isEstablished ? "socket reset" : "attempt to connect ended");
+        socket.abort();
+      }
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Found found && found.socket == socket && found.attempt == attempt;
+    }
+
+    @Override
+    public int hashCode() {
+      return attempt;
     }
   }
 
@@ -104,12 +142,13 @@ final class Socket {
   private void connect(long triedFor) {
     Endpoint to = receiver.get();
     peer = to == null ? peer : to;
-    if (peer != null && (isCut() || (to == null && peer.hasVanished()))) {
+    isConnecting = peer != null && (isCut() || (to == null && peer.hasVanished()));
+    if (isConnecting) {
       long next = 2 * triedFor + SECOND;
       if (next < from.connectionTimeout()) {
         after(next - triedFor, () -> connect(next));
       } else {
-        after(from.connectionTimeout() - triedFor + from.restartPause(), () -> {});
+        after(from.connectionTimeout() - triedFor, this::abort);
       }
     } else if (to != null) {
       isEstablished = true;

@@ -1,0 +1,72 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.raftactors.cluster.nodesim.faults.Outage;
+import org.raftactors.cluster.nodesim.judges.Healing;
+import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.planted.NodeBug;
+import org.raftactors.cluster.nodesim.process.Violation;
+import org.raftactors.planted.BuggyCode;
+import org.raftactors.planted.Switches;
+
+/** The service returns within seconds after an outage, although TCP's connections stay silent. */
+class HealingTest {
+
+  @ParameterizedTest
+  @Tag("long")
+  @CsvSource({"ALL_FORGOTTEN, 0", "SOME_FORGOTTEN, 0", "TOTAL_CUT, 58", "REBOOT, 30"})
+  void everyCaller_isServedInTime_afterAnOutage(Outage outage, int seconds) {
+    endure(outage, seconds);
+  }
+
+  @Test
+  @Tag("release")
+  @Tag("planted")
+  void judge_findsTheMissingReset() throws Exception {
+    try (BuggyCode buggy = NodeBug.patch().load(name -> true)) {
+      Method play = buggy.loadClass(WithoutResets.class.getName()).getMethod("play");
+
+      assertThat((String) buggy.asContext(() -> play.invoke(null))).startsWith("healing");
+    }
+  }
+
+  /** Runs in the copy of the code that has the bugs. */
+  public static final class WithoutResets {
+
+    private WithoutResets() {}
+
+    /** Returns the violation, or an empty text. */
+    public static String play() {
+      try {
+        return Switches.with(
+                List.of("silent-connection-is-never-reset"),
+                () -> {
+                  endure(Outage.ALL_FORGOTTEN, 0);
+                  return "";
+                })
+            .outcome();
+      } catch (Violation violation) {
+        return violation.getMessage();
+      }
+    }
+  }
+
+  static void endure(Outage outage, int seconds) {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of(Network.TCP, true)).start()) {
+      new Healing(cluster.site)
+          .demandAfter(
+              outage, Duration.ofSeconds(seconds), cluster.clients, cluster.world.random("outage"));
+
+      assertThat(cluster.world.counters()).containsKey("healing: judged after " + outage);
+    }
+  }
+}
