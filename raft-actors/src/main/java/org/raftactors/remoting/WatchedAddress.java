@@ -42,7 +42,7 @@ final class WatchedAddress {
   private static final BackOff PATIENCE = BackOff.of(4, 12);
 
   /** Ticks without a reset after which the back-off begins anew. */
-  private static final int CALM_AFTER = 120;
+  private static final int CALM_AFTER = 40;
 
   /** A socket as it was found last, and the tick since which it has been in that state. */
   private record Seen(Socket socket, long since) {}

@@ -115,7 +115,7 @@ class WatchedAddressTest {
     }
     assertThat(times).containsExactly(7, 9, 13, 13);
 
-    run(120, BOTH);
+    run(40, BOTH);
 
     assertThat(ticksUntilReset(NONE)).isLessThanOrEqualTo(7);
   }

@@ -2,7 +2,6 @@ package org.raftactors.cluster.node;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,8 +64,11 @@ final class RollbackGuard {
   /** Remoting's longest pause is five times the first one, and a little. */
   private static final int LONGEST = 6;
 
-  /** That pause in a node that has Pekko's default, as nodes up to release 0.6.0 do. */
-  private static final Duration PEKKOS_LONGEST = Duration.ofSeconds(LONGEST);
+  /** The first pause in {@code raft-node.conf}. */
+  private static final Duration SHIPPED_PAUSE = Duration.ofMillis(250);
+
+  /** Other nodes with that file may run release 0.6.0 or earlier, where it keeps this default. */
+  private static final Duration PEKKOS_PAUSE = Duration.ofSeconds(1);
 
   private final ActorContext<NodeCommand> context;
   private final NodeSetup setup;
@@ -113,15 +115,12 @@ final class RollbackGuard {
   /** Less than another process needs to take over and start. */
   private static final Duration STANDSTILL = Duration.ofSeconds(2);
 
-  /**
-   * Time for each node that is up to be connected again, and to have said hello. The others may
-   * pause for longer than this node. Only a short hello interval lowers the allowance for that.
-   */
+  /** Time for each node that is up to be connected again, and to have said hello. */
   private static Duration patience(ActorSystem<?> system, Duration helloInterval) {
     Duration two = helloInterval.multipliedBy(2);
-    Duration connected = system.settings().config().getDuration(RECONNECTING).multipliedBy(LONGEST);
-    Duration others = Collections.min(List.of(helloInterval.multipliedBy(12), PEKKOS_LONGEST));
-    return Collections.max(List.of(two, connected, others));
+    Duration own = system.settings().config().getDuration(RECONNECTING);
+    Duration connected = (own.equals(SHIPPED_PAUSE) ? PEKKOS_PAUSE : own).multipliedBy(LONGEST);
+    return two.compareTo(connected) > 0 ? two : connected;
   }
 
   private static ActorRef<NotesActor.Save> startNotes(
