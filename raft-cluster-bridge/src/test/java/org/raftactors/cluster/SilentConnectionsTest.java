@@ -7,6 +7,7 @@ import static org.raftactors.fixtures.Await.done;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,13 +16,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntPredicate;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
@@ -38,6 +43,7 @@ import org.raftactors.pekko.ArterySockets;
 import org.raftactors.process.RemotingSockets.Socket;
 import org.raftactors.remoting.ConnectionWatch;
 import org.raftactors.testkit.ports.FreePorts;
+import scala.Option;
 
 /** Real remoting behind firewalls that forget their connections, and never close them. */
 class SilentConnectionsTest {
@@ -183,6 +189,32 @@ class SilentConnectionsTest {
     opened.complete(true);
 
     await().atMost(CEILING).until(() -> hasDrained(full, sockets(sender, receiver)));
+  }
+
+  @Test
+  @Tag("release")
+  @Tag("nodes")
+  void incomingConnection_isCheckedByTheOperatingSystem() throws IOException {
+    ActorTestKit sender = behindFirewall(PLAIN);
+    ActorTestKit receiver = behindFirewall(PLAIN);
+    TestProbe<Object> inbox = receiver.createTestProbe();
+    seenBy(sender, receiver, inbox.ref()).tell("before");
+    inbox.expectMessage(CEILING, "before");
+
+    new ArterySockets().checkIncoming(receiver.system());
+
+    receiver
+        .system()
+        .classicSystem()
+        .actorSelection("/system/IO-TCP/selectors/*/*")
+        .tell(new Identify(0), Adapter.toClassic(inbox.ref()));
+    Option<Object> incoming = Option.empty();
+    while (incoming.isEmpty()) {
+      var actor =
+          (ActorRefWithCell) inbox.expectMessageClass(ActorIdentity.class, CEILING).ref().get();
+      incoming = actor.underlying().props().args().find(SocketChannel.class::isInstance);
+    }
+    assertThat(((SocketChannel) incoming.get()).socket().getKeepAlive()).isTrue();
   }
 
   private static List<Socket> sockets(ActorTestKit from, ActorTestKit to) {
