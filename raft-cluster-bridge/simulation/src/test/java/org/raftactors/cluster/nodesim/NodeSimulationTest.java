@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.faults.FalseAlarm;
+import org.raftactors.cluster.nodesim.faults.Outage;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
 import org.raftactors.cluster.nodesim.network.SimulatedLinks;
 import org.raftactors.cluster.nodesim.resources.Scarcity;
@@ -123,7 +124,7 @@ class NodeSimulationTest {
 
   private static Schedule draw(long seed, UnaryOperator<Schedule> archive) {
     Schedule drawn = archive.apply(Recording.addTo(Run.draw(seed)));
-    return Levels.addTo(Scarcity.addTo(FalseAlarm.addTo(drawn)));
+    return Outage.addTo(Levels.addTo(Scarcity.addTo(FalseAlarm.addTo(drawn))));
   }
 
   private static Schedule chosenSteps(Schedule schedule) {
