@@ -5,6 +5,8 @@ FROM eclipse-temurin:17-jre
 # The node cannot write here, so it never keeps its data in the container. Its settings must name a volume.
 WORKDIR /app
 COPY jvm.options /app/
+# To use these options, add @/app/small-machine.options to JDK_JAVA_OPTIONS.
+COPY small-machine.options /app/
 COPY target/lib /app/lib
 # A class archive shortens each start. It fits only this JVM and these jars, so it is made here.
 # Two nodes with temporary data run on loopback for that. If they fail, the image works without an archive.

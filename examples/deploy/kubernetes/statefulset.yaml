@@ -64,6 +64,7 @@ spec:
             - {name: POD_DOMAIN, value: app-nodes.$(POD_NAMESPACE).svc.cluster.local}
             # Every start of java reads this. Half of the memory is left to RocksDB, buffers and the JVM.
             # An image must not set -Xmx, which would override that share.
+            # With less than two processors, add @/app/small-machine.options at the end.
             # The second line and the next variable repeat examples/deploy/jvm.options and examples/deploy/jvm.env.
             - name: JDK_JAVA_OPTIONS
               value: >-

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.examples.process.Programs;
@@ -30,6 +31,24 @@ class StarterDeploymentTest {
     assertThat(result.output()).contains("-XX:MaxHeapSize=" + (4L << 30));
   }
 
+  /** The image and the unit take them from a variable, whose options precede all others. */
+  @Test
+  void optionsForSmallMachines_holdBeforeTheUsualOptions() throws Exception {
+    Programs.Result result =
+        Programs.run(
+            Map.of("JDK_JAVA_OPTIONS", "@wallet/small-machine.options"),
+            JAVA,
+            "@wallet/jvm.options",
+            "-Xmx1g",
+            "-XX:+PrintCommandLineFlags",
+            "-version");
+
+    assertThat(result.status()).as(result.output()).isZero();
+    assertThat(result.output())
+        .contains("-XX:TieredStopAtLevel=1", "-XX:MaxNewSize=" + (24 << 20))
+        .doesNotContain("warning");
+  }
+
   @Test
   void image_hasTheEnvironmentOfEveryNode() throws IOException {
     List<String> variables =
@@ -48,7 +67,8 @@ class StarterDeploymentTest {
     Path unit =
         Files.writeString(
             directory.resolve("wallet.service"),
-            text.replace("ExecStart=java", "ExecStart=" + JAVA).replace("#ReadWrite", "ReadWrite"));
+            text.replace("ExecStart=java", "ExecStart=" + JAVA)
+                .replaceAll("#(ReadWrite|Environment)", "$1"));
 
     Programs.Result result = Programs.run("systemd-analyze", "verify", unit.toString());
 

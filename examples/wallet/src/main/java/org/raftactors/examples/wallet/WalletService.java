@@ -23,7 +23,9 @@ public final class WalletService {
         throw new ConfigException.Generic(
             "'" + args[0] + "' follows the class name, but options such as -D must precede it.");
       }
-      start(settings());
+      Config config = settings();
+      Rehearsal.run(config);
+      start(config);
     } catch (Exception | Error e) {
       LoggerFactory.getLogger(WalletService.class).error("The wallet cannot start", e);
       // Pekko's threads would keep the process alive. After 78, a restart alone cannot help.
