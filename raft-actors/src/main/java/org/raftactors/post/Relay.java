@@ -446,7 +446,11 @@ public final class Relay {
     }
 
     private void scan() {
-      if (!scanning) {
+      Letter tried = attempted.get(range);
+      if (probes && tried != null && carrier.rangeOf(tried.to()).equals(range)) {
+        probe(tried.none()); // The search for another pair could pass many stalled letters.
+        return;
+      } else if (!scanning) {
         lagging = false;
         cursor = null;
       }
@@ -467,18 +471,21 @@ public final class Relay {
       if (own.isEmpty()) {
         host.when(completedStage(whileOpen(this::next))); // Commands come in between.
       } else if (probes) {
-        Letter pair = own.get(0).none();
-        when(
-            carrier.read(pair.to(), new Packet(Kind.MARKS, List.of(pair))),
-            marks -> {
-              probes = false;
-              scanning = false;
-              lag().next();
-            },
-            failure -> failed());
+        probe(own.get(0).none());
       } else {
         send(own, true);
       }
+    }
+
+    private void probe(Letter pair) {
+      when(
+          carrier.read(pair.to(), new Packet(Kind.MARKS, List.of(pair))),
+          marks -> {
+            probes = false;
+            scanning = false;
+            lag().next();
+          },
+          failure -> failed());
     }
 
     private void send(List<Letter> letters, boolean mayHaveArrived) {

@@ -141,6 +141,21 @@ class StallWorkTest {
   }
 
   @Test
+  void targetThatStaysDown_causesNoScansOfTheStalledLetters() {
+    stallAtTheShop(MANY);
+    scene.isDown = key -> true;
+    scene.send("payer", "sound", "healthy");
+    scene.endBatch();
+    int before = scene.rowsRead();
+    scene.pass(Duration.ofSeconds(30));
+    assertThat(scene.rowsRead() - before).isLessThan(100);
+
+    scene.isDown = key -> false;
+    scene.pass(Duration.ofSeconds(8));
+    assertThat(scene.arrivals).isOne();
+  }
+
+  @Test
   void newLeader_retriesAtOnce() {
     stallAtTheShop(400);
     scene.restart();
@@ -271,11 +286,11 @@ class StallWorkTest {
   }
 
   @Test
-  void stalledPair_isBoundedAmongVeryManyTargets() {
-    stall(MANY, i -> "t" + i, i -> "x".repeat(1_000));
-    assertThatThrownBy(
-            () -> IntStream.range(0, 70).forEach(i -> scene.send("k0", "t0", "x".repeat(1_000))))
-        .hasMessageContaining(FULL);
+  void stalledPair_isBounded_whenItsTargetIsNotAmongTheHeaviest() {
+    Letter letter = Letter.none("k", "t").followedBy(0, new byte[1_000]);
+    BacklogCount.Item item = BacklogCount.Item.of(letter, TestNode.KEYS, true);
+    assertThat(new BacklogCount().admitsCaller(item, 50)).isTrue();
+    assertThat(new BacklogCount().admitsCaller(item, 60)).isFalse();
   }
 
   @Test
