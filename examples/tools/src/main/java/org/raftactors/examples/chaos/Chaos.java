@@ -219,7 +219,7 @@ public final class Chaos {
       findings.doubts(load.problems());
       findings.doubts(strikes.problems());
       findings.doubts(members.problems());
-      judgeFiles(once.figures());
+      judgeNodes(load, once.figures());
       once.judgeSessions(recording.strikes());
       reshapes.count(once.figures());
       return judge(recording, commands, once.figures().put("sleeps", sleeps(watch)));
@@ -278,6 +278,14 @@ public final class Chaos {
           strikes.underWay(),
           members.underWay());
     }
+  }
+
+  /** The logs come last, so that they include the last faults of the network. */
+  private void judgeNodes(Load load, ObjectNode figures) throws IOException, InterruptedException {
+    if (options.faults().contains(Fault.Kind.CUT)) {
+      figures.put("healingMs", new Healing(cluster, waiting, findings).judge(load.placed()));
+    }
+    judgeFiles(figures);
   }
 
   /** Judges the nodes' state stores and logs. */

@@ -205,6 +205,10 @@ final class ChaosCluster implements AutoCloseable {
     return link;
   }
 
+  List<Link> links() {
+    return List.copyOf(links.values());
+  }
+
   void startAll() throws IOException {
     for (ChaosNode node : expected()) {
       node.start();

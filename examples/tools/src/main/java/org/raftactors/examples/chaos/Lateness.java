@@ -32,12 +32,18 @@ final class Lateness {
       moved = false;
       for (Strike strike : strikes) {
         // One that is not over yet lets nothing through.
-        if (strike.ended() <= to && strike.ended() >= oldest && strike.began() < oldest) {
+        if (strike.ended() <= to && lastDelivery(strike) >= oldest && strike.began() < oldest) {
           oldest = strike.began();
           moved = true;
         }
       }
     }
     return oldest;
+  }
+
+  /** After a black hole, the next retransmission can take as long as the fault has lasted. */
+  private static long lastDelivery(Strike strike) {
+    boolean backsOff = strike.fault().manner() == Link.Mode.BLACK_HOLE;
+    return strike.ended() + (backsOff ? strike.ended() - strike.began() : 0);
   }
 }

@@ -19,10 +19,12 @@ final class Link {
   /** From good to bad. */
   enum Mode {
     PASS,
+    /** The present connections stay open, but never carry anything again. New connections work. */
+    FORGET,
     SLOW,
     /** The connections share a bandwidth. */
     NARROW,
-    /** No byte passes, connections stay open; afterwards everything arrives, late. */
+    /** No byte passes, connections stay open; afterwards everything arrives with TCP's back-off. */
     BLACK_HOLE,
     /** Connections are reset, and new ones as soon as they are made. */
     SEVER
@@ -30,8 +32,12 @@ final class Link {
 
   private record Imposed(Mode mode, long delayNanos) {}
 
+  private static final long FIRST_RETRANSMISSION = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long LONGEST_RETRANSMISSION = TimeUnit.MINUTES.toNanos(2);
+
   private final Map<Integer, Imposed> imposed = new HashMap<>();
   private final Set<Socket> sockets = new HashSet<>();
+  private final Set<Socket> dead = new HashSet<>();
   private Mode mode = Mode.PASS;
   private long delayNanos;
   private long nanosForAMebibyte;
@@ -41,6 +47,10 @@ final class Link {
   synchronized void impose(int fault, Mode worse, long delayMillis) {
     imposed.put(fault, new Imposed(worse, TimeUnit.MILLISECONDS.toNanos(delayMillis)));
     update();
+    if (worse == Mode.FORGET) {
+      affected += sockets.size();
+      dead.addAll(sockets);
+    }
     if (mode == Mode.SEVER) {
       List<Socket> severed = new ArrayList<>(sockets);
       sockets.clear();
@@ -91,6 +101,12 @@ final class Link {
 
   synchronized void forget(Socket socket) {
     sockets.remove(socket);
+    dead.remove(socket);
+  }
+
+  /** Tells whether a firewall has forgotten the connection of a socket. */
+  synchronized boolean isDead(Socket socket) {
+    return dead.contains(socket);
   }
 
   /** Waits for as long as a narrow link takes for these bytes, after those of other connections. */
@@ -102,18 +118,27 @@ final class Link {
     }
   }
 
-  /** Waits until bytes may pass that are due at the given time. */
-  synchronized void awaitPassage(long due) throws InterruptedException {
+  /**
+   * Waits until bytes may pass that are due at the given time. In a black hole, they are tried
+   * again as TCP does it: after 200 ms, and then after twice the last wait, up to two minutes.
+   *
+   * @return true if the bytes have met a black hole
+   */
+  synchronized boolean awaitPassage(long due) throws InterruptedException {
     boolean waited = false;
+    long next = due;
+    long retransmission = 0;
     while (true) {
-      long left = due - System.nanoTime();
+      long left = next - System.nanoTime();
       if (mode != Mode.BLACK_HOLE && left <= 0) {
-        return;
+        return retransmission > 0;
       }
       affected += waited ? 0 : 1;
       waited = true;
-      if (mode == Mode.BLACK_HOLE) {
-        wait();
+      if (left <= 0) {
+        retransmission =
+            Math.min(LONGEST_RETRANSMISSION, Math.max(FIRST_RETRANSMISSION, 2 * retransmission));
+        next = System.nanoTime() + retransmission;
       } else {
         TimeUnit.NANOSECONDS.timedWait(this, left);
       }

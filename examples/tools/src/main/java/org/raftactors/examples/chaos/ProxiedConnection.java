@@ -37,6 +37,9 @@ final class ProxiedConnection {
   private final Link link;
   private final Socket node = new Socket();
 
+  /** True once one end has reset the connection, which loses the bytes that a cut has held up. */
+  private volatile boolean isReset;
+
   ProxiedConnection(Socket client, InetSocketAddress target, Link link) {
     this.client = client;
     this.target = target;
@@ -77,7 +80,7 @@ final class ProxiedConnection {
   private void relay(Socket from, Socket to) {
     BlockingQueue<Chunk> onTheWay = new ArrayBlockingQueue<>(CHUNKS_ON_THE_WAY);
     start("reads from " + from.getRemoteSocketAddress(), () -> read(from, onTheWay));
-    start("writes to " + to.getRemoteSocketAddress(), () -> write(onTheWay, to));
+    start("writes to " + to.getRemoteSocketAddress(), () -> write(onTheWay, from, to));
   }
 
   private void read(Socket from, BlockingQueue<Chunk> onTheWay) {
@@ -90,7 +93,7 @@ final class ProxiedConnection {
           onTheWay.put(chunk(Arrays.copyOf(buffer, count)));
         }
       } catch (IOException broken) {
-        // As good as the end.
+        isReset = true;
       }
       onTheWay.put(chunk(END));
     } catch (InterruptedException e) {
@@ -102,13 +105,22 @@ final class ProxiedConnection {
     return new Chunk(bytes, System.nanoTime() + link.delayNanos());
   }
 
-  private void write(BlockingQueue<Chunk> onTheWay, Socket to) {
+  private void write(BlockingQueue<Chunk> onTheWay, Socket from, Socket to) {
     try {
       OutputStream out = to.getOutputStream();
       for (Chunk chunk = onTheWay.take(); chunk.bytes.length > 0; chunk = onTheWay.take()) {
-        link.awaitPassage(chunk.due);
+        if (link.awaitPassage(chunk.due) && isReset) {
+          break;
+        }
         link.awaitBandwidth(chunk.bytes.length);
-        out.write(chunk.bytes);
+        if (!link.isDead(from)) {
+          out.write(chunk.bytes);
+        }
+      }
+      if (link.isDead(from)) { // The other end does not learn that this end has gone.
+        link.forget(from);
+        Link.reset(from);
+        return;
       }
       link.awaitPassage(System.nanoTime());
     } catch (IOException broken) {

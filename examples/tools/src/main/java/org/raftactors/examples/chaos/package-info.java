@@ -39,6 +39,9 @@
  *       helped.
  *   <li><b>No replica fails</b>, by the nodes' logs, except on a damaged node, or where a pause
  *       came within a write.
+ *   <li><b>The service is back within 10 s</b> after all connections were cut for 27 s, and after a
+ *       firewall has forgotten them. A run with {@code cut} ends with these two faults, and {@code
+ *       healingMs} is the longer of the two times.
  *   <li><b>A full disk passes</b>: the node is ready again without a restart.
  * </ul>
  *

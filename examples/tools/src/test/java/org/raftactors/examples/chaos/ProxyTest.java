@@ -111,6 +111,20 @@ class ProxyTest {
   }
 
   @Test
+  void forgottenConnection_staysSilent_whileNewOnesWork() throws IOException {
+    try (Socket socket = connect(1)) {
+      assertThat(exchange(socket, 1)).isEqualTo(1);
+      first.impose(1, Link.Mode.FORGET, 0);
+      first.lift(1);
+      try (Socket fresh = connect(1)) {
+        assertThat(exchange(fresh, 2)).isEqualTo(2);
+      }
+      socket.setSoTimeout(300);
+      assertThatThrownBy(() -> exchange(socket, 3)).isInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  @Test
   void severedLink_resetsOldAndNewConnections() throws IOException {
     try (Socket socket = connect(1);
         Socket other = connect(2)) {
