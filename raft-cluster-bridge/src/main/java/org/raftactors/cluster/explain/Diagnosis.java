@@ -74,11 +74,17 @@ public final class Diagnosis {
       new ArchiveRules(findings)
           .apply(nodes.stream().map(node -> survey.facts(node.id())).toList());
     }
+    // A node that is late with its own facts may be late with the answers of all others, too.
+    boolean isBusy = survey.answer(survey.self()).isBusy();
     return new Explanation(
         survey.self(),
         survey.time(),
-        summary(survey, counted) + (only.isEmpty() ? hintAtLevel(survey) : ""),
-        findings.list(),
+        isBusy
+            ? survey.self() + " is too busy to judge the cluster."
+            : summary(survey, counted) + (only.isEmpty() ? hintAtLevel(survey) : ""),
+        findings.list().stream()
+            .filter(each -> !isBusy || each.code().equals(Code.NODE_BUSY.word()))
+            .toList(),
         nodes,
         groups.stream().sorted(Comparator.comparing(Group::id)).map(Diagnosis::partition).toList(),
         events(survey));
@@ -150,18 +156,28 @@ public final class Diagnosis {
               .map(
                   leader ->
                       " is led by " + leader.node() + (group.isAsleep() ? ", and sleeps. " : ". "))
-              .orElse(group.isDeferred() ? " starts when it is needed. " : " has no leader. ")
+              .orElse(withoutLeader(group))
           + nodes;
     }
     long led = counted.stream().filter(group -> group.leader().isPresent()).count();
     long deferred = counted.stream().filter(Group::isDeferred).count();
-    return "%s of %s partitions %s a leader%s. %s"
+    long unknown =
+        counted.stream().filter(group -> group.leader().isEmpty() && !group.lacksLeader()).count();
+    return "%s of %s partitions %s a leader%s. %s%s"
         .formatted(
             led,
             counted.size(),
             led == 1 ? "has" : "have",
             deferred == 0 ? "" : ", and %s will start when needed".formatted(deferred),
+            unknown == 0 ? "" : "Busy nodes may lead %s more. ".formatted(unknown),
             nodes);
+  }
+
+  private static String withoutLeader(Group group) {
+    if (group.isDeferred()) {
+      return " starts when it is needed. ";
+    }
+    return group.lacksLeader() ? " has no leader. " : " may be led by a busy node. ";
   }
 
   private static Explanation.Node node(Survey survey, MappedNode node, List<Group> groups) {

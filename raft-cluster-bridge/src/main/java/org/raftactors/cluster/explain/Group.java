@@ -203,6 +203,21 @@ final class Group {
     return leader;
   }
 
+  /**
+   * Tells whether the partition counts as being without a leader. It does not if a busy node may
+   * form a majority with other nodes that have not answered.
+   */
+  boolean lacksLeader() {
+    return leader.isEmpty()
+        && !(voters().stream().anyMatch(this::isBusy)
+            && isMajority(each -> !survey.answer(each.node()).hasAnswered()));
+  }
+
+  /** Tells whether nothing is known about a replica, because its node is busy. */
+  boolean isBusy(Member member) {
+    return survey.answer(member.node()).isBusy();
+  }
+
   /** Tells whether the leader sleeps, which it does last. */
   boolean isAsleep() {
     return leader.flatMap(Member::status).filter(PartitionStatus::asleep).isPresent();
@@ -274,16 +289,19 @@ final class Group {
                         .findFirst());
   }
 
+  /** Tells whether a replica is known to vote and acknowledge. */
   boolean takesPart(Member member) {
-    return obstacle(member).isEmpty();
+    return !isBusy(member) && obstacle(member).isEmpty();
   }
 
-  /** The reason why a replica neither votes nor acknowledges, as a clause. */
+  /** The reason why a replica neither votes nor acknowledges, as a clause, if one is known. */
   Optional<String> obstacle(Member member) {
     NodeId node = member.node();
     NodeAnswer answer = survey.answer(node);
     PartitionStatus status = member.status().orElse(null);
-    if (!answer.hasAnswered()) {
+    if (answer.isBusy()) {
+      return Optional.empty();
+    } else if (!answer.hasAnswered()) {
       return Optional.of(node + " does not answer");
     } else if (answer.facts().life().stopped()) {
       return Optional.of(node + " has stopped");
@@ -396,7 +414,8 @@ final class Group {
         each -> survey.facts(each.node()).disk().filter(NodeFacts.Disk::full).isPresent();
     List<NodeId> full = voters().stream().filter(isFull).map(Member::node).toList();
     boolean stores =
-        leader.filter(isFull).isEmpty() && isMajority(isFull.negate().and(this::takesPart));
+        leader.filter(isFull).isEmpty()
+            && isMajority(each -> !isFull.test(each) && obstacle(each).isEmpty());
     return full.isEmpty() || stores
         ? Optional.empty()
         : Optional.of(

@@ -24,7 +24,7 @@ record Hindrance(String cause, String waysOut) {
 
   /** Finds a plan's partition without a leader. A recovery can lose writes, so it comes last. */
   static Optional<Hindrance> withoutLeader(Group group, String cause) {
-    if (group.leader().isPresent()) {
+    if (!group.lacksLeader()) {
       return Optional.empty();
     }
     return Optional.of(

@@ -18,7 +18,7 @@ record LeaderRules(Survey survey, Group group, Findings findings) {
   private static final int MANY_TERMS = 5;
 
   void apply() {
-    if (group.leader().isPresent()) {
+    if (!group.lacksLeader()) {
       noSpareVoter();
     } else if (!group.isMajority(group::canVote)) {
       noMajority();

@@ -82,7 +82,7 @@ record MembershipRules(
         .firstWarning(STANDSTILLS, this::dependsOn)
         .or(
             () ->
-                (system.leader().isEmpty()
+                (system.lacksLeader()
                         ? Optional.of("the system partition has no leader")
                         : system.lackOfRoom())
                     .map(cause -> new Problem(cause, "Remove that cause.")))

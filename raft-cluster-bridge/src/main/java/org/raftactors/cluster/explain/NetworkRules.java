@@ -155,13 +155,11 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
     findings
         .warning(
             Code.NODE_UNREACHABLE,
-            "%s does not answer at %s, and %s. It is down, paused or cut off%s"
+            "%s does not answer at %s%s. It is down, paused or cut off%s"
                 .formatted(
                     node,
                     answer.address(),
-                    own.filter(Peer::heard).isPresent()
-                        ? "was last heard " + Words.time(silence) + " ago"
-                        : "was not heard since " + survey.self() + " started",
+                    own.map(this::lastHeard).orElse(""),
                     alone
                         ? "; or "
                             + survey.self()
@@ -174,6 +172,12 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
                 + " its own settings name this address. If it has moved, its"
                 + " raft-actors.node.initial-nodes must name a node at its present address. If its"
                 + " disk is lost or damaged, start a node with a new id that replaces it.");
+  }
+
+  private String lastHeard(Peer peer) {
+    return peer.heard()
+        ? ", and was last heard " + Words.time(peer.silenceMillis()) + " ago"
+        : ", and was not heard since " + survey.self() + " started";
   }
 
   /**
@@ -189,7 +193,7 @@ record NetworkRules(Survey survey, NodeId node, Findings findings) {
   }
 
   private boolean isRejected(Peer peer) {
-    return !peer.objection().isEmpty() && (peer.absent() || !survey.answer(peer.node()).runs());
+    return !peer.objection().isEmpty() && (peer.absent() || !survey.answer(peer.node()).mayRun());
   }
 
   private void rejected(Peer peer) {

@@ -43,6 +43,16 @@ public record NodeAnswer(Kind kind, String address, NodeFacts facts, long clockA
     return kind == Kind.OLDER_RELEASE || (facts.life().started() && !facts.life().stopped());
   }
 
+  /** Tells whether the node was reached, but nothing is known about its state. */
+  boolean isBusy() {
+    return kind == Kind.BUSY;
+  }
+
+  /** Tells whether nothing shows that the node does not run. */
+  boolean mayRun() {
+    return runs() || isBusy();
+  }
+
   boolean wasReached() {
     return kind != Kind.SILENT
         && kind != Kind.ONLY_HEARD
@@ -51,7 +61,7 @@ public record NodeAnswer(Kind kind, String address, NodeFacts facts, long clockA
   }
 
   boolean hasAnswered() {
-    return wasReached() && kind != Kind.BUSY;
+    return wasReached() && !isBusy();
   }
 
   String condition() {

@@ -97,7 +97,7 @@ record PlacementRules(
             .anyMatch(
                 node ->
                     node.standing() != NodeStanding.LEAVING
-                        && survey.answer(node.id()).runs()
+                        && survey.answer(node.id()).mayRun()
                         && group.voters().stream()
                             .noneMatch(voter -> voter.node().equals(node.id())));
     if (!hasTarget) {

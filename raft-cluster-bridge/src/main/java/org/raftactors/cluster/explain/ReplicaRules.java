@@ -74,12 +74,12 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
   private String wayToTheState() {
     boolean isLost =
         group.members().stream()
-            .filter(group::takesPart)
+            .filter(each -> group.obstacle(each).isEmpty())
             .allMatch(each -> each.machineIs(MachineCondition.MISSING));
     if (isLost) {
       return "No replica that runs has the state. Start a node that has it, or stop this node and"
           + " put its directory of snapshots back.";
-    } else if (group.leader().isEmpty()) {
+    } else if (group.lacksLeader()) {
       return "Only a leader sends a snapshot, so see first to the finding about the leader.";
     }
     return group
@@ -124,7 +124,7 @@ record ReplicaRules(Survey survey, Group group, Member member, Findings findings
 
   /** Clients notice nothing while another replica leads. */
   private Severity severity() {
-    return group.leader().isEmpty() || group.leads(member) ? group.outage() : Severity.WARNING;
+    return group.lacksLeader() || group.leads(member) ? group.outage() : Severity.WARNING;
   }
 
   private void silent() {

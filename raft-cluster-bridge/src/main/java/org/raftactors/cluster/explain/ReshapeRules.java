@@ -121,7 +121,7 @@ record ReshapeRules(Survey survey, Plan plan, List<Group> groups, Group system, 
   private Optional<Hindrance> targetWithoutMajority() {
     return groups.stream()
         .filter(this::isTheTarget)
-        .filter(group -> !group.isMajority(member -> survey.answer(member.node()).runs()))
+        .filter(group -> !group.isMajority(member -> survey.answer(member.node()).mayRun()))
         .map(
             group ->
                 new Hindrance(
