@@ -123,6 +123,12 @@ public final class ClientLinks implements Extension {
     return own == null || offer.isEmpty() ? () -> false : own.to(offer.get().address())::isLost;
   }
 
+  /** Tells whether the replication link to the maker of an offer cannot be opened. */
+  public boolean isBlocked(Offer offer) {
+    ReplicaLinks own = links;
+    return own != null && own.to(offer.address()).isBlocked();
+  }
+
   /** Returns the offer for the next hello to a node of this cluster, if this node takes links. */
   public Optional<Offer> offerFor(Address at) {
     ClientLink link = byAddress.get(at);

@@ -105,6 +105,7 @@ final class OutboundLink implements ReplicaLinks.Link {
   private volatile @Nullable Connection open;
   private volatile long roundTrip;
   private volatile long lostUntil = System.nanoTime();
+  private volatile long blockedUntil = lostUntil;
   private final Set<Runnable> lossListeners = ConcurrentHashMap.newKeySet();
   private final Runnable writeIfOpen = this::writeIfOpen;
 
@@ -146,6 +147,11 @@ final class OutboundLink implements ReplicaLinks.Link {
   @Override
   public boolean isLost() {
     return open == null && System.nanoTime() - lostUntil < 0;
+  }
+
+  @Override
+  public boolean isBlocked() {
+    return open == null && System.nanoTime() - blockedUntil < 0;
   }
 
   @Override
@@ -468,6 +474,8 @@ final class OutboundLink implements ReplicaLinks.Link {
     notBefore = now + backOff.pause();
     backOff = backOff.doubled();
     wanted.set(false);
+    // A link that is still needed fails again well within this time.
+    blockedUntil = wasOpen ? now : now + 30_000_000_000L;
     if (wasOpen || !mentioned) {
       mentioned = true;
       logger.info(

@@ -65,6 +65,11 @@ public interface ReplicaLinks {
       return 0;
     }
 
+    /** Tells whether the link is needed, and the attempts to open it fail. */
+    default boolean isBlocked() {
+      return false;
+    }
+
     /** Runs a listener, which must not block, whenever the link gets lost. Returns its removal. */
     default Runnable onLoss(Runnable listener) {
       return () -> {};

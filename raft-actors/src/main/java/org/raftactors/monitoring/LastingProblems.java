@@ -35,6 +35,7 @@ public final class LastingProblems implements Extension {
     FORGETTING_BEHIND,
     SNAPSHOTS_FAIL,
     HOST_UNRESOLVED,
+    LINK_BLOCKED,
     PEKKO_MEMBER_STUCK,
     SECOND_JOURNAL,
     SETTING_DOUBTFUL

@@ -66,6 +66,7 @@ public final class Monitor implements Extension {
   private volatile BiFunction<PartitionId, ReplicaId, Optional<String>> nodes =
       (partition, replica) -> Optional.empty();
   private volatile int nodesApart;
+  private volatile int blockedLinks;
   private volatile @Nullable String cluster;
   private volatile @Nullable Supplier<StateStoreSample> stateStore;
   private volatile @Nullable Supplier<JournalSample> journal;
@@ -136,6 +137,22 @@ public final class Monitor implements Extension {
   @InternalApi
   public int nodesApart() {
     return nodesApart;
+  }
+
+  /**
+   * Shows a figure of the node.
+   *
+   * @param nodes number of nodes to which remoting works, but no replication link opens
+   */
+  @InternalApi
+  public void showBlockedLinks(int nodes) {
+    blockedLinks = nodes;
+  }
+
+  /** {@return the number of nodes to which remoting works, but no replication link opens} */
+  @InternalApi
+  public int blockedLinks() {
+    return blockedLinks;
   }
 
   /**

@@ -99,6 +99,8 @@ class ArchitectureTest {
               "org.raftactors.cluster.formation..",
               "org.raftactors.cluster.node..")
           .and()
+          .haveSimpleNameNotContaining("QuickFailureDetector") // It needs Pekko's internals.
+          .and()
           .haveNameNotMatching(".*\\.NodeCommand\\$.*")
           .should()
           .dependOnClassesThat()

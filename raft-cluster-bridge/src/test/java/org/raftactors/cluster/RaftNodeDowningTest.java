@@ -29,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.PartitionId;
 import org.raftactors.ProposalResult;
 import org.raftactors.ReadLevel;
+import org.raftactors.cluster.state.Presence;
+import org.raftactors.monitoring.Monitor;
 
 /**
  * Nodes that are cut off for longer than a split brain resolver waits: without one, as {@code
@@ -137,6 +139,42 @@ class RaftNodeDowningTest {
     startAgain("2", Cut.ENABLED, SOON, RESOLVER);
   }
 
+  /**
+   * A busy machine makes the detector patient for a while, so the cut may need repeating. With
+   * Pekko's own timing, the hellos would come first each time.
+   */
+  @Test
+  void sleepingPartition_wakesOnPekkosVerdict_withTheShippedSettings() {
+    ALL.forEach(id -> cluster.up(id, Cut.ENABLED));
+    cluster.awaitReady();
+    PartitionId partition = cluster.get("n1").node().partitionFor("a");
+    await().atMost(LONG).until(() -> wakesOnAVerdict(partition));
+  }
+
+  private boolean wakesOnAVerdict(PartitionId partition) {
+    awaitOnePekkoCluster();
+    await()
+        .during(Duration.ofSeconds(3))
+        .atMost(LONG)
+        .until(() -> ALL.stream().allMatch(id -> cluster.status(id, partition).asleep()));
+    cutOff = cluster.awaitLeader(partition);
+    others = ALL.stream().filter(id -> !id.equals(cutOff)).toList();
+    long before = verdictsThatWokeFollowers();
+    Cut cut = Cut.off(cluster.get(cutOff).system(), cluster.roster);
+    await().atMost(LONG).until(() -> others.stream().noneMatch(id -> seenBy(id).reachable()));
+    othersServe("1");
+    cut.heal();
+    return verdictsThatWokeFollowers() > before;
+  }
+
+  private long verdictsThatWokeFollowers() {
+    return others.stream()
+        .flatMap(id -> Monitor.get(cluster.get(id).system()).events().stream())
+        .filter(event -> event.text().contains("sleeping followers of node " + cutOff))
+        .filter(event -> event.text().contains(Presence.Sign.VERDICT.text()))
+        .count();
+  }
+
   /** Without a resolver, it takes a message of those that have removed the node to tell it. */
   @Test
   void nodeDownedByAnOperator_ends_whenTheNetworkHeals() {
@@ -155,7 +193,7 @@ class RaftNodeDowningTest {
   /** Each side drops all messages of the other, also those that would tell it so. */
   @Test
   void splitBrain_endsAsOneCluster_afterEachSideDownedTheOther() {
-    cutOffTheLeader(Cut.ENABLED);
+    cutOffTheLeader(Cut.ENABLED, "raft-actors.node.split-grace = 3s");
     Cluster minority = Cluster.get(cluster.get(cutOff).system());
     await().atMost(LONG).until(() -> minority.state().getUnreachable().size() == 2);
     Cluster.get(cluster.get(others.get(0)).system())

@@ -72,10 +72,7 @@ final class NodeMeters {
         "raft.moving.partitions",
         "Partitions whose replicas are being moved",
         () -> node.cluster().movingPartitions());
-    meters.gauge(
-        "raft.peer.apart",
-        "Nodes that are in another Pekko cluster than this node",
-        () -> Monitor.get(system).nodesApart());
+    registerOfTheNetwork(meters, system);
     meters.counter(
         "raft.state.differences",
         "Times that replicas had applied different entries, or computed different rows",
@@ -92,6 +89,17 @@ final class NodeMeters {
         "raft.clock.differences",
         "Reports of wall clocks that differ",
         () -> node.alarms().clockDifferences());
+  }
+
+  private static void registerOfTheNetwork(Meters meters, ActorSystem<?> system) {
+    meters.gauge(
+        "raft.peer.apart",
+        "Nodes that are in another Pekko cluster than this node",
+        () -> Monitor.get(system).nodesApart());
+    meters.gauge(
+        "raft.peer.blocked.links",
+        "Nodes to which remoting works, but no replication link opens",
+        () -> Monitor.get(system).blockedLinks());
   }
 
   /** Registers the meters that a client without a replica has, too. */

@@ -40,13 +40,15 @@ enum Code {
   NETWORK_CUT,
   /** Messages between two nodes are lost in one direction. */
   ONE_WAY_CUT,
+  /** The node reaches another node by remoting, but not at the port of its replication link. */
+  LINK_BLOCKED,
   /** The node has stopped or was refused, but its process is still running. */
   NODE_STOPPED,
   /** The node's replicas have not started yet. The finding says what they wait for. */
   NODE_STARTING,
   /** The node's process was paused, and now waits to hear from a majority of the nodes. */
   NODE_SUSPENDED,
-  /** The node was reached, but did not report its state within 4 s. */
+  /** The node was reached, but did not report its state within 4 s. It may well serve. */
   NODE_BUSY,
   /** The node's disk has less free space than {@code min-free-disk}. */
   DISK_FULL,

@@ -5,8 +5,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.raftactors.cluster.NodeId;
 
 /**
@@ -17,11 +19,24 @@ import org.raftactors.cluster.NodeId;
  * from the same address. The downed node counts as lost until its next process is heard or has
  * joined. If two sides have downed each other, the nodes of a side without a majority exit after
  * {@code split-grace}.
+ *
+ * <p>A process that was heard until it was downed is no such side. It learns that it was downed,
+ * and ends. This happens to both ends of a broken link, which a resolver downs together, and the
+ * remaining nodes wait for their next processes for any time. But a new cut may keep the news from
+ * such a process. So it counts after all if its address keeps accepting connections for eight times
+ * {@code split-grace}, which is longer than a process needs to stop or to start.
  */
 public final class Incarnations {
 
-  /** A process that is shut out, with the members that were known at that time. */
-  private record Quarantine(String incarnation, long since, Set<String> membersThen) {
+  private static final int GRACES_TO_END = 8;
+
+  /**
+   * A process that is shut out, with the members that were known at that time.
+   *
+   * @param wasHeard true if the process was heard shortly before, so that it is expected to end
+   */
+  private record Quarantine(
+      String incarnation, long since, Set<String> membersThen, boolean wasHeard) {
 
     boolean isSucceededBy(String member) {
       return member.startsWith(addressOf(incarnation))
@@ -30,7 +45,12 @@ public final class Incarnations {
     }
   }
 
+  private final long grace;
   private final Map<NodeId, String> latest = new HashMap<>();
+  private final Map<NodeId, Long> heardAt = new HashMap<>();
+
+  /** Since when each attempt to connect to a quarantined process has succeeded. */
+  private final Map<NodeId, Long> listeningSince = new HashMap<>();
 
   /** Members of the Pekko cluster, as far as they have said which node they are. */
   private final Map<String, NodeId> members = new HashMap<>();
@@ -40,8 +60,14 @@ public final class Incarnations {
   private Set<String> known = Set.of();
   private Set<String> reachable = Set.of();
 
+  /** Takes {@code split-grace} in nanoseconds, which is the unit of all times here. */
+  public Incarnations(long grace) {
+    this.grace = grace;
+  }
+
   /** A process has said hello for a node. */
-  public void heard(NodeId node, String incarnation) {
+  public void heard(NodeId node, String incarnation, long now) {
+    heardAt.put(node, now);
     if (!incarnation.equals(latest.put(node, incarnation))) {
       wereReachable.remove(node);
       quarantines.remove(node);
@@ -115,10 +141,33 @@ public final class Incarnations {
   public void quarantined(String incarnation, long now) {
     latest.forEach(
         (node, heard) -> {
-          if (heard.equals(incarnation)) {
-            quarantines.putIfAbsent(node, new Quarantine(incarnation, now, known));
+          if (heard.equals(incarnation) && !quarantines.containsKey(node)) {
+            boolean wasHeard = now - heardAt.getOrDefault(node, now) < grace;
+            quarantines.put(node, new Quarantine(incarnation, now, known, wasHeard));
+            listeningSince.remove(node);
           }
         });
+  }
+
+  /**
+   * Returns the nodes whose quarantined processes are expected to end, if this process would be on
+   * the smaller side without their end. The caller tells {@link #probed} whether they still listen.
+   *
+   * @param nodes all that hold replicas, by id
+   */
+  public List<NodeId> expectedToEnd(List<NodeId> nodes) {
+    return largerSide(nodes, quarantines::containsKey).stream()
+        .filter(node -> Objects.requireNonNull(quarantines.get(node)).wasHeard())
+        .toList();
+  }
+
+  /** Notes whether the address of a node has just accepted a connection. */
+  public void probed(NodeId node, boolean listens, long now) {
+    if (listens) {
+      listeningSince.putIfAbsent(node, now);
+    } else {
+      listeningSince.remove(node);
+    }
   }
 
   /**
@@ -127,19 +176,24 @@ public final class Incarnations {
    *
    * @param nodes all that hold replicas, by id; of two halves, that with the first one is the
    *     larger
-   * @param since latest time of a quarantine that counts
    * @return the quarantined nodes, if they are the larger side; otherwise none
    */
-  public List<NodeId> quarantinedMajority(List<NodeId> nodes, long since) {
-    List<NodeId> quarantined =
-        nodes.stream()
-            .filter(
-                node ->
-                    Optional.ofNullable(quarantines.get(node))
-                        .filter(found -> found.since() <= since)
-                        .isPresent())
-            .toList();
-    int tieBreak = !nodes.isEmpty() && quarantined.contains(nodes.get(0)) ? 1 : 0;
-    return 2 * quarantined.size() + tieBreak > nodes.size() ? quarantined : List.of();
+  public List<NodeId> quarantinedMajority(List<NodeId> nodes, long now) {
+    listeningSince.keySet().retainAll(expectedToEnd(nodes));
+    return largerSide(nodes, node -> mayRunApart(node, now));
+  }
+
+  private boolean mayRunApart(NodeId node, long now) {
+    Quarantine found = quarantines.get(node);
+    return found != null
+        && (found.wasHeard()
+            ? now - listeningSince.getOrDefault(node, now) >= GRACES_TO_END * grace
+            : now - found.since() >= grace);
+  }
+
+  private static List<NodeId> largerSide(List<NodeId> nodes, Predicate<NodeId> isApart) {
+    List<NodeId> apart = nodes.stream().filter(isApart).toList();
+    int tieBreak = !nodes.isEmpty() && apart.contains(nodes.get(0)) ? 1 : 0;
+    return 2 * apart.size() + tieBreak > nodes.size() ? apart : List.of();
   }
 }

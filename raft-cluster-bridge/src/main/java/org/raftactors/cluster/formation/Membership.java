@@ -1,9 +1,14 @@
 package org.raftactors.cluster.formation;
 
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
 import org.apache.pekko.cluster.ClusterEvent.MemberEvent;
 import org.apache.pekko.cluster.ClusterEvent.ReachabilityEvent;
@@ -12,6 +17,7 @@ import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Down;
 import org.apache.pekko.cluster.typed.Join;
 import org.apache.pekko.cluster.typed.Subscribe;
+import org.raftactors.cluster.pekko.QuickFailureDetector;
 
 /** The calls that a node makes to Pekko Cluster. A simulation replaces them by a model. */
 public interface Membership {
@@ -36,6 +42,12 @@ public interface Membership {
 
   /** Tells an actor whenever a member changes its status, or becomes unreachable or reachable. */
   void subscribe(ActorRef<ClusterDomainEvent> subscriber);
+
+  /** Makes the verdicts of this process quick, as {@link QuickFailureDetector} describes. */
+  void detectQuickly();
+
+  /** Finds out whether any process accepts connections at an address. The result never fails. */
+  CompletableFuture<Boolean> isListening(Address address);
 
   /**
    * Returns the real membership of an actor system.
@@ -82,6 +94,28 @@ public interface Membership {
             .tell(Subscribe.create(subscriber.narrow(), ReachabilityEvent.class));
         cluster.subscriptions().tell(Subscribe.create(subscriber.narrow(), MemberEvent.class));
       }
+
+      @Override
+      public void detectQuickly() {
+        QuickFailureDetector.start(system);
+      }
+
+      @Override
+      public CompletableFuture<Boolean> isListening(Address address) {
+        return CompletableFuture.supplyAsync(
+            () -> accepts(address), system.dispatchers().lookup(DispatcherSelector.blocking()));
+      }
     };
+  }
+
+  private static boolean accepts(Address address) {
+    try (Socket socket = new Socket()) {
+      socket.connect(
+          new InetSocketAddress(address.getHost().orElseThrow(), address.getPort().orElseThrow()),
+          5_000);
+      return true;
+    } catch (IOException refusedOrSilent) {
+      return false;
+    }
   }
 }

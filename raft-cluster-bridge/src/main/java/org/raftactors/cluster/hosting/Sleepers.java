@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -125,33 +125,62 @@ public final class Sleepers {
     }
   }
 
-  /** Notes the nodes that have fallen silent. Only a hello ends an absence. */
-  synchronized void look(Predicate<NodeId> isPresent) {
-    boolean changed = false;
+  /**
+   * Notes the nodes that have fallen silent. Only a hello ends an absence.
+   *
+   * @return for each newly absent node, its sleeping followers that no earlier sign has queued
+   */
+  synchronized Map<NodeId, Integer> look(Predicate<NodeId> isPresent) {
+    Map<NodeId, Integer> fallenSilent = new TreeMap<>();
     for (MappedNode node : map.get().nodes()) {
       if (!isPresent.test(node.id())) {
         Run run = runs.computeIfAbsent(node.id(), neverHeard -> new Run(0, false));
-        changed |= !run.absent;
+        if (!run.absent) {
+          List<PartitionId> followers = followersOf(node.id());
+          fallenSilent.put(node.id(), (int) followers.stream().filter(queue::lacks).count());
+        }
         run.absent = true;
       }
     }
-    if (changed) {
+    if (!fallenSilent.isEmpty()) {
       judgeAll();
+    }
+    return fallenSilent;
+  }
+
+  /**
+   * Queues the followers of a node that may be gone, although its hellos are not overdue.
+   *
+   * @param onlyFirst leaves out the followers for which another node is the first to campaign
+   * @return the number of those that no earlier sign has queued
+   */
+  synchronized int checkLeadersOn(NodeId node, boolean onlyFirst) {
+    int added = 0;
+    for (PartitionId partition : followersOf(node)) {
+      Sleeper sleeper = Objects.requireNonNull(sleepers.get(partition));
+      Turn turn = turnToCampaign(sleeper);
+      if (hasMajority(sleeper) && (turn == Turn.FIRST || !onlyFirst)) {
+        added += queue.lacks(partition) ? 1 : 0;
+        queue.add(partition, turn);
+      }
+    }
+    return added;
+  }
+
+  /** Lets the queued followers of a node sleep on, unless they have another reason to wake. */
+  synchronized void trustLeadersOn(NodeId node) {
+    for (PartitionId partition : followersOf(node)) {
+      queue.removeUrgent(partition);
+      judge(partition, Objects.requireNonNull(sleepers.get(partition)));
     }
   }
 
-  /** Queues the followers of some nodes that may be gone, although their hellos are not overdue. */
-  synchronized void checkLeadersOn(Set<NodeId> nodes) {
-    sleepers.forEach(
-        (partition, sleeper) -> {
-          NodeId leader =
-              sleeper.asleep().follows()
-                  ? sleeper.watch().nodeOf(sleeper.asleep().partners().get(0))
-                  : null;
-          if (leader != null && nodes.contains(leader) && hasMajority(sleeper)) {
-            queue.add(partition, turnToCampaign(sleeper));
-          }
-        });
+  private List<PartitionId> followersOf(NodeId node) {
+    return sleepers.values().stream()
+        .filter(each -> each.asleep().follows())
+        .filter(each -> node.equals(each.watch().nodeOf(each.asleep().partners().get(0))))
+        .map(each -> each.watch().partition)
+        .toList();
   }
 
   void countAwake(int replicas) {

@@ -42,6 +42,20 @@ final class WakeQueue {
     waiting.values().forEach(queue -> queue.remove(partition));
   }
 
+  /** Takes back the turns that hurry towards an election. */
+  void removeUrgent(PartitionId partition) {
+    waiting.forEach(
+        (turn, queue) -> {
+          if (turn != Turn.LAST) {
+            queue.remove(partition);
+          }
+        });
+  }
+
+  boolean lacks(PartitionId partition) {
+    return waiting.values().stream().noneMatch(queue -> queue.contains(partition));
+  }
+
   boolean isEmpty() {
     return waiting.values().stream().allMatch(Set::isEmpty);
   }

@@ -2,7 +2,8 @@ package org.raftactors.cluster.hosting;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.raftactors.PartitionStatus;
@@ -11,12 +12,14 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeState;
+import org.raftactors.cluster.state.Presence.Sign;
 import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.core.Role;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.persistence.rocksdb.RocksDbStore;
 import org.raftactors.persistence.rocksdb.StorePressure;
 import org.raftactors.process.ProcessEnvironment;
+import org.slf4j.event.Level;
 
 /**
  * Wakes the replicas that {@link Sleepers} has queued, a few at a time, as part of the node's
@@ -41,6 +44,10 @@ public final class Waker {
   private final Addresses addresses;
   private final RocksDbStore store;
   private final Sleepers sleepers;
+
+  /** For a node under a verdict, the tick at which its remaining followers are queued. */
+  private final Map<NodeId, Long> othersDueAt = new TreeMap<>();
+
   private boolean pausing;
   private long ticks;
   private long wokeAt;
@@ -85,7 +92,9 @@ public final class Waker {
   }
 
   public void tick() {
-    sleepers.look(state.presence()::isPresent);
+    sleepers
+        .look(state.presence()::isPresent)
+        .forEach((node, followers) -> report(node, Sign.MISSED_HELLOS, followers));
     sleepers.countAwake(Monitor.get(context.getSystem()).active().size());
     if (++ticks % RETRY_EVERY == 0) {
       sleepers.retryElections();
@@ -96,11 +105,41 @@ public final class Waker {
 
   /** Wakes the followers of the nodes that have just come under suspicion. */
   public void followAlarms() {
-    Set<NodeId> alarms = state.presence().takeAlarms();
-    if (!alarms.isEmpty() && !state.isStopping()) {
-      sleepers.checkLeadersOn(alarms);
+    for (NodeId node : state.presence().takeWithdrawnAlarms()) {
+      othersDueAt.remove(node);
+      sleepers.trustLeadersOn(node);
+    }
+    Map<NodeId, Sign> alarms = state.presence().takeAlarms();
+    if (!state.isStopping()) {
+      alarms.forEach(this::follow);
+      for (NodeId node : List.copyOf(othersDueAt.keySet())) {
+        if (othersDueAt.remove(node, ticks)) {
+          report(node, Sign.VERDICT, sleepers.checkLeadersOn(node, false));
+        }
+      }
     }
     wakeSome();
+  }
+
+  /**
+   * The survivors get Pekko's verdict at different moments. A follower that is called by another
+   * follower campaigns late, so those that are not the first to campaign wait for a moment.
+   */
+  private void follow(NodeId node, Sign sign) {
+    if (sign == Sign.VERDICT) {
+      othersDueAt.putIfAbsent(node, ticks + 2);
+    }
+    report(node, sign, sleepers.checkLeadersOn(node, sign == Sign.VERDICT));
+  }
+
+  private void report(NodeId node, Sign sign, int followers) {
+    if (followers > 0) {
+      Monitor.get(context.getSystem())
+          .report(
+              Level.INFO,
+              "the sleeping followers of node %s check their leaders, because %s (partitions: %s)"
+                  .formatted(node, sign.text(), followers));
+    }
   }
 
   public void pauseEnded() {

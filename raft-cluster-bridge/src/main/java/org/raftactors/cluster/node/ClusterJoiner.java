@@ -1,7 +1,10 @@
 package org.raftactors.cluster.node;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.Done;
@@ -27,6 +30,7 @@ import org.raftactors.cluster.formation.FormationPolicy;
 import org.raftactors.cluster.formation.Incarnations;
 import org.raftactors.cluster.formation.Membership;
 import org.raftactors.cluster.formation.PekkoCluster;
+import org.raftactors.cluster.pekko.QuickFailureDetector;
 import org.raftactors.cluster.settings.NodeSettings;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.Addresses;
@@ -50,15 +54,20 @@ final class ClusterJoiner {
   /** As long as Pekko itself takes until it tries again to join. */
   private static final long JOIN_PATIENCE = 10_000_000_000L;
 
+  private static final int PROBES_IN_A_GRACE = 5;
+
   private final ActorContext<NodeCommand> context;
   private final NodeSettings settings;
   private final Addresses addresses;
   private final NodeState state;
   private final PekkoCluster cluster;
   private final FormationPolicy policy;
-  private final Incarnations incarnations = new Incarnations();
+  private final Membership membership;
+  private final Incarnations incarnations;
+  private final Map<NodeId, CompletableFuture<Boolean>> probes = new HashMap<>();
   private final Consumer<String> restart;
   private long leads;
+  private long probedAt;
   private boolean isFirstSilent;
   private boolean isNeededApart;
   private boolean ending;
@@ -70,7 +79,8 @@ final class ClusterJoiner {
     this.addresses = setup.addresses();
     this.state = setup.state();
     this.restart = setup.quarantined();
-    Membership membership = NodeEnvironment.membership(context.getSystem());
+    this.membership = NodeEnvironment.membership(context.getSystem());
+    this.incarnations = new Incarnations(settings.splitGrace().toNanos());
     this.cluster = new PekkoCluster(membership);
     this.policy =
         new FormationPolicy(
@@ -78,6 +88,9 @@ final class ClusterJoiner {
             presence,
             JOIN_PATIENCE,
             settings.splitGrace().toNanos());
+    if (QuickFailureDetector.isWanted(context.getSystem().settings().config())) {
+      membership.detectQuickly();
+    }
     membership.subscribe(
         context.messageAdapter(
             ClusterEvent.ClusterDomainEvent.class, NodeCommand.MemberChanged::new));
@@ -107,7 +120,7 @@ final class ClusterJoiner {
 
   void heard(String from, ClusterView view, long now) {
     policy.heard(new NodeId(from), view, now);
-    incarnations.heard(new NodeId(from), view.incarnation());
+    incarnations.heard(new NodeId(from), view.incarnation(), now);
   }
 
   void askFirstPartition(ActorRef<RaftPartition.Command> first) {
@@ -142,13 +155,28 @@ final class ClusterJoiner {
     incarnations.see(view.members(), cluster.reachable());
     show(view, policy.apart(view, now));
     state.presence().suspect(incarnations.suspected());
-    List<NodeId> shutOut =
-        incarnations.quarantinedMajority(state.holders(), now - settings.splitGrace().toNanos());
+    probeDownedNodes(now);
+    List<NodeId> shutOut = incarnations.quarantinedMajority(state.holders(), now);
     if (!shutOut.isEmpty()) {
       end(
           "nodes %s were downed here, and the rest is no majority: only a new process can be with them again"
               .formatted(shutOut));
     }
+  }
+
+  /** Remoting drops all messages of a downed process, so only its port shows that it runs on. */
+  private void probeDownedNodes(long now) {
+    if (now - probedAt < settings.splitGrace().toNanos() / PROBES_IN_A_GRACE
+        || !probes.values().stream().allMatch(CompletableFuture::isDone)) {
+      return;
+    }
+    probedAt = now;
+    probes.forEach((node, listens) -> incarnations.probed(node, listens.join(), now));
+    probes.clear();
+    List<NodeId> downed = incarnations.expectedToEnd(state.holders());
+    nodes().stream()
+        .filter(node -> downed.contains(node.id()))
+        .forEach(node -> probes.put(node.id(), membership.isListening(addresses.of(node))));
   }
 
   /** Nodes that form their Pekko cluster repair a division themselves, and log that instead. */
@@ -294,22 +322,23 @@ final class ClusterJoiner {
       log(change);
     }
     if (event instanceof ClusterEvent.UnreachableMember unreachable) {
-      reportGone(unreachable.member());
+      nodeOf(unreachable.member()).ifPresent(state.presence()::reportedGone);
+    } else if (event instanceof ClusterEvent.ReachableMember reachable) {
+      nodeOf(reachable.member()).ifPresent(state.presence()::reportedBack);
     } else if (event instanceof ClusterEvent.MemberDowned
         || event instanceof ClusterEvent.MemberRemoved) {
-      reportGone(((ClusterEvent.MemberEvent) event).member());
+      nodeOf(((ClusterEvent.MemberEvent) event).member()).ifPresent(state.presence()::reportedGone);
     } else if (event instanceof ClusterEvent.MemberLeft left
         && left.member().uniqueAddress().longUid() == cluster.uid()) {
       state.leaving().complete(Done.getInstance());
     }
   }
 
-  private void reportGone(Member member) {
-    NodeId node = incarnations.nodeOf(PekkoCluster.text(member.uniqueAddress())).orElse(null);
+  private Optional<NodeId> nodeOf(Member member) {
     // A process that leaves the cluster sees all members as removed.
-    if (node != null && cluster.isActive()) {
-      state.presence().reportedGone(node);
-    }
+    return incarnations
+        .nodeOf(PekkoCluster.text(member.uniqueAddress()))
+        .filter(node -> cluster.isActive());
   }
 
   /** Members that are no nodes are left to Pekko's own log. */

@@ -32,6 +32,7 @@ final class NetworkUpkeep {
 
   private final ActorSystem<?> system;
   private final NodeState state;
+  private final BlockedLinks blockedLinks;
   private CompletableFuture<Boolean> attempt = CompletableFuture.completedFuture(true);
   private long attempts;
   private int pause = SHORTEST_PAUSE;
@@ -40,6 +41,11 @@ final class NetworkUpkeep {
   NetworkUpkeep(ActorSystem<?> system, NodeState state) {
     this.system = system;
     this.state = state;
+    this.blockedLinks = new BlockedLinks(system);
+  }
+
+  BlockedLinks blockedLinks() {
+    return blockedLinks;
   }
 
   private boolean hasCaughtUp() {
@@ -55,6 +61,7 @@ final class NetworkUpkeep {
     if (connections.isCold() && hasCaughtUp()) {
       connections.warmedUp();
     }
+    blockedLinks.tick(connections.own());
     List<String> missed = connections.lastingTroubles();
     if (missed.isEmpty()) {
       attempts = 0;

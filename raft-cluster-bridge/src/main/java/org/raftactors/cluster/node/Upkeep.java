@@ -135,6 +135,7 @@ final class Upkeep {
           .announcements()
           .heard(sender.id(), hello.applications().orElse(Map.of()));
       reportDowngrade(sender.id());
+      network.blockedLinks().heard(sender.id(), hello);
       setup.state().lag().heard(sender.id(), hello.map().orElse(0L));
     }
     long version = hello.map().orElse(0L);

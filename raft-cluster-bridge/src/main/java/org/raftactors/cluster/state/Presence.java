@@ -33,18 +33,37 @@ import org.raftactors.core.membership.ReplicaId;
  * without a wait for missed hellos: the sleeping followers of that node wake up and check their
  * leaders. A leader that answers stays in office.
  *
- * <p>While Pekko finds a node unreachable, down or leaving, that node counts as silent after four
- * hello intervals instead of six. It also becomes the last choice for new replicas, and for clients
- * that look for a leader. That verdict lapses if the hellos contradict it for long, because Pekko
- * keeps the last verdicts of a dead member until somebody downs that member.
+ * <p>While Pekko finds a node unreachable, down or leaving, that node is the last choice for new
+ * replicas, and for clients that look for a leader. A pause of a second can cause that verdict, so
+ * it does not make the node absent, unless the node has announced its stop. The verdict lapses if
+ * the hellos contradict it for long, because Pekko keeps the last verdicts of a dead member until
+ * somebody downs that member.
  */
 public final class Presence {
+
+  /** A sign that a node is gone. */
+  public enum Sign {
+    LOST_LINK("it has closed its replication link"),
+    VERDICT("Pekko reports it as unreachable or down"),
+    MISSED_HELLOS("its hellos are missing");
+
+    private final String text;
+
+    Sign(String text) {
+      this.text = text;
+    }
+
+    /** Returns the sign as a clause about the node. */
+    public String text() {
+      return text;
+    }
+  }
 
   /** Intervals without a hello after which a node counts as absent; some are lost, or rare. */
   public static final int MISSED_HELLOS = 6;
 
-  /** The same for a node that Pekko suspects: a single hello at rest is overdue. */
-  private static final int MISSED_IF_SUSPECTED = 4;
+  /** The same for a stopping node that Pekko suspects: a single hello at rest is overdue. */
+  private static final int MISSED_IF_LEAVING = 4;
 
   /** Intervals for which all nodes must hear a node well before Pekko's verdict on it lapses. */
   private static final int VERDICT_LAPSES = 20;
@@ -89,9 +108,10 @@ public final class Presence {
 
   private final Map<NodeId, BooleanSupplier> linkIsLost = new ConcurrentHashMap<>();
 
-  // Only the node's actor uses these two sets.
+  // Only the node's actor uses these three collections.
   private final Set<NodeId> withLostLinks = new HashSet<>();
-  private final Set<NodeId> alarms = new HashSet<>();
+  private final Map<NodeId, Sign> alarms = new TreeMap<>();
+  private final Set<NodeId> withdrawn = new HashSet<>();
 
   private volatile Set<NodeId> suspected = Set.of();
   private volatile Optional<ClusterMap> followed = Optional.empty();
@@ -134,7 +154,7 @@ public final class Presence {
       if (!hasLostLink(node)) {
         withLostLinks.remove(node);
       } else if (withLostLinks.add(node)) {
-        alarms.add(node);
+        alarms.put(node, Sign.LOST_LINK);
       }
       Duration length = absence(node);
       if (!length.isZero()) {
@@ -216,7 +236,12 @@ public final class Presence {
   public void reportedGone(NodeId node) {
     plausibleAt.put(node, intervals.get()); // Hellos have overruled only the earlier verdicts.
     suspected = Set.copyOf(Stream.concat(suspected.stream(), Stream.of(node)).toList());
-    alarms.add(node);
+    alarms.put(node, Sign.VERDICT);
+  }
+
+  /** Pekko has just reported the present process of a node as reachable again. */
+  public void reportedBack(NodeId node) {
+    withdrawn.add(node);
   }
 
   /** Notes the replication link to the process of a node that has just said hello. */
@@ -230,9 +255,16 @@ public final class Presence {
   }
 
   /** Returns the nodes with a new alarm. */
-  public Set<NodeId> takeAlarms() {
-    Set<NodeId> taken = Set.copyOf(alarms);
+  public Map<NodeId, Sign> takeAlarms() {
+    Map<NodeId, Sign> taken = new TreeMap<>(alarms);
     alarms.clear();
+    return taken;
+  }
+
+  /** Returns the nodes whose alarms have just turned out to be false. */
+  public Set<NodeId> takeWithdrawnAlarms() {
+    Set<NodeId> taken = Set.copyOf(withdrawn);
+    withdrawn.clear();
     return taken;
   }
 
@@ -276,8 +308,9 @@ public final class Presence {
 
   /** Tells whether a node was heard not long ago. */
   public boolean isPresent(NodeId node) {
+    boolean isLeaving = isSuspected(node) && conditions.isStopping(node);
     return node.equals(self)
-        || silentIntervals(node) <= (isSuspected(node) ? MISSED_IF_SUSPECTED : MISSED_HELLOS);
+        || silentIntervals(node) <= (isLeaving ? MISSED_IF_LEAVING : MISSED_HELLOS);
   }
 
   /** Time since the last hello of a node; since this one knows it, if it was never heard. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.cluster.ClusterEvent.ClusterDomainEvent;
@@ -93,6 +94,14 @@ class PekkoClusterTest {
 
           @Override
           public void subscribe(ActorRef<ClusterDomainEvent> subscriber) {}
+
+          @Override
+          public void detectQuickly() {}
+
+          @Override
+          public CompletableFuture<Boolean> isListening(Address address) {
+            return CompletableFuture.completedFuture(false);
+          }
         });
   }
 }

@@ -91,6 +91,17 @@ class SleepersTest {
   }
 
   @Test
+  void withdrawnAlarm_letsFollowersSleepOn_unlessTheirLeaderIsAbsent() {
+    assertThat(n2.sleepers.checkLeadersOn(n1.id, false)).isEqualTo(PARTITIONS);
+    n2.sleepers.trustLeadersOn(n1.id);
+    assertThat(n2.woken()).isEmpty();
+
+    n2.misses(n1);
+    n2.sleepers.trustLeadersOn(n1.id);
+    assertThat(n2.woken()).hasSize(PARTITIONS);
+  }
+
+  @Test
   void returningNode_wakesOnlyThoseThatSleptWithoutIt() {
     n1.misses(n3);
     n1.watch(7).changed(new Asleep(1, 6, R1, MEMBERS, List.of(R2), List.of(R3)));

@@ -36,14 +36,13 @@ class PresenceTest {
   }
 
   @Test
-  void suspectedNode_isAbsentSooner_unlessItIsHeard() {
+  void suspectedNode_staysPresent_untilItsHellosAreMissed() {
     presence.heard(NEW, List.of());
-    pass(Presence.MISSED_HELLOS - 1);
-    assertThat(presence.isPresent(NEW)).isTrue();
+    pass(Presence.MISSED_HELLOS);
     presence.suspect(Set.of(NEW));
-    assertThat(presence.isPresent(NEW)).isFalse();
-    presence.heard(NEW, List.of());
     assertThat(presence.isPresent(NEW)).isTrue();
+    pass(1);
+    assertThat(presence.isPresent(NEW)).isFalse();
   }
 
   /** Pekko suspects the new node in each interval, whose hellos list its good connections. */

@@ -11,11 +11,13 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.Address;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.PartitionStatus;
@@ -28,6 +30,7 @@ import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.store.LastBatch;
+import org.raftactors.cluster.state.Presence.Sign;
 import org.raftactors.core.Role;
 import org.raftactors.monitoring.Monitor;
 
@@ -38,7 +41,7 @@ class FailoverTest {
   private static final int PARTITIONS = 12;
   private static final String SLEEP_AFTER = "raft-actors.sleep.after";
 
-  /** With these hellos, a node is absent after a minute, or after 40 s if Pekko suspects it. */
+  /** With these hellos, a node is absent after a minute. */
   private static final Map<String, Object> SLOW_HELLOS =
       Map.of(SLEEP_AFTER, "2s", "raft-actors.node.hello-interval", "10s");
 
@@ -246,7 +249,7 @@ class FailoverTest {
         .isTrue();
     victim.process().process().pause();
     pass(700);
-    assertThat(sleepers()).isEqualTo(PARTITIONS - led.size());
+    assertThat(sleepers()).isLessThan(PARTITIONS);
     victim.process().process().resume();
     cluster.pass(20);
 
@@ -271,6 +274,63 @@ class FailoverTest {
     survivors.forEach(
         each -> assertThat(each.process().state().presence().isPresent(frozen)).isTrue());
     assertThat(statuses(cluster.first())).allMatch(each -> each.voters().size() == 3);
+  }
+
+  /** The machine vanishes at several points between two of its hellos. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 500, 1_000})
+  void vanishedLeaderOfSleepingPartitions_isReplacedOnPekkosVerdict(int later) {
+    start(Map.of());
+    pass(later);
+    assertThat(sleepers()).isEqualTo(PARTITIONS);
+
+    victim.cutPower(LastBatch.WHOLE);
+    pass(2_550);
+
+    assertThat(replaced()).isEqualTo(led.size());
+    assertThat(signs()).containsOnly(Sign.VERDICT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "pekko.cluster.downing-provider-class, org.apache.pekko.cluster.sbr.SplitBrainResolverProvider",
+    "pekko.cluster.failure-detector.acceptable-heartbeat-pause, 3s"
+  })
+  void vanishedLeader_isReplacedOnMissedHellos_ifPekkoKeepsItsTiming(String key, String value) {
+    start(Map.of(key, value));
+    assertThat(sleepers()).isEqualTo(PARTITIONS);
+
+    victim.cutPower(LastBatch.WHOLE);
+    pass(5_000);
+
+    assertThat(replaced()).isEqualTo(led.size());
+    assertThat(signs()).containsOnly(Sign.MISSED_HELLOS);
+  }
+
+  @Test
+  void repeatedPausesOfALeader_causeOneFalseVerdict_withoutAnElection() {
+    start(Map.of());
+    List<Long> terms = terms();
+
+    for (int i = 0; i < 5; i++) {
+      victim.process().process().pause();
+      pass(1_500);
+      victim.process().process().resume();
+      pass(5_100);
+    }
+
+    assertThat(signs()).containsOnly(Sign.VERDICT).hasSizeLessThanOrEqualTo(survivors.size());
+    assertThat(terms()).isEqualTo(terms);
+    assertThat(sleepers()).isEqualTo(PARTITIONS);
+  }
+
+  /** Returns the signs on which the survivors have woken followers of the victim. */
+  private List<Sign> signs() {
+    return survivors.stream()
+        .flatMap(each -> Monitor.get(each.process().system()).events().stream())
+        .filter(event -> event.text().contains("sleeping followers of node " + victim.name()))
+        .flatMap(event -> Stream.of(Sign.values()).filter(it -> event.text().contains(it.text())))
+        .toList();
   }
 
   @Test

@@ -31,6 +31,7 @@ import org.raftactors.cluster.nodesim.judges.Chronicle;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.network.Network;
+import org.raftactors.cluster.nodesim.network.SimulatedMembership;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Guests;
 import org.raftactors.cluster.nodesim.schedule.Shape;
@@ -165,6 +166,87 @@ class GuestScenariosTest {
     assertThat(exits)
         .singleElement()
         .matches(exit -> exit.machine() == first && exit.code() == Machine.RESTART_CODE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oneBrokenLink_endsOnlyItsTwoEnds_howeverLongTheyStayDown(boolean formsTheCluster) {
+    found(Guests.of(THREE, true));
+    if (formsTheCluster) {
+      letTheNodesForm();
+    }
+    startAll();
+    awaitOneCluster();
+    world.runFor(Duration.ofSeconds(5));
+    List<Machine> ends = site.machines().subList(0, 2);
+    Machine third = site.machines().get(2);
+    NodeProcess survivor = third.process();
+    List<Machine> exited = new ArrayList<>();
+    site.machines().forEach(machine -> machine.onExit(exit -> exited.add(machine)));
+    ends.forEach(end -> end.onExit(exit -> world.after(Duration.ofMillis(1), end::hold)));
+
+    site.network().add(Network.Fault.cut(Set.of("n1"), Set.of("n2")));
+    site.network().add(Network.Fault.cut(Set.of("n2"), Set.of("n1")));
+    await("both ends are downed", () -> exited.containsAll(ends));
+    world.runFor(Duration.ofMinutes(4));
+    site.network().heal();
+    ends.forEach(Machine::release);
+    awaitOneCluster();
+
+    assertThat(exited).containsExactlyInAnyOrderElementsOf(ends);
+    assertThat(third.process()).isSameAs(survivor);
+    ProposalResult<String> write = call(third, at -> at.client().propose("a", "a 1"));
+    assertThat(write).isInstanceOf(ProposalResult.Committed.class);
+  }
+
+  /** Both sides hear each other until the cut, so each expects the other side to end. */
+  @Test
+  void sidesThatDownEachOtherAsACutBegins_becomeOneClusterAgain() {
+    found(THREE);
+    startAll();
+    awaitOneCluster();
+    world.runFor(Duration.ofSeconds(10));
+    Machine first = site.machines().get(0);
+    List<Machine> exited = new ArrayList<>();
+    site.machines().forEach(machine -> machine.onExit(exit -> exited.add(machine)));
+
+    cutOffTheFirst();
+    for (Machine other : site.machines().subList(1, 3)) {
+      down(first, other);
+      down(other, first);
+    }
+    world.runFor(Duration.ofSeconds(30));
+    assertThat(members(first)).isOne();
+    site.network().heal();
+    world.runFor(Duration.ofSeconds(130));
+
+    awaitOneCluster();
+    assertThat(exited).containsExactly(first);
+  }
+
+  @Test
+  void blockedLinkPort_hasAFindingAndAMetric_whileItLasts() {
+    found(THREE);
+    startAll();
+    awaitOneCluster();
+    Machine first = site.machines().get(0);
+    Set<String> all = Set.of("n1", "n2", "n3");
+
+    site.network().add(new Network.Fault(all, all, Set.of(Network.Port.LINKS), 1, 0));
+    world.runFor(Duration.ofSeconds(20));
+    assertThat(findings(first)).containsOnly("link-blocked");
+    assertThat(site.machines())
+        .anyMatch(at -> Monitor.get(at.process().system()).blockedLinks() > 0);
+
+    site.network().heal();
+    world.runFor(Duration.ofSeconds(5));
+    assertThat(findings(first)).isEmpty();
+    assertThat(site.machines())
+        .allMatch(at -> Monitor.get(at.process().system()).blockedLinks() == 0);
+  }
+
+  private static void down(Machine member, Machine by) {
+    SimulatedMembership.of(by.process().endpoint()).down(member.process().endpoint().address());
   }
 
   @Test

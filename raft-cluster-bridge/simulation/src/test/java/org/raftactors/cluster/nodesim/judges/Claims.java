@@ -70,6 +70,7 @@ final class Claims {
                 && !claims.mustStayApart()
                 && !claims.isNeededApart());
     refute("network-cut one-way-cut", (claims, of) -> claims.areConnected(claims.namedIn(of)));
+    refute("link-blocked", (claims, of) -> claims.areConnected(claims.namedIn(of)));
     refuteAt("node-unreachable", Claims::isReached);
     refuteAt("node-starting node-stopped", (claims, at) -> claims.site.serving().contains(at));
     refuteAt("node-rejected node-suspended node-busy", Claims::isWell);

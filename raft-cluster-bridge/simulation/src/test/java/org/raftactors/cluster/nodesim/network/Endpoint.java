@@ -320,7 +320,8 @@ public final class Endpoint implements Remoting {
   }
 
   private void toldOfQuarantine(Endpoint meant, UniqueAddress by) {
-    if (meant == this) {
+    // Artery drops all messages of a process that it has quarantined, including this notice.
+    if (meant == this && !quarantined.containsKey(by)) {
       system().eventStream().publish(new ThisActorSystemQuarantinedEvent(self, by));
     }
   }

@@ -132,6 +132,16 @@ public final class SimulatedLinks implements ReplicaLinks {
     }
 
     @Override
+    public boolean isBlocked() {
+      Endpoint peer = peer();
+      return open == null
+          && silentSince >= 0
+          && peer != null
+          && (endpoint.network().isCut(endpoint.machine(), peer.machine(), Port.LINKS)
+              || endpoint.network().isCut(peer.machine(), endpoint.machine(), Port.LINKS));
+    }
+
+    @Override
     public boolean isLost() {
       return world.now() < lostUntil;
     }

@@ -28,13 +28,15 @@ import org.jspecify.annotations.Nullable;
 import org.raftactors.cluster.formation.Membership;
 import org.raftactors.cluster.nodesim.network.Network.Port;
 import org.raftactors.cluster.nodesim.process.SimulatedProcess;
+import org.raftactors.cluster.pekko.MissedHeartbeats;
 import scala.collection.immutable.Set$;
 
 /**
  * The model of Pekko Cluster in one process. Once a second, a member checks which members answer,
  * exchanges its state with one of them, and removes members if it is the leader. The model sends no
  * messages, but asks the network whether they would arrive. A member that Pekko would call joining
- * or weakly up is up at once, since the product treats these alike. {@code MembershipContract}
+ * or weakly up is up at once, since the product treats these alike. For quick verdicts, it feeds
+ * the product's {@link MissedHeartbeats} in rounds of their own. {@code MembershipContract}
  * compares the model with Pekko Cluster.
  */
 public final class SimulatedMembership implements Membership {
@@ -63,6 +65,7 @@ public final class SimulatedMembership implements Membership {
   private final Map<UniqueAddress, State> states = new TreeMap<>();
   private final Map<UniqueAddress, Observation> observations = new TreeMap<>();
   private final Map<UniqueAddress, Long> heardAt = new HashMap<>();
+  private final Map<UniqueAddress, MissedHeartbeats> missed = new HashMap<>();
   private final List<ActorRef<ClusterEvent.ClusterDomainEvent>> subscribers = new ArrayList<>();
   private final CompletableFuture<Done> exiting = new CompletableFuture<>();
   private Set<UniqueAddress> unreachable = new TreeSet<>();
@@ -257,6 +260,47 @@ public final class SimulatedMembership implements Membership {
     unreachable().forEach(member -> subscriber.tell(new ClusterEvent.UnreachableMember(member)));
   }
 
+  @Override
+  public void detectQuickly() {
+    process.after(MissedHeartbeats.ROUND.toNanos(), this::round);
+  }
+
+  private void round() {
+    if (terminated) {
+      return;
+    }
+    process.after(MissedHeartbeats.ROUND.toNanos(), this::round);
+    boolean hasChanged = false;
+    for (UniqueAddress member : states.keySet()) {
+      if (isMember(member) && !member.equals(self)) {
+        MissedHeartbeats heartbeats = missed.computeIfAbsent(member, any -> new MissedHeartbeats());
+        hasChanged |= heartbeats.beginRound();
+        if (isHeard(member)) {
+          heartbeats.answered();
+        }
+      }
+    }
+    if (hasChanged) {
+      observe();
+      publish();
+    }
+  }
+
+  private boolean isHeard(UniqueAddress member) {
+    return answers(member) && !misjudged.contains(member.address());
+  }
+
+  private boolean isOverdue(UniqueAddress member) {
+    return missed.containsKey(member) && missed.get(member).isOverdue();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> isListening(Address address) {
+    Endpoint other = endpoint.network().at(address);
+    return CompletableFuture.completedFuture(
+        other != null && endpoint.network().answers(endpoint, other, Port.REMOTING));
+  }
+
   private void tryToJoin() {
     if (joining == null || !states.isEmpty() || process.nanoTime() < joinAt) {
       return;
@@ -318,10 +362,9 @@ public final class SimulatedMembership implements Membership {
     long now = process.nanoTime();
     for (UniqueAddress member : states.keySet()) {
       if (isMember(member) && !member.equals(self)) {
-        if (!heardAt.containsKey(member)
-            || (answers(member) && !misjudged.contains(member.address()))) {
+        if (!heardAt.containsKey(member) || isHeard(member)) {
           heardAt.put(member, now);
-        } else if (now - heardAt.get(member) > UNREACHABLE_AFTER) {
+        } else if (isOverdue(member) || now - heardAt.get(member) > UNREACHABLE_AFTER) {
           silent.add(member);
         }
       }
