@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import org.raftactors.examples.benchmark.ServiceOptions.Case;
 import org.raftactors.examples.service.Balancer;
 import org.raftactors.examples.service.Node;
 import org.raftactors.examples.service.Patience;
@@ -56,7 +57,10 @@ final class ServiceTurns {
       for (int step = 0; inTime.test(step); step++) {
         double share =
             Math.min(1, 0.4 + 2.0 * step * WARMING_STEP_SECONDS / options.prewarmSeconds());
-        Waits waits = load.offer(share * options.rate(), WARMING_STEP_SECONDS);
+        // Code for large batches that was still cold would make the capacity seem too low.
+        boolean isFull = share == 1 && step % 3 == 2 && sizes.cases().contains(Case.OVERLOAD);
+        double rate = isFull ? ServiceLoad.CLOSED : share * options.rate();
+        Waits waits = load.offer(rate, WARMING_STEP_SECONDS);
         if (step % 5 == 0) {
           System.err.println("benchmark: warming up " + service.name() + " " + waits.figures());
         }

@@ -116,7 +116,8 @@ final class TableRatios {
       line.put(figure, Math.round(Results.median(all, figure) * 1e4) / 1e4);
       line.putArray(figure + RANGE).add(values.getMin()).add(values.getMax());
     }
-    return line.put("errors", all.stream().mapToLong(each -> each.path("errors").asLong()).sum());
+    long errors = all.stream().mapToLong(each -> each.path("errors").asLong()).sum();
+    return all.stream().anyMatch(each -> each.has("errors")) ? line.put("errors", errors) : line;
   }
 
   private IntFunction<List<JsonNode>> best(String peer, String kind, int least, int most) {

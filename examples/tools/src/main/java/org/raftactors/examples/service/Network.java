@@ -217,7 +217,9 @@ public final class Network implements AutoCloseable {
 
     private void relay(int port) {
       String from = "UNIX-LISTEN:" + socketFile(port) + ",fork,unlink-early,backlog=512";
-      String to = "TCP4:" + LOOPBACK + ":" + port + ",nodelay";
+      // Otherwise a relay would go on connecting to a busy node for minutes after its caller has
+      // gone.
+      String to = "TCP4:" + LOOPBACK + ":" + port + ",nodelay,connect-timeout=1";
       Commands.start(command(List.of("socat", "-lf/dev/null", "-t0", from, to)));
     }
 

@@ -19,6 +19,9 @@ public abstract class Service implements AutoCloseable {
 
   public static final int PATIENCE_SECONDS = 300;
 
+  /** Pekko's members need a few rounds of gossip to agree that all are reachable. */
+  private static final int SETTLING_SECONDS = 2;
+
   private static final int OPENING_CENTS = 1_000_000;
 
   final List<Node> nodes = new ArrayList<>();
@@ -142,10 +145,13 @@ public abstract class Service implements AutoCloseable {
     signalAll("-STOP");
   }
 
-  /** Lets the nodes run again, and waits until the partitions answer. */
-  public void thaw() throws IOException {
+  /**
+   * Lets the nodes run again. They take the pause for a fault, so this waits for their recovery.
+   */
+  public void thaw() throws IOException, InterruptedException {
     signalAll("-CONT");
     tallies();
+    TimeUnit.SECONDS.sleep(SETTLING_SECONDS);
   }
 
   private void signalAll(String signal) {
