@@ -74,6 +74,19 @@ class NetworkIT {
     assertHealed(trial.vanish());
   }
 
+  /** The fault ends when the node is ready, since callers of a starting node must fail. */
+  @Test
+  void service_returns_afterAMachineReboots() throws Exception {
+    assertHealed(
+        trial.underLoad(
+            () -> {
+              Node leader = wallet.leader();
+              ((Network.Machine) leader.host()).reboot();
+              leader.process().awaitExit();
+              wallet.start();
+            }));
+  }
+
   private static void assertHealed(JsonNode figures) throws Exception {
     assertThat(wallet.wrongAccounts()).isEmpty();
     assertThat(figures.required(NetworkTrial.OUTAGE).asDouble())
