@@ -50,6 +50,19 @@ final class BacklogCount {
     }
   }
 
+  /**
+   * A slice to which a scheduled command has sent a letter.
+   *
+   * @param weightAhead what is left of the weight that waited then, including that letter
+   * @param settledAt when the slice has last settled a letter
+   */
+  private record Fed(long weightAhead, long settledAt) {
+    /** Returns null once only later letters are left, which callers have sent. */
+    @Nullable Fed afterSettling(long weight) {
+      return weightAhead > weight ? new Fed(weightAhead - weight, JUST_NOW) : null;
+    }
+  }
+
   private final Map<Long, Long> weights = new HashMap<>(0);
 
   /**
@@ -62,8 +75,8 @@ final class BacklogCount {
 
   private final TreeMap<Long, Long> bySecond = new TreeMap<>();
 
-  /** The slices to which scheduled commands have sent, and when each last settled a letter. */
-  private final Map<Long, Long> fedSlices = new HashMap<>(0);
+  /** The slices in which letters of scheduled commands are likely to wait. */
+  private final Map<Long, Fed> fedSlices = new HashMap<>(0);
 
   private long letters;
   long stalledPairs;
@@ -77,7 +90,7 @@ final class BacklogCount {
   }
 
   void remove(Item item) {
-    fedSlices.replace(item.slice(), JUST_NOW);
+    fedSlices.computeIfPresent(item.slice(), (slice, fed) -> fed.afterSettling(item.weight()));
     change(
         item,
         Objects.requireNonNullElse(bySecond.floorKey(item.second()), bySecond.firstKey()),
@@ -146,7 +159,13 @@ final class BacklogCount {
 
   /** Notes that a key has sent this letter while it applied a command from itself. */
   void sentByScheduled(Item item) {
-    fedSlices.putIfAbsent(item.slice(), JUST_NOW);
+    if (item.ofStalledPair()) {
+      return;
+    }
+    Fed earlier = fedSlices.getOrDefault(item.slice(), new Fed(0, JUST_NOW));
+    // The sums lack the earlier letters of the open entry.
+    long ahead = Math.max(earlier.weightAhead, movingWeightOf(item.slice()));
+    fedSlices.put(item.slice(), new Fed(ahead + item.weight(), earlier.settledAt));
   }
 
   /**
@@ -156,15 +175,17 @@ final class BacklogCount {
    */
   boolean holdsBackDue(long now) {
     fedSlices.keySet().removeIf(slice -> !isCrowded(slice));
-    fedSlices.replaceAll((slice, settledAt) -> Math.min(settledAt, now));
-    return fedSlices.values().stream().anyMatch(settledAt -> now - settledAt < STANDSTILL_MILLIS);
+    fedSlices.replaceAll((slice, fed) -> new Fed(fed.weightAhead, Math.min(fed.settledAt, now)));
+    return fedSlices.values().stream().anyMatch(fed -> now - fed.settledAt < STANDSTILL_MILLIS);
   }
 
   private boolean isCrowded(long slice) {
-    LongUnaryOperator weight =
-        each -> weights.getOrDefault(each, 0L) - stalledWeights.getOrDefault(each, 0L);
-    return weight.applyAsLong(slice) >= CROWDED_SHARE / SLICES_PER_SHARE
-        && shareOf(slice).map(weight).sum() >= CROWDED_SHARE;
+    return movingWeightOf(slice) >= CROWDED_SHARE / SLICES_PER_SHARE
+        && shareOf(slice).map(this::movingWeightOf).sum() >= CROWDED_SHARE;
+  }
+
+  private long movingWeightOf(long slice) {
+    return weights.getOrDefault(slice, 0L) - stalledWeights.getOrDefault(slice, 0L);
   }
 
   private static LongStream shareOf(long slice) {

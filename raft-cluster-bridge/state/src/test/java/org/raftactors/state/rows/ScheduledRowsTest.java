@@ -245,6 +245,28 @@ class ScheduledRowsTest {
     assertThat(renewed + renew(leader, 11_200)).isEqualTo(1_500);
   }
 
+  @Test
+  void dueCommands_goOn_whenOnlyCallersKeepTheTargetOfAnEarlierCommandBusy() {
+    Leader leader = new Leader(1);
+    Runnable call =
+        () -> leader.run(state -> state.of("caller").send("counter", "x".repeat(40_000)));
+    IntStream.range(0, 10).forEach(i -> call.run());
+    leader.schedule("a", "", 0);
+    assertThat(renew(leader, 1_000)).isOne();
+
+    leader.schedule("reservation", "", 0);
+    int renewed = 0;
+    for (long now = 2_000; now < 60_000; now += 1_000) {
+      call.run();
+      List<Letter> all = leader.post.scan(ALL, null, Integer.MAX_VALUE, Long.MAX_VALUE).letters();
+      leader.take(Kind.SETTLE, all.stream().filter(it -> it.from().equals("a")).toList());
+      leader.take(
+          Kind.SETTLE, all.stream().filter(it -> it.from().equals("caller")).limit(1).toList());
+      renewed += renew(leader, now);
+    }
+    assertThat(renewed).isOne();
+  }
+
   /** Delivers the due commands, each of which sends a message to one key, and counts them. */
   private int renew(Leader leader, long now) {
     leader.replica.millis = now;
