@@ -41,6 +41,7 @@ final class Retries {
 
   private static final Duration PASS_INTERVAL = Duration.ofMinutes(1);
   private static final Duration AFTER_TAKEOVER = Duration.ofSeconds(1);
+  private static final Duration UNREACHABLE_PAUSE = Duration.ofSeconds(1);
   private static final int PROBES_IN_AN_INTERVAL = 150;
   private static final Duration PROBE_PAUSE = PASS_INTERVAL.dividedBy(PROBES_IN_AN_INTERVAL);
   private static final int FULL_CREDIT = 48;
@@ -148,7 +149,6 @@ final class Retries {
     if (!hasDelivered) {
       failures.clear();
     }
-    unreachable.clear();
     passing = hasDelivered || !hasTimer;
     if (passing) {
       after(PROBE_PAUSE, this::beginPass);
@@ -179,6 +179,24 @@ final class Retries {
 
   private boolean mayOffer(Stall stall) {
     return !stall.isHold() && !unreachable.contains(rangeOf(stall));
+  }
+
+  /** Leaves out the pairs of a partition until it answers again, so that no page waits for it. */
+  private void avoid(Letter pair) {
+    KeyRange range = carrier.rangeOf(pair.to());
+    if (unreachable.add(range)) {
+      askAgain(range, pair);
+    }
+  }
+
+  private void askAgain(KeyRange range, Letter pair) {
+    after(
+        UNREACHABLE_PAUSE,
+        () ->
+            relay.when(
+                carrier.read(pair.to(), new Packet(Kind.MARKS, List.of(pair))),
+                marks -> unreachable.remove(range),
+                failure -> askAgain(range, pair)));
   }
 
   /** Asks for the marks of several pairs, because a pair whose numbers differ gets no offer. */
@@ -321,7 +339,7 @@ final class Retries {
       await(
           carrier.read(pairs.get(0).to(), new Packet(Kind.MARKS, pairs)),
           marks -> compare(batch, marks, resets),
-          failure -> unreachable.add(rangeOf(batch.get(0))));
+          failure -> avoid(pairs.get(0)));
     }
 
     /** A target may have a letter from an earlier offer. An operator may have held its pair. */

@@ -215,6 +215,20 @@ class StallWorkTest {
     assertThat(drain(letter -> true, others, MINUTE.plusSeconds(10))).isLessThan(6_000);
   }
 
+  @Test
+  void drain_goesOnWithinSeconds_afterItsTargetWasDown() {
+    stallAtTheShop(MANY);
+    scene.refuses = letter -> false;
+    scene.passUntil(() -> scene.arrivals > 100, MINUTE);
+    scene.pass(Duration.ofMillis(1));
+    scene.isDown = key -> true;
+    scene.pass(SECOND.multipliedBy(20));
+    assertThat(scene.arrivals).isLessThan(MANY);
+
+    scene.isDown = key -> false;
+    assertThat(scene.passUntil(() -> scene.arrivals == MANY, MINUTE)).isLessThan(10_000);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {3_000, 9_000})
   void start_countsInSteps_whileTheRowsChange(int pairs) {
