@@ -100,6 +100,11 @@ public final class PairSweep {
 
   private final Map<Kind, List<Letter>> ownSteps = new EnumMap<>(Kind.class);
   private List<Letter> cursor = List.of();
+
+  // The old marks of the present pass, and those that a failure has left for the next pass.
+  private long oldMarks;
+  private long marksLeftOut;
+
   private int unanswered;
   private boolean hasPermit;
   private boolean closed;
@@ -145,7 +150,7 @@ public final class PairSweep {
 
   private void reportIfBehind() {
     if (pace.isBehind()) {
-      host.fellBehind(pace.spent());
+      host.fellBehind(pace.unfinishedFor());
     }
   }
 
@@ -158,9 +163,14 @@ public final class PairSweep {
   }
 
   private void endPass() {
-    if (!pace.isBehind()) {
+    pace.passEnded(2 * marksLeftOut > oldMarks);
+    if (pace.isBehind()) {
+      host.fellBehind(pace.unfinishedFor());
+    } else {
       host.keptUp();
     }
+    oldMarks = 0;
+    marksLeftOut = 0;
     cursor = List.of();
     unreachable.clear();
     releasePermit();
@@ -217,6 +227,8 @@ public final class PairSweep {
     }
     unreachable.values().removeIf(failedAt -> host.nanos() - failedAt > UNREACHABLE_NANOS);
     bySenders.keySet().removeAll(unreachable.keySet());
+    oldMarks += old.size();
+    marksLeftOut += old.size() - bySenders.values().stream().mapToInt(List::size).sum();
     unanswered++;
     bySenders.values().forEach(marks -> inPackets(marks, this::askSenders));
     answered();
@@ -255,7 +267,8 @@ public final class PairSweep {
 
   private void askSenders(List<Letter> marks) {
     String key = marks.get(0).from();
-    await(key, carrier.read(key, new Packet(Kind.LAST_SENT, marks)), sent -> compare(marks, sent));
+    var request = carrier.read(key, new Packet(Kind.LAST_SENT, marks));
+    await(key, marks, request, sent -> compare(marks, sent));
   }
 
   /** The senders' marks were read linearizably, and after the targets' marks. */
@@ -295,6 +308,7 @@ public final class PairSweep {
     }
     await(
         key,
+        marks,
         carrier.propose(key, Body.carrying(step, letters)),
         verdict -> {
           if (step == Kind.FADE && verdict == Post.DONE) {
@@ -303,7 +317,8 @@ public final class PairSweep {
         });
   }
 
-  private <T> void await(String key, CompletionStage<T> request, Consumer<T> next) {
+  private <T> void await(
+      String key, List<Letter> marks, CompletionStage<T> request, Consumer<T> next) {
     unanswered++;
     host.when(
         request.handle(
@@ -314,6 +329,7 @@ public final class PairSweep {
                         next.accept(answer);
                       } else {
                         unreachable.put(carrier.rangeOf(key), host.nanos());
+                        marksLeftOut += marks.size();
                       }
                       answered();
                     })));

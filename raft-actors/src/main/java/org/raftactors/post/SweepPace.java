@@ -1,6 +1,7 @@
 package org.raftactors.post;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.raftactors.KeyRange;
@@ -8,7 +9,8 @@ import org.raftactors.KeyRange;
 /**
  * The times of the passes of a {@link PairSweep}. A pass is due twice in each quiet time. It is
  * <i>late</i> while its pace would not end it before the next pass is due, and the sweep is
- * <i>behind</i> once a pass has lasted for longer than the quiet time.
+ * <i>behind</i> once a pass has lasted for longer than the quiet time. A pass in which failures
+ * have left out most old marks does not count as ended.
  */
 final class SweepPace {
 
@@ -18,6 +20,9 @@ final class SweepPace {
   private final LongSupplier nanos;
   private final long quietMillis;
   private long dueNanos;
+
+  /** When the first of the last passes became due, if none of them counts as ended. */
+  private OptionalLong failingSince = OptionalLong.empty();
 
   /** Takes the monotonic time. */
   SweepPace(LongSupplier nanos, long quietMillis) {
@@ -54,7 +59,17 @@ final class SweepPace {
     return spentMillis() > quietMillis / 2;
   }
 
+  /** Notes the end of a pass, and whether failures have left out most of its old marks. */
+  void passEnded(boolean failed) {
+    failingSince = failed ? OptionalLong.of(failingSince.orElse(dueNanos)) : OptionalLong.empty();
+  }
+
+  /** Returns the time since the present pass became due, or the failed passes before it. */
+  Duration unfinishedFor() {
+    return Duration.ofNanos(Math.max(0, nanos.getAsLong() - failingSince.orElse(dueNanos)));
+  }
+
   boolean isBehind() {
-    return spentMillis() > Math.max(quietMillis, LEAST_ALLOWED_MILLIS);
+    return unfinishedFor().toMillis() > Math.max(quietMillis, LEAST_ALLOWED_MILLIS);
   }
 }

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,7 @@ class PairSweepTest implements PairSweep.Host, Carrier {
   private long roundTripMillis = 100;
   private int read;
   private int passes;
+  private int failsEvery = Integer.MAX_VALUE;
   private boolean behind;
 
   private PairSweep start(Duration quiet, PairSweep.Progress from) {
@@ -125,6 +127,24 @@ class PairSweepTest implements PairSweep.Host, Carrier {
     assertThat(behind).isTrue();
   }
 
+  @Test
+  void passesThatLeaveOutMostMarks_areReported_untilAPassDoesItsWork() {
+    start(Duration.ofHours(1), PairSweep.Progress.NONE);
+    failsEvery = 300;
+    pass(Duration.ofHours(3));
+    assertThat(behind).as("after a failure near the end of each pass").isFalse();
+
+    failsEvery = 10;
+    pass(Duration.ofMinutes(30));
+    assertThat(behind).as("after one pass").isFalse();
+    pass(Duration.ofHours(2));
+    assertThat(behind).isTrue();
+
+    failsEvery = Integer.MAX_VALUE;
+    pass(Duration.ofHours(1));
+    assertThat(behind).isFalse();
+  }
+
   @Override
   public long partition() {
     return 0;
@@ -185,6 +205,8 @@ class PairSweepTest implements PairSweep.Host, Carrier {
 
   @Override
   public CompletionStage<List<Letter>> read(String key, Packet query) {
-    return completedStage(query.letters());
+    return read / 256 % failsEvery == 0
+        ? CompletableFuture.failedStage(new IllegalStateException("overloaded"))
+        : completedStage(query.letters());
   }
 }

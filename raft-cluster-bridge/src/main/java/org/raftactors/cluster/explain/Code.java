@@ -152,8 +152,8 @@ enum Code {
   MESSAGES_CYCLE,
   /**
    * A leader's pass over the marks of its pairs has lasted for longer than {@code
-   * forget-pairs-after}, so idle pairs are forgotten late. The finding ends with a pass that is in
-   * time.
+   * forget-pairs-after}, or its passes have failed for so long. So idle pairs are forgotten late.
+   * The finding ends with a pass that is in time.
    */
   FORGETTING_BEHIND,
   /**
