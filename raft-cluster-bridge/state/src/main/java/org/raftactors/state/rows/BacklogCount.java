@@ -38,7 +38,8 @@ final class BacklogCount {
   private static final long JUST_NOW = Long.MAX_VALUE;
 
   /** What a letter adds to the sums. A slice is a 1,024th of the targets, and a share a 64th. */
-  record Item(long slice, long target, long weight, long second, boolean ofStalledPair) {
+  record Item(
+      long slice, long target, long weight, long second, boolean ofStalledPair, boolean toItself) {
     static Item of(Letter letter, KeySpace keys, boolean ofStalledPair) {
       long position = keys.position(letter.to());
       return new Item(
@@ -46,7 +47,8 @@ final class BacklogCount {
           31 * position + letter.to().hashCode(),
           letter.weight(),
           Math.floorDiv(letter.sentAt(), 1000),
-          ofStalledPair);
+          ofStalledPair,
+          letter.from().equals(letter.to()));
     }
   }
 
@@ -78,6 +80,7 @@ final class BacklogCount {
   /** The slices in which letters of scheduled commands are likely to wait. */
   private final Map<Long, Fed> fedSlices = new HashMap<>(0);
 
+  private final OwnLetters own = new OwnLetters();
   private long letters;
   long stalledPairs;
 
@@ -90,6 +93,9 @@ final class BacklogCount {
   }
 
   void remove(Item item) {
+    if (item.toItself()) {
+      own.settled(item.weight());
+    }
     fedSlices.computeIfPresent(item.slice(), (slice, fed) -> fed.afterSettling(item.weight()));
     change(
         item,
@@ -104,12 +110,18 @@ final class BacklogCount {
     addTo(bySecond, second, sign);
     if (item.ofStalledPair()) {
       addStalled(item, sign * item.weight());
+    } else if (item.toItself()) {
+      own.addMoving(sign * item.weight());
     }
   }
 
   /** Notes that the pair of a counted letter has stalled, or goes on. */
   void stallChanged(Item item) {
-    addStalled(item, item.ofStalledPair() ? item.weight() : -item.weight());
+    long weight = item.ofStalledPair() ? item.weight() : -item.weight();
+    addStalled(item, weight);
+    if (item.toItself()) {
+      own.addStalled(weight);
+    }
   }
 
   private void addStalled(Item item, long weight) {
@@ -171,12 +183,14 @@ final class BacklogCount {
   /**
    * Tells whether due commands must wait, because their letters would take the room of callers.
    * Nobody knows a command's targets before it runs, so all wait. A target that is down therefore
-   * holds them back only for a short time. Only the leader decides this.
+   * holds them back only for a short time. They also wait while many of them fail. Only the leader
+   * decides this.
    */
   boolean holdsBackDue(long now) {
     fedSlices.keySet().removeIf(slice -> !isCrowded(slice));
     fedSlices.replaceAll((slice, fed) -> new Fed(fed.weightAhead, Math.min(fed.settledAt, now)));
-    return fedSlices.values().stream().anyMatch(fed -> now - fed.settledAt < STANDSTILL_MILLIS);
+    return own.delayOthers()
+        || fedSlices.values().stream().anyMatch(fed -> now - fed.settledAt < STANDSTILL_MILLIS);
   }
 
   private boolean isCrowded(long slice) {

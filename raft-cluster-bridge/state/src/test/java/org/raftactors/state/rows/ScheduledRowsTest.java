@@ -267,6 +267,24 @@ class ScheduledRowsTest {
     assertThat(renewed).isOne();
   }
 
+  @Test
+  void dueCommands_areSentInSmallParts_whileTheyFail() {
+    Leader leader = new Leader(1);
+    IntStream.range(0, 400).forEach(i -> leader.schedule("first" + i, "", 0));
+    IntStream.range(0, 4_000).forEach(i -> leader.schedule("k" + i, "", 2_000));
+    leader.sendDue(1_000);
+    leader.take(Kind.STALL, leader.post.scan(ALL, null, 400, Long.MAX_VALUE).letters());
+
+    for (long now = 2_000; now < 4_000; now += 1_000) {
+      leader.sendDue(now);
+      List<Letter> sent = leader.post.scan(ALL, null, 4_000, Long.MAX_VALUE).letters();
+      assertThat(sent).as("what a healthy message waits for").hasSizeBetween(1, 1_000);
+      leader.take(now == 2_000 ? Kind.STALL : Kind.SETTLE, sent);
+    }
+    leader.sendDue(4_000);
+    assertThat(leader.post.timetable().nextMillis()).as("after a fix").isEqualTo(Long.MAX_VALUE);
+  }
+
   /** Delivers the due commands, each of which sends a message to one key, and counts them. */
   private int renew(Leader leader, long now) {
     leader.replica.millis = now;
