@@ -1,5 +1,6 @@
 package org.raftactors.examples.wallet;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -127,6 +128,16 @@ class HttpServerTest {
     assertThat(ask("GET /a%2fb")).endsWith("GET /a%2fb []\n");
     assertThat(ask("GET /a%z")).endsWith("GET /a%z []\n");
     assertThat(ask("OPTIONS *")).endsWith("OPTIONS * []\n");
+  }
+
+  @Test
+  void idThatIsNotUtf8_isRefused_becauseItCouldEqualAnotherId() throws IOException {
+    Socket socket = send("");
+    String request = head("POST /a", "Idempotency-Key: Bär-1", "Connection: close");
+    socket.getOutputStream().write(request.getBytes(ISO_8859_1));
+
+    assertThat(rest(socket)).startsWith("HTTP/1.1 400").contains("Idempotency-Key", "UTF-8");
+    assertThat(calls).isEmpty();
   }
 
   @Test

@@ -22,6 +22,8 @@ final class WalletHandler implements HttpServer.Handler {
     CompletionStage<Reply> answer(String request, String id, Optional<Duration> within);
   }
 
+  private static final String ID = "Idempotency-Key";
+  private static final char NOT_UTF_8 = 0xFFFD; // A decoder puts this in place of invalid bytes.
   private static final String TIMEOUT = "Request-Timeout-Ms";
   private static final Pattern MILLIS = Pattern.compile("0*[1-9]\\d{0,7}");
   private static final Pattern ORIGIN = Pattern.compile("^https?://[^/]*");
@@ -80,10 +82,14 @@ final class WalletHandler implements HttpServer.Handler {
     if (rest.isPresent() && rest.get().compareTo(Duration.ZERO) <= 0) {
       return CompletableFuture.completedStage(BUSY);
     }
-    byte[] id = request.headers().get("Idempotency-Key", "").getBytes(ISO_8859_1);
+    String id = new String(request.headers().get(ID, "").getBytes(ISO_8859_1), UTF_8);
+    if (id.indexOf(NOT_UTF_8) >= 0) { // Different ids would become equal.
+      return CompletableFuture.completedStage(
+          new Reply(400, "The header " + ID + " must be ASCII or UTF-8, but is '" + id + "'."));
+    }
     // An exception must fail the stage, so that the request returns its place.
     return CompletableFuture.completedStage(request.method() + " " + path)
-        .thenCompose(line -> api.answer(line, new String(id, UTF_8), rest));
+        .thenCompose(line -> api.answer(line, id, rest));
   }
 
   /** Leaves an invalid path or an escaped slash as it is, so that the API refuses it. */
