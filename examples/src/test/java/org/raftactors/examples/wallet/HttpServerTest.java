@@ -131,7 +131,7 @@ class HttpServerTest {
   }
 
   @Test
-  void idThatIsNotUtf8_isRefused_becauseItCouldEqualAnotherId() throws IOException {
+  void id_isRefused_ifItIsNotUtf8() throws IOException {
     Socket socket = send("");
     String request = head("POST /a", "Idempotency-Key: Bär-1", "Connection: close");
     socket.getOutputStream().write(request.getBytes(ISO_8859_1));
