@@ -50,7 +50,13 @@ public final class ClientLinks implements Extension {
    *     answers
    * @param stalls true if its present connection to the receiver is doubtful
    */
-  public record Offer(int version, LinkAddress address, long breaks, boolean stalls) {}
+  public record Offer(int version, LinkAddress address, long breaks, boolean stalls) {
+
+    /** Names the port and the host at which the maker takes links, for a sentence. */
+    public String describePort() {
+      return "port " + address.port() + " at " + address.host();
+    }
+  }
 
   private static final class Id extends ExtensionId<ClientLinks> {
     @Override

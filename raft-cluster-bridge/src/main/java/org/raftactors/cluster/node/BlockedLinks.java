@@ -58,8 +58,8 @@ final class BlockedLinks {
   private static Problem problem(String node, ClientLinks.Offer offer) {
     return Problem.of(
         Kind.LINK_BLOCKED,
-        "reaches %s by remoting, but cannot open a replication link to its port %s at %s"
-            .formatted(node, offer.address().port(), offer.address().host()),
+        "reaches %s by remoting, but cannot open a replication link to its %s"
+            .formatted(node, offer.describePort()),
         "Let that port pass all firewalls between the nodes. It changes with each start unless"
             + " raft-actors.replication-link.port is set. Meanwhile remoting carries everything,"
             + " which is slower.");
