@@ -43,7 +43,8 @@ class RehearsalIT {
     Files.createDirectories(directory.resolve("tmp"));
     Files.createDirectories(directory.resolve("data/lost+found"));
     for (int port : ports.subList(1, 3)) {
-      toClose.add(new ServerSocket(port, 9, InetAddress.getLoopbackAddress()));
+      // Nobody accepts the connections, so the backlog must hold one for each second.
+      toClose.add(new ServerSocket(port, 128, InetAddress.getLoopbackAddress()));
     }
   }
 

@@ -18,8 +18,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +64,27 @@ class RehearsalTest {
     Rehearsal.run(real("1m"));
 
     assertThat(lines()).singleElement().asString().contains("may need it for a majority");
+  }
+
+  @Test
+  @Tag("long")
+  void rehearsal_endsEarly_whenAnotherNodeEndsMeanwhile() throws Exception {
+    Files.createFile(directory.resolve("data"));
+    listen(2);
+    var ending =
+        new FutureTask<>(
+            () -> {
+              others.get(0).accept().close();
+              others.get(0).close();
+              return true;
+            });
+    new Thread(ending).start();
+
+    Rehearsal.run(real("1m"));
+
+    assertThat(ending.get()).isTrue();
+    assertThat(lines()).first().asString().contains("rehearses");
+    assertThat(lines()).anyMatch(line -> line.contains("ends early"));
   }
 
   @Test

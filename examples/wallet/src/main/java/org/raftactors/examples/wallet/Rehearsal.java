@@ -60,6 +60,7 @@ final class Rehearsal {
   private static final String DIRECTORY = "raft-actors.persistence.rocksdb.store.directory";
   private static final Duration LONGEST = Duration.ofMinutes(1);
   private static final Duration TIME_TO_STOP = Duration.ofSeconds(5);
+  private static final Duration CHECK_EVERY = Duration.ofSeconds(1);
   private static final int CONNECT_MILLIS = 500;
   private static final int CALLERS = 4;
   private static final int ROUNDS = 100;
@@ -78,15 +79,17 @@ final class Rehearsal {
 
   private record Node(ActorSystem<?> system, RaftNode raft, int httpPort) {}
 
-  private final long end;
+  private final Config real;
+  private volatile long end;
   private final AtomicInteger answers = new AtomicInteger();
   private final AtomicInteger handOvers = new AtomicInteger();
 
-  private Rehearsal(Duration time) {
+  private Rehearsal(Config real, Duration time) {
+    this.real = real;
     end = System.nanoTime() + time.toNanos();
   }
 
-  /** Rehearses if the cluster can do without this node meanwhile. A failure is only logged. */
+  /** Rehearses as long as the cluster can do without this node. A failure is only logged. */
   static void run(Config real) throws InterruptedException {
     Duration time = real.getDuration(TIME);
     if (time.isNegative() || time.compareTo(LONGEST) > 0) {
@@ -98,7 +101,7 @@ final class Rehearsal {
     var quiet = new QuietLog();
     logs.add(quiet);
     try {
-      Future<String> outcome = inBackground(() -> new Rehearsal(time).runIfUseful(real));
+      Future<String> outcome = inBackground(() -> new Rehearsal(real, time).runIfUseful());
       LOG.info(outcome.get(time.plus(TIME_TO_STOP).toNanos(), TimeUnit.NANOSECONDS));
     } catch (ExecutionException | TimeoutException e) {
       LOG.warn("The rehearsal has failed or is late, so the node starts without it", e);
@@ -107,11 +110,11 @@ final class Rehearsal {
     }
   }
 
-  private String runIfUseful(Config real) throws Exception {
+  private String runIfUseful() throws Exception {
     File directory = new File(real.getString(DIRECTORY)).getAbsoluteFile();
     if (Objects.requireNonNullElse(directory.list(), new String[0]).length == 0) {
       return "The node starts without a rehearsal, because it has no data yet";
-    } else if (!aMajorityListens(real)) {
+    } else if (!aMajorityListens()) {
       return "The node starts without a rehearsal, because the cluster may need it for a majority";
     } else if (nanosLeft() <= 0) {
       throw new TimeoutException("reaching the other nodes has taken all of " + TIME);
@@ -132,7 +135,7 @@ final class Rehearsal {
   }
 
   /** This node does not listen yet, so only the others count. */
-  private static boolean aMajorityListens(Config real) {
+  private boolean aMajorityListens() {
     List<String> nodes = real.getStringList("raft-actors.node.initial-nodes");
     return 2 * nodes.stream().filter(Rehearsal::listens).count() > nodes.size();
   }
@@ -254,7 +257,18 @@ final class Rehearsal {
     systems.forEach(system -> system.getWhenTerminated().toCompletableFuture().join());
   }
 
+  /** Waits until the time is over, or until the loss of another node makes this one needed. */
   private <T> T await(Future<T> result) throws Exception {
+    while (nanosLeft() > CHECK_EVERY.toNanos()) {
+      try {
+        return result.get(CHECK_EVERY.toNanos(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException notYet) {
+        if (!aMajorityListens()) {
+          LOG.info("The rehearsal ends early, because the cluster may need this node now");
+          end = System.nanoTime();
+        }
+      }
+    }
     return result.get(nanosLeft(), TimeUnit.NANOSECONDS);
   }
 
