@@ -136,6 +136,7 @@ class LimitsPageTest {
       |---|---|---|
       | New connections | {RemotingConnections#MAX_NEW}, and at most 2 for each MiB of heap | {LinkLoop#MAX_GUESTS} |
       | Time for a new connection | {pekko.remote.artery.advanced.handshake-timeout} (`handshake-timeout`) | 5 s |
+      | Time until a connection from a vanished machine is closed | about 2 minutes | 90 s |
       | Other incoming connections | {RemotingConnections#MAX_ESTABLISHED}, and at most 4 for each MiB of heap | 1,024, and at most 1 for each 2 MiB of heap |
       | Length of a frame | {RemotingGate#LEAST_FRAME_LIMIT bytes}, or the largest frame size that is configured for remoting | {LinkSettings#LEAST_FRAME_LIMIT bytes}, or remoting's `maximum-frame-size` if that is larger |
       | Unfinished frames of all connections | the [share](#the-heap) `remoting_frames`, but at least 8 MiB and four frames of the largest configured size | the share `link_frames`, but at least one frame |
