@@ -130,7 +130,10 @@ public interface Post {
   /** Returns marks of the letters that other letters have caused since {@link #takeDue}. */
   List<Letter> forwarded();
 
-  /** Hands over the letters that became due since the last call; null if only a scan finds all. */
+  /**
+   * Hands over the letters that became due since the last call; null if only a scan finds all. A
+   * {@link Letter#none} stands for all waiting letters of a long pair whose stall has ended.
+   */
   @Nullable List<Letter> takeDue();
 
   /**

@@ -40,7 +40,8 @@ import org.raftactors.util.BackOff;
  * Normally a lane gets its letters from the batch that has sent them, and reads nothing. After any
  * failure or overflow it <i>lags</i>: it forgets its queue, scans the stored letters, and asks the
  * target for its marks before it delivers them. A stall that begins or ends needs no scan: the lane
- * leaves out the pair's letters, and gets them again from the batch that ends the stall.
+ * leaves out the pair's letters, and gets them again from the batch that ends the stall. If they
+ * are many, the lane reads them in pages, between which other pairs have their turn.
  *
  * <p>The relays of a node have one share of the heap for letters. The letters for a target that is
  * down delay other targets only while they fill that room, which lasts for some seconds.
@@ -71,6 +72,7 @@ public final class Relay {
   private static final StepBound MOST_LETTERS = new StepBound("letters in an entry", 512, 4);
   private static final StepBound HEAVIEST_QUEUE =
       new StepBound("bytes in a queue of letters", 1 << 20, 512);
+  private static final int MOST_LONG_PAIRS = 64;
   private static final BackOff PAUSES = BackOff.of(Duration.ofMillis(10), Duration.ofSeconds(2));
 
   /** Delivered letters wait so long for others, with which they are settled in one entry. */
@@ -348,6 +350,9 @@ public final class Relay {
     private final Letters queue = new Letters();
     private final Letters inFlight = new Letters();
 
+    /** The long pairs that are being read, in their turns, with the mark of the last letter read. */
+    private final Map<List<String>, Letter> longPairs = new LinkedHashMap<>();
+
     /** The letters of the present step at which pairs must stall, with the reasons. */
     private final Map<Letter, String> stalls = new LinkedHashMap<>();
 
@@ -382,6 +387,14 @@ public final class Relay {
       if (lagging || queue.weight >= HEAVIEST_QUEUE.get() || shared.isFull()) {
         return lag();
       }
+      if (letter.number() == 0) {
+        longPairs.put(letter.pair(), letter);
+        return longPairs.size() > MOST_LONG_PAIRS ? lag() : this;
+      }
+      Letter read = longPairs.isEmpty() ? null : longPairs.get(letter.pair());
+      if (read != null) {
+        return letter.number() > read.number() ? this : lag(); // A later page has the letter.
+      }
       queue.add(letter);
       doubtful = inDoubt ? queue.letters.size() : doubtful;
       return this;
@@ -390,11 +403,13 @@ public final class Relay {
     Lane lag() {
       lagging = true;
       queue.clear();
+      longPairs.clear();
       return this;
     }
 
     boolean isBusy() {
-      return !probes && queue.weight > HEAVIEST_QUEUE.get() / 4;
+      return !probes
+          && (queue.weight > HEAVIEST_QUEUE.get() / 4 || longPairs.size() > MOST_LONG_PAIRS / 4);
     }
 
     void forget() {
@@ -409,18 +424,45 @@ public final class Relay {
       busy = true;
       if (delivered.weight >= HEAVIEST_QUEUE.get()) {
         rest(); // Marks must not pile up while this partition is slow.
-      } else if ((scanning || lagging) && shared.isFull()) {
+      } else if ((scanning || lagging || !longPairs.isEmpty()) && shared.isFull()) {
         lag().rest();
       } else if (scanning || lagging) {
         scan();
-      } else if (queue.letters.isEmpty()) {
+      } else if (queue.letters.isEmpty() && longPairs.isEmpty()) {
         lanes.remove(range);
         attempted.remove(range);
       } else {
-        List<Letter> letters = queue.first(fitting);
-        queue.remove(letters.size());
-        send(letters, doubtful > 0);
-        doubtful = Math.max(0, doubtful - letters.size());
+        sendQueued();
+      }
+    }
+
+    private void sendQueued() {
+      if (!longPairs.isEmpty() && queue.weight < HEAVIEST_QUEUE.get() / 2) {
+        readPageAfter(longPairs.values().iterator().next());
+      }
+      List<Letter> letters = queue.first(fitting);
+      if (letters.isEmpty()) {
+        host.when(completedStage(whileOpen(this::next)));
+        return;
+      }
+      queue.remove(letters.size());
+      send(letters, doubtful > 0);
+      doubtful = Math.max(0, doubtful - letters.size());
+    }
+
+    /** Queues further letters of a long pair. An earlier scan may have delivered them. */
+    private void readPageAfter(Letter read) {
+      Post.Page page = post.scan(range, read, fitting, heaviestEntry);
+      page.letters().stream().filter(each -> each.pair().equals(read.pair())).forEach(queue::add);
+      doubtful = queue.letters.size();
+      longPairs.remove(read.pair());
+      Letter last = page.last();
+      List<Letter> found = page.letters();
+      if (last != null
+          && last.pair().equals(read.pair())
+          && !found.isEmpty()
+          && last.matches(found.get(found.size() - 1))) {
+        longPairs.put(read.pair(), last);
       }
     }
 
@@ -644,6 +686,7 @@ public final class Relay {
         pairs.add(stored.get(i).pair());
       }
       queue.removeIf(letter -> pairs.contains(letter.pair()));
+      longPairs.keySet().removeAll(pairs);
     }
 
     /** Ends a step once all its deliveries are answered. */

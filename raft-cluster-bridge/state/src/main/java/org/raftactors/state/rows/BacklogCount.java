@@ -115,9 +115,9 @@ final class BacklogCount {
     }
   }
 
-  /** Notes that the pair of a counted letter has stalled, or goes on. */
-  void stallChanged(Item item) {
-    long weight = item.ofStalledPair() ? item.weight() : -item.weight();
+  /** Notes that the pair of an item has stalled or goes on, with the weight of its letters. */
+  void stallChanged(Item item, long counted) {
+    long weight = item.ofStalledPair() ? counted : -counted;
     addStalled(item, weight);
     if (item.toItself()) {
       own.addStalled(weight);

@@ -15,7 +15,15 @@ import org.raftactors.core.post.Letter;
  */
 final class BacklogCounter {
 
+  /** A letter that is yet to be counted. */
+  record Addition(BacklogCount.Item item, Letter mark, boolean showsLongPair) {
+    static Addition of(LetterRows rows, Letter letter, BacklogCount.Item item) {
+      return new Addition(item, letter.mark(), LongPairs.showsLongPair(rows, letter));
+    }
+  }
+
   final BacklogCount sums = new BacklogCount();
+  private final LongPairs longPairs = new LongPairs();
 
   /** The section in which the next step goes on; null once all rows are counted. */
   private @Nullable Section section;
@@ -49,7 +57,7 @@ final class BacklogCounter {
     if (section == STALLED) {
       sums.stalledPairs++;
     } else {
-      sums.add(itemOf(rows, row));
+      add(Addition.of(rows, row, itemOf(rows, row)));
     }
     last = row.mark();
     workLeft -= 1 + row.body().length / 1024;
@@ -77,9 +85,15 @@ final class BacklogCounter {
     return BacklogCount.Item.of(letter, rows.call().keySpace, stallOf(rows, letter) != null);
   }
 
+  void add(Addition letter) {
+    sums.add(letter.item);
+    longPairs.add(letter.mark, letter.item.weight(), letter.showsLongPair);
+  }
+
   void remove(LetterRows rows, Letter letter) {
     if (covers(rows, WAITING, letter)) {
       sums.remove(itemOf(rows, letter));
+      longPairs.remove(letter);
     }
   }
 
@@ -90,11 +104,30 @@ final class BacklogCounter {
     } else if (covers(rows, STALLED, pair)) {
       sums.stalledPairs += stalled ? 1 : -1;
     }
-    Letter letter = rows.get(WAITING, rows.mark(SENT, pair));
-    for (; letter != null; letter = rows.get(WAITING, letter.before())) {
-      if (covers(rows, WAITING, letter)) {
-        sums.stallChanged(BacklogCount.Item.of(letter, rows.call().keySpace, stalled));
-      }
+    long weight = countedWeightOf(rows, pair);
+    if (weight > 0) {
+      sums.stallChanged(BacklogCount.Item.of(pair, rows.call().keySpace, stalled), weight);
     }
+  }
+
+  private long countedWeightOf(LetterRows rows, Letter pair) {
+    LongPairs.Tail tail = longPairs.tailOf(pair);
+    long weight = tail == null ? 0 : tail.weight();
+    Letter end = tail == null ? lastCounted(rows, pair) : LongPairs.numbered(pair, tail.after());
+    Letter letter = rows.get(WAITING, end);
+    for (; letter != null; letter = rows.get(WAITING, letter.before())) {
+      weight += letter.weight();
+    }
+    return weight;
+  }
+
+  private Letter lastCounted(LetterRows rows, Letter pair) {
+    Letter sent = rows.mark(SENT, pair);
+    if (covers(rows, WAITING, sent)) {
+      return sent;
+    }
+    return section == WAITING && last != null && last.pair().equals(pair.pair())
+        ? last
+        : pair.none();
   }
 }

@@ -74,7 +74,7 @@ final class RowsPost implements Post {
   /** Lacks the letters of the open entry. Null until it is needed. */
   private @Nullable BacklogCounter counter;
 
-  private final ArrayList<BacklogCount.Item> ofEntry = new ArrayList<>(0);
+  private final ArrayList<BacklogCounter.Addition> ofEntry = new ArrayList<>(0);
 
   /** The letters for {@link #takeDue}; null if they were too many, or the rows were replaced. */
   private @Nullable List<Letter> due = new ArrayList<>(0);
@@ -299,7 +299,7 @@ final class RowsPost implements Post {
       count(rows).sentByScheduled(item);
     }
     if (counter(rows).covers(rows, WAITING, letter)) {
-      ofEntry.add(item);
+      ofEntry.add(BacklogCounter.Addition.of(rows, letter, item));
     }
     stored.noteAddition();
     dueWeight += letter.weight();
@@ -321,7 +321,7 @@ final class RowsPost implements Post {
   /** Makes the letters of the entry before final. */
   void endEntry() {
     if (counter != null) {
-      ofEntry.forEach(counter.sums::add);
+      ofEntry.forEach(counter::add);
     }
     ofEntry.clear();
     dueBeforeEntry = due == null ? 0 : due.size();
@@ -500,12 +500,16 @@ final class RowsPost implements Post {
       return;
     }
     ArrayDeque<Letter> letters = new ArrayDeque<>();
+    long before = dueWeight;
     Letter letter = rows.get(WAITING, rows.mark(SENT, pair));
     for (; letter != null; letter = rows.get(WAITING, letter.before())) {
       letters.addFirst(letter);
       dueWeight += letter.weight();
       if (dueWeight > HEAVIEST_DUE.get()) {
         due = null;
+        return;
+      } else if (dueWeight - before > Letter.MAX_WEIGHT) {
+        due.add(pair.none()); // The relay reads a long pair in pages.
         return;
       }
     }

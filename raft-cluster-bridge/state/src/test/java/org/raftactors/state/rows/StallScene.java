@@ -24,6 +24,7 @@ import org.raftactors.core.hosted.Body;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
+import org.raftactors.format.Feature;
 import org.raftactors.post.Carrier;
 import org.raftactors.post.OfflinePost;
 import org.raftactors.post.Post;
@@ -68,6 +69,7 @@ final class StallScene implements Relay.Host, Carrier, AutoCloseable {
   TestReplica sender;
   Post post;
   long now;
+  int level = Feature.NEWEST_LEVEL;
   Predicate<Letter> refuses = letter -> false;
   Predicate<String> isDown = key -> false;
 
@@ -102,6 +104,14 @@ final class StallScene implements Relay.Host, Carrier, AutoCloseable {
     sender = node.startRecorder(context());
     post = postOf(sender);
     relay = new Relay(this, post, this, shared, true, 1 << 20);
+  }
+
+  /** Lets the targets forget a pair whose last letter was sent at a time. */
+  void raiseFloor(long millis) {
+    Letter mark = new Letter("ended", "payee", 1, millis, 0, 1).inStage(Letter.Stage.ALONE, 0);
+    targetPost.apply(target.nextEntry(), new Packet(Kind.DELIVER, List.of(mark)));
+    targetPost.apply(target.nextEntry(), new Packet(Kind.FADE, List.of(mark)));
+    target.end();
   }
 
   void takeOver() {
@@ -211,6 +221,15 @@ final class StallScene implements Relay.Host, Carrier, AutoCloseable {
     long within = -1L >>> 2;
     long position = TestNode.KEYS.position(key);
     return new KeyRange(TestNode.KEYS, position & ~within, position | within);
+  }
+
+  @Override
+  public boolean isEven() {
+    return true;
+  }
+
+  public boolean allows(Feature feature) {
+    return feature.isIn(level);
   }
 
   @Override

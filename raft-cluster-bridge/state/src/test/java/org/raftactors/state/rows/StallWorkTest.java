@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.KeyRange;
 import org.raftactors.core.post.Letter;
@@ -36,6 +37,7 @@ class StallWorkTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final int MANY = 4_000;
   private static final String FULL = "too many messages";
+  private static final Letter LONG_PAIR = Letter.none("k0", "shop");
 
   private final StallScene scene = new StallScene(Posts.get(KIT.system()));
 
@@ -138,6 +140,93 @@ class StallWorkTest {
     assertThat(scene.entries).isLessThan(10 + pairs / 30);
     assertThat(millis).isLessThan(20 + pairs / 30 * StallScene.ROUND_TRIP_MILLIS);
     assertThat((scene.rowsRead() - before) / pairs).isLessThan(50);
+  }
+
+  /** Lets k0 send letters as a delivered command does, for which there is no bound. */
+  private void forward(int letters) {
+    scene.sender.bounded = false;
+    for (int i = 0; i < letters; i++) {
+      String command = "x".repeat(1 + i % 7);
+      scene.sender.apply(state -> state.of("k0").send("shop", command));
+      if (i % 500 == 499 || i == letters - 1) {
+        scene.endBatch();
+      }
+    }
+  }
+
+  private void resume(String from) {
+    scene.take(new Packet(Kind.RESUME, List.of(Letter.none(from, "shop"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2000, false", "20000, false", "20000, true"})
+  void longPair_costsTheSameForEachStall_whenEachOfItsLettersStalls(int letters, boolean restarts) {
+    stallAtTheShop(1_000);
+    forward(letters);
+    if (restarts) {
+      scene.restart();
+      while (!scene.post.isCounted()) {
+        scene.post.countMore();
+      }
+      scene.takeOver();
+      scene.pass(Duration.ofMillis(10));
+    }
+    for (int accepted = 1; accepted <= 5; accepted++) {
+      int last = accepted;
+      scene.refuses = letter -> indexOf(letter) > 0 || letter.number() > last;
+      int before = scene.rowsRead();
+      resume("k0");
+      scene.pass(Duration.ofMillis(100));
+      assertThat(scene.arrivals).isEqualTo(accepted);
+      assertThat(scene.backlog().stalledPairs()).isEqualTo(1_000);
+      assertThat(scene.rowsRead() - before).isLessThan(3_000);
+    }
+  }
+
+  @Test
+  void longPair_arrivesInBatches_withoutHoldingUpOthers() {
+    stallAtTheShop(1);
+    forward(20_000);
+    scene.refuses = letter -> false;
+    resume("k0");
+    scene.pass(Duration.ofMillis(10));
+    forward(10);
+    scene.sender.apply(state -> state.of("k1").send("shop", "healthy"));
+    scene.endBatch();
+    scene.passUntil(() -> scene.arrived.containsKey(List.of("k1", "shop")), SECOND);
+    assertThat(scene.arrivals).isLessThan(3_000);
+
+    drain(letter -> true, 20_012, SECOND);
+    assertThat(scene.entries).isLessThan(150);
+    assertThat(scene.failedEntries).isZero();
+  }
+
+  @Test
+  void longPair_leavesRoomToCallers_whileItIsStalled() {
+    stallAtTheShop(1);
+    forward(20_000);
+    scene.restart();
+    scene.isDown = key -> true;
+    // The count passes through the pair meanwhile.
+    while (!scene.post.isCounted()) {
+      int before = scene.rowsRead();
+      scene.post.apply(scene.sender.nextEntry(), new Packet(Kind.RESUME, List.of(LONG_PAIR)));
+      scene.post.apply(scene.sender.nextEntry(), new Packet(Kind.HOLD, List.of(LONG_PAIR)));
+      assertThat(scene.rowsRead() - before).isLessThan(1_000);
+      scene.sender.end();
+      scene.post.countMore();
+    }
+    forward(100);
+    scene.send("k1", "shop", "fits");
+    resume("k0");
+    assertThatThrownBy(() -> scene.send("k2", "shop", "order")).hasMessageContaining(FULL);
+
+    scene.isDown = key -> false;
+    scene.refuses = letter -> letter.number() > 10_000;
+    scene.takeOver();
+    scene.pass(SECOND.multipliedBy(20));
+    assertThat(scene.arrivals).isEqualTo(10_001);
+    scene.send("k2", "shop", "fits again");
   }
 
   @Test
