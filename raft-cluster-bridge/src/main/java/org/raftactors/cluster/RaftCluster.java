@@ -234,8 +234,8 @@ public final class RaftCluster {
    * @param pair only its partition and its keys count
    * @return fails with an {@link IllegalArgumentException} if a node cannot read the level, or if
    *     the pair is not known to have used {@code Rows.send}. From format level 8 on, it is enough
-   *     that the sender has rows and its partition has forgotten any pair. A retry is safe after
-   *     any failure
+   *     that both keys have rows and the sender's partition has forgotten any pair. A retry is safe
+   *     after any failure
    */
   public CompletionStage<Done> holdPair(StalledPair pair) {
     return post.hold(pair)

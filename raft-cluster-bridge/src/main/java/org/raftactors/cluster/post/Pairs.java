@@ -380,7 +380,7 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
 
   /**
    * Holds back the letters that a pair sends from now on. Gives false if the pair has no mark at
-   * its sender, and is no forgotten pair of a sender with rows.
+   * its sender, and is no forgotten pair of two keys with rows.
    */
   CompletionStage<Boolean> hold(StalledPair pair, Supplier<CompletionStage<Boolean>> level) {
     Kind kind = carrier.allows().test(Feature.IDLE_PAIRS) ? Kind.HOLD_FORGOTTEN : Kind.HOLD;
@@ -396,10 +396,23 @@ record Pairs(NodeCarrier carrier, long heaviestQuery) {
                         "nothing is held, because a node runs an earlier release. Upgrade it"
                             + " first");
                   }
-                  return carrier
-                      .propose(pair.from(), hold)
-                      .thenApply(verdict -> verdict == Post.DONE);
-                });
+                  return kind == Kind.HOLD ? completedStage(true) : hasMarkOrTargetWithRows(pair);
+                })
+            .thenCompose(
+                isKnown ->
+                    isKnown ? carrier.propose(pair.from(), hold) : completedStage(Post.MISFIT))
+            .thenApply(verdict -> verdict == Post.DONE);
+  }
+
+  /** The sender's partition cannot tell a forgotten pair from a mistyped target. */
+  private CompletionStage<Boolean> hasMarkOrTargetWithRows(StalledPair pair) {
+    return ask(Kind.LAST_SENT, List.of(Letter.none(pair.from(), pair.to())))
+        .thenCompose(
+            sent ->
+                sent.stream().anyMatch(mark -> mark.number() > 0)
+                    ? completedStage(true)
+                    : ask(Kind.LAST_SENT, List.of(Letter.none(pair.to(), pair.from())))
+                        .thenApply(back -> back.stream().anyMatch(it -> it.body().length > 0)));
   }
 
   /**

@@ -91,7 +91,7 @@ class ForgettingScenariosTest {
   }
 
   @Test
-  void forgottenPair_canBeHeld_unlessItsSenderHasNoRows() {
+  void forgottenPair_canBeHeld_unlessAKeyHasNoRows() {
     try (var node = start(1, "1s")) {
       SteeredCluster cluster = node.cluster;
       node.propose("bank", "add").resultOrThrow();
@@ -100,6 +100,9 @@ class ForgettingScenariosTest {
       assertThat(forgotten(node)).isOne();
 
       assertThatThrownBy(() -> cluster.ask(node.machine, at -> at.cluster().holdPair(from("bnak"))))
+          .hasMessageContaining("has never sent");
+      StalledPair mistyped = pairOf("bank", "stokc");
+      assertThatThrownBy(() -> cluster.ask(node.machine, at -> at.cluster().holdPair(mistyped)))
           .hasMessageContaining("has never sent");
       cluster.ask(node.machine, at -> at.cluster().holdPair(from("bank")));
       node.propose("bank", "send stock add,stock add").resultOrThrow();
@@ -115,8 +118,12 @@ class ForgettingScenariosTest {
   }
 
   private static StalledPair from(String sender) {
+    return pairOf(sender, "stock");
+  }
+
+  private static StalledPair pairOf(String sender, String target) {
     PartitionId home = KEYS.initialPartition(KEYS.position(sender));
-    return new StalledPair(home, sender, "stock", true, 0, 0, 0, 0, Optional.empty());
+    return new StalledPair(home, sender, target, true, 0, 0, 0, 0, Optional.empty());
   }
 
   private static void recover(RecordingNode node) throws IOException {
