@@ -100,6 +100,9 @@ public enum Feature {
 
   /** A cluster that a restore or a recovery has made notes the floors that it has inherited. */
   INHERITED_FLOORS(8, 6),
+
+  /** One entry lets a partition take the old first messages of several pairs. */
+  BATCHED_RESETS(8, 6),
   ;
 
   /** The highest format level that this release reads. All its new formats share this level. */

@@ -29,6 +29,7 @@ import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
 import org.raftactors.core.step.StepBound;
+import org.raftactors.format.Feature;
 import org.raftactors.process.Stages;
 import org.raftactors.util.BackOff;
 
@@ -60,6 +61,9 @@ public final class Relay {
     long partition();
 
     long wallClockMillis();
+
+    /** Tells whether the cluster has the format level of a feature. */
+    boolean allows(Feature feature);
 
     void when(CompletionStage<Runnable> next);
 
@@ -214,23 +218,46 @@ public final class Relay {
   }
 
   /**
-   * Lets a target take a first letter that is too old for its floor. If the sender still has the
-   * letter after the mark was read, the target had not received it by then. This replica may be
-   * deposed, so its own rows cannot tell. The reset fails if the mark or the floor has changed
-   * since.
+   * Lets the targets in one partition take first letters that are too old for its floor.
    *
-   * @return the verdict on the reset
+   * @return the verdicts on the resets, each of which is one entry
    */
-  CompletionStage<Integer> reopen(Letter mark) {
+  List<CompletionStage<Integer>> reopen(List<Letter> marks) {
+    List<CompletionStage<Integer>> verdicts = new ArrayList<>();
+    long room = host.allows(Feature.BATCHED_RESETS) ? heaviestEntry : 0;
+    for (int from = 0, to = 0; from < marks.size(); from = to) {
+      long weight = 0;
+      do {
+        weight += 2 * marks.get(to++).weight();
+      } while (to < marks.size() && weight + 2 * marks.get(to).weight() <= room);
+      verdicts.add(reopenTogether(List.copyOf(marks.subList(from, to))));
+    }
+    return verdicts;
+  }
+
+  /**
+   * If the sender still has a letter after the mark was read, the target had not received it by
+   * then. This replica may be deposed, so its own rows cannot tell. The whole reset fails if any
+   * mark or the floor has changed since.
+   */
+  private CompletionStage<Integer> reopenTogether(List<Letter> marks) {
     return carrier
-        .read(mark.from(), new Packet(Kind.NEXT, List.of(mark)))
-        .thenApply(next -> next.get(0))
-        .thenCompose(
-            first ->
-                first.isTooOldFor(mark)
-                    ? carrier.propose(
-                        mark.to(), Body.carrying(Kind.RESET, List.of(mark, first.opening())))
-                    : completedStage(Post.MISFIT));
+        .read(marks.get(0).from(), new Packet(Kind.NEXT, marks))
+        .thenCompose(next -> reset(marks, next));
+  }
+
+  private CompletionStage<Integer> reset(List<Letter> marks, List<Letter> next) {
+    List<Letter> changes = new ArrayList<>();
+    for (int i = 0; i < marks.size(); i++) {
+      Letter mark = marks.get(i);
+      Letter first = next.get(i);
+      if (first.isTooOldFor(mark)) {
+        changes.addAll(List.of(mark, first.opening()));
+      }
+    }
+    return changes.isEmpty()
+        ? completedStage(Post.MISFIT)
+        : carrier.propose(changes.get(0).to(), Body.carrying(Kind.RESET, changes));
   }
 
   private Lane laneOf(KeyRange range) {
@@ -350,7 +377,9 @@ public final class Relay {
     private final Letters queue = new Letters();
     private final Letters inFlight = new Letters();
 
-    /** The long pairs that are being read, in their turns, with the mark of the last letter read. */
+    /**
+     * The long pairs that are being read, in their turns, with the mark of the last letter read.
+     */
     private final Map<List<String>, Letter> longPairs = new LinkedHashMap<>();
 
     /** The letters of the present step at which pairs must stall, with the reasons. */
@@ -554,6 +583,7 @@ public final class Relay {
     private void compare(List<Letter> letters, List<Letter> oldest, List<Letter> marks) {
       List<Letter> next = nextAfter(marks);
       Map<List<String>, Letter> reached = new LinkedHashMap<>();
+      List<Letter> tooOld = new ArrayList<>();
       for (int i = 0; i < marks.size(); i++) {
         Letter mark = marks.get(i);
         boolean isTooOld = next.get(i).isTooOldFor(mark);
@@ -563,8 +593,7 @@ public final class Relay {
             delivered.add(mark);
           }
         } else if (isTooOld && carrier.mayReopen(next.get(i), mark)) {
-          unanswered++;
-          when(reopen(mark), end -> reopened(end == Post.DONE), failure -> reopened(false));
+          tooOld.add(mark);
         } else if (nextAfter(List.of(mark.none())).get(0).matches(oldest.get(i))) {
           stalls.put(
               oldest.get(i),
@@ -573,6 +602,10 @@ public final class Relay {
                       + " recovery"
                   : "its target has another number than the sender expects");
         }
+      }
+      for (CompletionStage<Integer> verdict : reopen(tooOld)) {
+        unanswered++;
+        when(verdict, end -> reopened(end == Post.DONE), failure -> reopened(false));
       }
       settle();
       List<Letter> due = new ArrayList<>();

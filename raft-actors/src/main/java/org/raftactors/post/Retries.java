@@ -347,7 +347,7 @@ final class Retries {
       List<Letter> present = post.query(new Packet(Kind.STALLS, marks));
       List<Stall> due = new ArrayList<>();
       List<Letter> arrived = new ArrayList<>();
-      List<CompletionStage<Integer>> reopened = new ArrayList<>();
+      List<Letter> tooOld = new ArrayList<>();
       for (int i = 0; i < batch.size() && (endOfProbe == null || due.isEmpty()); i++) {
         Letter letter = batch.get(i).letter();
         Letter mark = marks.get(i);
@@ -359,12 +359,13 @@ final class Retries {
         } else if (letter.isTooOldFor(mark) && carrier.mayReopen(letter, mark)) {
           if (resets < MOST_RESETS) {
             due.add(batch.get(i));
-            reopened.add(relay.reopen(mark));
+            tooOld.add(mark);
           }
         } else if (mark.numberBeside(letter) >= letter.number()) {
           arrived.add(mark);
         }
       }
+      List<CompletionStage<Integer>> reopened = relay.reopen(tooOld);
       if (relay.settleRetried(arrived)) {
         credit = FULL_CREDIT;
       }

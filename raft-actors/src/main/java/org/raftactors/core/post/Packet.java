@@ -25,7 +25,10 @@ public record Packet(Kind kind, List<Letter> letters) {
     STALL,
     /** Settles up to each mark, and ends the stall of its pair. */
     RESUME,
-    /** Replaces the target's mark by the second letter, if it matches the first letter. */
+    /**
+     * Has two letters for each pair. Replaces the targets' marks by the second letters, if all of
+     * them match the first letters. More than one pair needs format level 8.
+     */
     RESET,
     /** Asks for the last letter that each sender has sent, after the given pair if there is one. */
     LIST_SENT,
@@ -98,7 +101,8 @@ public record Packet(Kind kind, List<Letter> letters) {
   /** Checks the number of letters. */
   public Packet {
     letters = List.copyOf(letters);
-    if (kind == Kind.RESET ? letters.size() != 2 : kind.isCommand() && letters.isEmpty()) {
+    if ((kind == Kind.RESET && letters.size() % 2 != 0)
+        || (kind.isCommand() && letters.isEmpty())) {
       throw new IllegalArgumentException(kind + " cannot have " + letters.size() + " letters");
     }
   }

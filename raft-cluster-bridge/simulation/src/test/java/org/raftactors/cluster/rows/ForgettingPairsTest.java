@@ -27,14 +27,17 @@ class ForgettingPairsTest {
   void letters_arriveOnceAndLeaveNoMarks(Mode mode) {
     int forgotten = 0;
     int reopened = 0;
+    int reopenedTogether = 0;
     for (int seed = 0; seed < SEEDS; seed++) {
       ForgettingRun run = new ForgettingRun(seed, mode);
       assertThatCode(run::play).as("seed %d", seed).doesNotThrowAnyException();
       forgotten += run.forgotten;
       reopened += run.reopened;
+      reopenedTogether += run.reopenedTogether;
     }
     assertThat(forgotten).isGreaterThan(SEEDS);
     assertThat(reopened).isGreaterThanOrEqualTo(mode == Mode.WILD ? SEEDS / 5 : 0);
+    assertThat(reopenedTogether).isGreaterThanOrEqualTo(mode == Mode.CROWD ? SEEDS / 5 : 0);
   }
 
   @Test

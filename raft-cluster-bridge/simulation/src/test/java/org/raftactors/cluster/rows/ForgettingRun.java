@@ -50,12 +50,18 @@ final class ForgettingRun implements Carrier {
   enum Mode {
     /** The clocks jump about, no step waits, and the restore is of one instant. */
     WILD,
+    /** Like {@link #WILD}, but more pairs send at once, so that their resets share entries. */
+    CROWD,
     /** The restored partitions differ by less than the quiet time, so the audit must be exact. */
     NEAR,
     /** They differ by any time, and still no letter may arrive twice. */
     FAR,
     /** Like {@link #FAR}, but the restored cluster is lost and restored, too. */
     TWICE;
+
+    boolean isWild() {
+      return this == WILD || this == CROWD;
+    }
 
     boolean isFar() {
       return this == FAR || this == TWICE;
@@ -98,6 +104,7 @@ final class ForgettingRun implements Carrier {
   private boolean calm;
   int forgotten;
   int reopened;
+  int reopenedTogether;
 
   ForgettingRun(long seed, Mode mode) {
     this.random = new SplittableRandom(seed);
@@ -105,7 +112,7 @@ final class ForgettingRun implements Carrier {
     levelRisesAt = random.nextLong(4 * QUIET);
     levelEightAt = seed % 3 == 0 ? Long.MAX_VALUE : levelRisesAt + 2 * QUIET;
     clockSpread = pick(List.of(2, 6, 60));
-    for (int left = random.nextInt(2, 5); left > 0; left--) {
+    for (int left = mode == Mode.CROWD ? 10 : random.nextInt(2, 5); left > 0; left--) {
       PairHistory history = new PairHistory(pick(NAMES), pick(NAMES));
       pairs.put(history.pair.pair(), history);
     }
@@ -142,9 +149,9 @@ final class ForgettingRun implements Carrier {
     Letter pair = history.pair;
     Leader sender = ownerOf(pair.from());
     switch (random.nextInt(40)) {
-      case 0, 1, 2, 3 -> send(history);
+      case 0, 1, 2, 3 -> sendWithOthers(history);
       case 4, 5 -> {
-        send(history);
+        sendWithOthers(history);
         Leader deposed = new Leader(restored(sender.snapshot()), sender.range);
         later(random.nextLong(8 * QUIET), deposed::close);
       }
@@ -173,6 +180,14 @@ final class ForgettingRun implements Carrier {
 
   private void resume(Letter pair) {
     take(new Proposal(pair.from(), new Packet(Kind.RESUME, List.of(pair))));
+  }
+
+  private void sendWithOthers(PairHistory history) {
+    for (PairHistory each : pairs.values()) {
+      if (each.equals(history) || (mode == Mode.CROWD && random.nextInt(3) == 0)) {
+        send(each);
+      }
+    }
   }
 
   private void send(PairHistory history) {
@@ -222,7 +237,7 @@ final class ForgettingRun implements Carrier {
 
   private DrivenReplica newReplica() {
     return new DrivenReplica(
-        random.split(), () -> mode == Mode.WILD ? random.nextInt(clockSpread) : now);
+        random.split(), () -> mode.isWild() ? random.nextInt(clockSpread) : now);
   }
 
   private DrivenReplica restored(byte[] snapshot) throws IOException {
@@ -258,7 +273,7 @@ final class ForgettingRun implements Carrier {
   /** The restored cluster has a new id, so no request of the old cluster reaches it. */
   private void restore() throws IOException {
     backups.removeIf(each -> mode == Mode.NEAR && now - each.millis >= QUIET);
-    even = mode == Mode.WILD;
+    even = mode.isWild();
     Backup older = mode.isFar() ? pick(backups) : backups.get(0);
     Backup newer = even ? older : backups.get(backups.size() - 1);
     List<Backup> chosen = random.nextBoolean() ? List.of(older, newer) : List.of(newer, older);
@@ -299,6 +314,7 @@ final class ForgettingRun implements Carrier {
   private int take(Proposal proposal) {
     Leader owner = ownerOf(proposal.key);
     Packet packet = proposal.packet;
+    check(now >= levelEightAt || !resetsSeveralPairs(packet), "release 0.6.0 cannot read a reset");
     int verdict =
         Post.take(
             owner.replica.post(),
@@ -313,6 +329,7 @@ final class ForgettingRun implements Carrier {
       packet.letters().forEach(letter -> historyOf(letter).receive(letter));
     }
     reopened += verdict == Post.DONE && packet.kind() == Kind.RESET ? 1 : 0;
+    reopenedTogether += verdict == Post.DONE && resetsSeveralPairs(packet) ? 1 : 0;
     owner.endBatch();
     return verdict;
   }
@@ -370,13 +387,15 @@ final class ForgettingRun implements Carrier {
           "release 0.6.0 cannot read a packet");
       for (Letter mark : proposal.packet.letters()) {
         long age = now - Math.max(mark.sentAt(), mark.since());
-        check(
-            !isMark(mark) || mode == Mode.WILD || age >= QUIET,
-            "a step comes before the quiet time");
+        check(!isMark(mark) || mode.isWild() || age >= QUIET, "a step comes before the quiet time");
       }
     }
     proposals.add(proposal);
     return request(() -> take(proposal));
+  }
+
+  private static boolean resetsSeveralPairs(Packet packet) {
+    return packet.kind() == Kind.RESET && packet.letters().size() > 2;
   }
 
   private boolean isMark(Letter letter) {
@@ -482,7 +501,7 @@ final class ForgettingRun implements Carrier {
 
     @Override
     public long wallClockMillis() {
-      return mode == Mode.WILD ? now + 2 * QUIET : now;
+      return mode.isWild() ? now + 2 * QUIET : now;
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
 import org.raftactors.Codec;
@@ -405,7 +406,6 @@ final class RowsPost implements Post {
         || reads.read(
             call -> {
               LetterRows rows = new LetterRows(call);
-              Letter first = letters.get(0);
               Map<List<String>, Letter> marks = new HashMap<>();
               Predicate<Letter> isNext =
                   letter -> {
@@ -416,7 +416,9 @@ final class RowsPost implements Post {
                             || letter.follows(forgetting.received(rows, letter));
                   };
               return command.kind() == Packet.Kind.RESET
-                  ? forgetting.received(rows, first).isUnchangedFrom(first)
+                  ? IntStream.range(0, letters.size() / 2)
+                      .mapToObj(pair -> letters.get(2 * pair))
+                      .allMatch(read -> forgetting.received(rows, read).isUnchangedFrom(read))
                   : letters.stream().allMatch(isNext);
             });
   }

@@ -22,6 +22,7 @@ import org.raftactors.core.hosted.Body;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
+import org.raftactors.format.Feature;
 import org.raftactors.memory.HeapShare;
 import org.raftactors.post.Carrier;
 import org.raftactors.post.OfflinePost;
@@ -111,6 +112,11 @@ class RelayRandomTest {
     }
 
     @Override
+    public boolean allows(Feature feature) {
+      return true;
+    }
+
+    @Override
     public boolean leads() {
       return true;
     }
@@ -160,7 +166,7 @@ class RelayRandomTest {
       Partition owner = packet.kind() == Kind.DELIVER ? target : sender;
       List<String> commands =
           body.commands().stream()
-              .map(c -> TEXT.decode(c.bytes(), c.offset(), c.length()))
+              .map(c -> TEXT.decode(c.bytes(), c.offset(), c.length()).strip())
               .toList();
       int verdict =
           Post.take(
@@ -204,7 +210,7 @@ class RelayRandomTest {
     make.setAccessible(true);
     var held = Posts.class.getDeclaredField("held");
     held.setAccessible(true);
-    for (int seed = 0; seed < 100; seed++) {
+    for (int seed = 0; seed < 150; seed++) {
       Random random = new Random(seed * 7919L);
       Posts posts =
           make.newInstance(
@@ -218,7 +224,10 @@ class RelayRandomTest {
           String from = "f" + random.nextInt(3);
           String to = "t" + random.nextInt(5);
           String command = (random.nextInt(12) == 0 ? "bad" : "good") + i;
-          scene.sender.replica.apply(state -> state.of(from).send(to, command));
+          // A few large commands make a pair so long that the relay reads it in pages.
+          String padded = command + " ".repeat(seed % 6 == 0 ? 24_000 : 0);
+          scene.sender.replica.bounded = false;
+          scene.sender.replica.apply(state -> state.of(from).send(to, padded));
           sent.computeIfAbsent(List.of(from, to), any -> new ArrayList<>()).add(command);
           scene.endBatch();
         } else if (dice == 20) {

@@ -25,6 +25,7 @@ import org.raftactors.core.hosted.Body;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
 import org.raftactors.core.post.Packet.Kind;
+import org.raftactors.format.Feature;
 import org.raftactors.post.Carrier;
 import org.raftactors.post.Forwarding;
 import org.raftactors.post.OfflinePost;
@@ -143,6 +144,11 @@ class RelayWorkTest {
         mailbox.remove().run();
       }
       return !mailbox.isEmpty();
+    }
+
+    @Override
+    public boolean allows(Feature feature) {
+      return true;
     }
 
     @Override

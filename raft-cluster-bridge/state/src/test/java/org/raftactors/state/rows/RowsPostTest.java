@@ -198,6 +198,19 @@ class RowsPostTest {
   }
 
   @Test
+  void resetOfSeveralPairs_hasNoEffect_whenAnyMarkHasChanged() {
+    Letter first = Letter.none("a", "b").followedBy(5, new byte[1]);
+    Letter second = Letter.none("c", "b").followedBy(5, new byte[1]);
+    target.take(Kind.DELIVER, second);
+
+    assertThat(
+            target.take(Kind.RESET, first.none(), first.opening(), second.none(), second.opening()))
+        .isEqualTo(Post.MISFIT);
+    assertThat(target.ask(Kind.MARKS, first).isLive()).isTrue();
+    assertThat(target.take(Kind.DELIVER, second)).isEqualTo(Post.MISFIT);
+  }
+
+  @Test
   void numbersThatARestoredSenderUsesAgain_areNeitherDeliveredNorSettled() throws IOException {
     sender.send("a", "b", "old");
     byte[] backup = sender.replica.end().snapshot();

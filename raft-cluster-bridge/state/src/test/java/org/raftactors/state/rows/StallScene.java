@@ -228,6 +228,7 @@ final class StallScene implements Relay.Host, Carrier, AutoCloseable {
     return true;
   }
 
+  @Override
   public boolean allows(Feature feature) {
     return feature.isIn(level);
   }

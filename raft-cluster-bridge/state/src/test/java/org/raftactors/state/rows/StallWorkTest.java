@@ -229,6 +229,28 @@ class StallWorkTest {
     scene.send("k2", "shop", "fits again");
   }
 
+  @ParameterizedTest
+  @CsvSource({"7, 2000, 2100", "8, 1, 100"})
+  void oldFirstLetters_arriveInBatches_fromLevelEight(int level, int least, int most) {
+    scene.level = level;
+    stallAtTheShop(2_000);
+    scene.raiseFloor(Duration.ofDays(2).toMillis());
+    drain(letter -> true, 2_000, MINUTE.plusSeconds(10));
+    assertThat(scene.entries).isBetween(least, most);
+  }
+
+  @Test
+  void oldFirstLetters_arriveInBatches_afterTheirTargetWasDown() {
+    scene.isDown = key -> true;
+    IntStream.range(0, 2_000).forEach(i -> scene.send("k" + i, "shop", "order"));
+    scene.endBatch();
+    scene.raiseFloor(Duration.ofDays(2).toMillis());
+    scene.isDown = key -> false;
+    scene.passUntil(() -> scene.arrivals == 2_000, MINUTE);
+    assertThat(scene.arrivals).isEqualTo(2_000);
+    assertThat(scene.entries).isLessThan(100);
+  }
+
   @Test
   void targetThatStaysDown_causesNoScansOfTheStalledLetters() {
     stallAtTheShop(MANY);
