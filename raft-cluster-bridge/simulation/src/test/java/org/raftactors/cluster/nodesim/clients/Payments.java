@@ -11,6 +11,7 @@ import org.raftactors.cluster.RequestId;
 import org.raftactors.cluster.nodesim.judges.Progress;
 import org.raftactors.cluster.nodesim.machine.Caller;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.machine.NodeProcess;
 import org.raftactors.cluster.nodesim.machine.SecondLedger;
 import org.raftactors.cluster.nodesim.money.Bank;
 import org.raftactors.cluster.nodesim.money.Flaw;
@@ -23,6 +24,7 @@ import org.raftactors.cluster.nodesim.state.Levels;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.Spills;
 import org.raftactors.cluster.nodesim.state.Switch;
+import org.raftactors.format.Feature;
 
 /** The clients that deposit money and pay it to other accounts, in one cluster. */
 public final class Payments {
@@ -302,7 +304,10 @@ public final class Payments {
       operator.finish();
       atRest = backups.demandOne();
     } while (money.booked() != booked);
-    money.demandExact(atRest.books());
+    NodeProcess witness = calls.anyNode();
+    money.demandExact(
+        atRest.books(),
+        witness != null && !Feature.IDLE_PAIRS.isIn(witness.node().cluster().level()));
     if (rows.isPresent()) {
       rows.get().finish(atRest.books());
     }

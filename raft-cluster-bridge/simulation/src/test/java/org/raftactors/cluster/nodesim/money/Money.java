@@ -245,8 +245,10 @@ public final class Money {
   /**
    * Judges the state of a cluster in which all messages have arrived. Only the money of dropped
    * messages may be missing.
+   *
+   * @param keepsLastingPairs whether the cluster was still below level 8 after that state
    */
-  public void demandExact(Books books) {
+  public void demandExact(Books books, boolean keepsLastingPairs) {
     books.pairs.forEach(
         (name, numbers) -> {
           if (!numbers.waiting.isEmpty() || numbers.isStalled || !numbers.fit()) {
@@ -259,7 +261,9 @@ public final class Money {
     } else if (!books.bookings.equals(bookings)) {
       world.fail(JUDGE, "the accounts have " + books.bookings + " instead of " + bookings);
     }
-    pairs.values().forEach(pair -> pair.demandMarkIn(books));
+    if (idlePairs == Pair.Forgetting.NEVER || keepsLastingPairs) {
+      pairs.values().forEach(pair -> pair.demandMarkIn(books));
+    }
     agenda.demandExact(books);
     world.count(EXACT);
   }

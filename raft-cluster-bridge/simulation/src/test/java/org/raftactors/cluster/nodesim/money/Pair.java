@@ -102,9 +102,11 @@ public final class Pair {
         : item.next();
   }
 
-  /** Judges a state at rest. Below level 8, two lasting accounts need their marks for the audit. */
+  /**
+   * Judges a state at rest below level 8, where lasting accounts need their marks for the audit.
+   */
   void demandMarkIn(Books books) {
-    if (!mayBeginAgain()
+    if (!isShortLived(name)
         && !arrived.isEmpty()
         && !books.pairs.getOrDefault(name, new Books.Numbers()).hasLiveMark()) {
       fail("is being forgotten, although both accounts have rows");
@@ -266,7 +268,9 @@ public final class Pair {
 
   private boolean mayComeFromForgetting(StalledPair item) {
     // The sender may be older than the forgetting at its target, which no mark can show.
-    boolean senderMayBeOlder = mayBeginAgain() && !first.hasLiveMark();
+    // A pair without any mark in the first state begins with 1 at both keys, so its numbers fit.
+    boolean isInherited = first.sent.number() > 0 || first.received.number() > 0;
+    boolean senderMayBeOlder = mayBeginAgain() && isInherited && !first.hasLiveMark();
     // After the drop of a first message that is too old, the later messages count as reused.
     boolean followsADrop =
         drops.entrySet().stream()
