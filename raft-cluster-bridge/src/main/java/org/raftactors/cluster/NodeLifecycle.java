@@ -187,6 +187,7 @@ final class NodeLifecycle {
     FactsActor.start(
         system,
         state,
+        addresses,
         this::store,
         polls.placement()::facts,
         health,

@@ -25,6 +25,7 @@ import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.explain.FactsFormat;
 import org.raftactors.cluster.explain.NodeFacts;
 import org.raftactors.cluster.explain.PlacementFacts;
+import org.raftactors.cluster.state.Addresses;
 import org.raftactors.cluster.state.NodeState;
 import org.raftactors.cluster.status.FactsMessage.Part;
 import org.raftactors.cluster.status.FactsMessage.Request;
@@ -37,6 +38,10 @@ import org.slf4j.LoggerFactory;
  * Tells the facts of this node to whoever asks. It runs from before the store opens until the actor
  * system ends, so a node that waits or has stopped says so. Requests that arrive during a look
  * share it, and those beyond a limit get no answer. Nothing of it is durable.
+ *
+ * <p>Hellos make a node watch its connections, but a node that waits for its disk sends none. So
+ * this actor has them watched until the node has started. Otherwise its answers could be lost on a
+ * silent connection.
  */
 public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
 
@@ -66,6 +71,7 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
 
   private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(FactsActor.class));
   private final OwnFacts own;
+  private final Addresses addresses;
   private final OwnReports reports;
   private final RecentRequests requests;
   private final List<Request> waiting = new ArrayList<>();
@@ -73,9 +79,10 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
   private final Deque<Long> overloaded = new ArrayDeque<>();
   private long lastLook;
 
-  private FactsActor(ActorContext<Command> context, OwnFacts own) {
+  private FactsActor(ActorContext<Command> context, OwnFacts own, Addresses addresses) {
     super(context);
     this.own = own;
+    this.addresses = addresses;
     this.reports = new OwnReports(own);
     this.requests = new RecentRequests(own.requests());
     overloaded.add(own.overloaded());
@@ -91,6 +98,7 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
   public static void start(
       ActorSystem<?> system,
       NodeState state,
+      Addresses addresses,
       Supplier<@Nullable RocksDbStore> store,
       Supplier<PlacementFacts> placement,
       Supplier<CompletionStage<NodeHealth>> health,
@@ -103,7 +111,9 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
                       timers.startTimerWithFixedDelay(new Tick(), READ_EVERY);
                       timers.startTimerWithFixedDelay(new Measure(), reportInterval);
                       return new FactsActor(
-                          context, new OwnFacts(system, state, store, placement, health));
+                          context,
+                          new OwnFacts(system, state, store, placement, health),
+                          addresses);
                     }));
     system.systemActorOf(
         Behaviors.supervise(behavior).onFailure(SupervisorStrategy.restart()), NAME, Props.empty());
@@ -189,6 +199,11 @@ public final class FactsActor extends AbstractBehavior<FactsActor.Command> {
     overloaded.addLast(own.overloaded());
     if (overloaded.size() > READINGS) {
       overloaded.removeFirst();
+    }
+    if (!own.state().started().isDone()) {
+      addresses.nodes(own.state().map()).stream()
+          .filter(node -> !node.id().equals(own.state().presence().self()))
+          .forEach(node -> addresses.watchConnections(addresses.actor(node)));
     }
     return this;
   }

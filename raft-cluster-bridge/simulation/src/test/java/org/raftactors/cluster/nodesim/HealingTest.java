@@ -6,12 +6,15 @@ import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.nodesim.faults.Outage;
 import org.raftactors.cluster.nodesim.judges.Healing;
+import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.network.Network;
 import org.raftactors.cluster.nodesim.planted.NodeBug;
 import org.raftactors.cluster.nodesim.process.Violation;
@@ -26,6 +29,29 @@ class HealingTest {
   @CsvSource({"ALL_FORGOTTEN, 0", "SOME_FORGOTTEN, 0", "TOTAL_CUT, 58", "REBOOT, 30"})
   void everyCaller_isServedInTime_afterAnOutage(Outage outage, int seconds) {
     endure(outage, seconds);
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @ValueSource(booleans = {true, false})
+  void nodeThatWaitsForItsDisk_answersExplain_afterAFirewallHasForgottenIt(boolean isFull) {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of(Network.TCP, true)).start()) {
+      Machine waiting = cluster.node(3);
+      waiting.kill();
+      if (isFull) {
+        waiting.room().ofTheStore().setFreeSpace(0);
+      } else {
+        waiting.device().hang();
+      }
+      waiting.start();
+      cluster.pass(15);
+      assertThat(cluster.findings("node-starting")).hasSize(1);
+
+      cluster.site.network().forget(Set.of("n3"), Set.of("n1", "n2", "n3"));
+      cluster.pass(10);
+
+      assertThat(cluster.findings("node-starting")).hasSize(1);
+    }
   }
 
   @Test
