@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.cluster.nodesim.judges.Majorities.View;
+import org.raftactors.cluster.nodesim.machine.DiskLogs;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.schedule.Site;
 import org.raftactors.cluster.nodesim.schedule.Site.Mark;
@@ -119,15 +121,34 @@ public final class Exits {
     return exit.reason().contains("store") || exit.reason().contains("record");
   }
 
-  /** Two Pekko clusters may form under faults. Their repair must leave a majority of nodes. */
+  /**
+   * Two Pekko clusters may form under faults. Their repair must leave a majority of nodes, unless
+   * the exiting node is the only one that restarts, and no partition counts its vote.
+   */
   private void checkMajorityRemains(Machine.Exit exit) {
     long restarting =
         site.machines().stream()
             .filter(each -> each.isWanted() && (each.process() == null || each == exit.machine()))
             .count();
-    if (2 * restarting >= site.machines().size()) {
+    if (2 * restarting >= site.machines().size()
+        && (restarting > 1 || mayHaveAVote(exit.machine()))) {
       site.world().fail("exits", exit + " leaves no majority: " + restarting + " nodes restart");
     }
+  }
+
+  /** The logs on the disks decide, including that of the system partition. */
+  private boolean mayHaveAVote(Machine machine) {
+    View view = View.newest(site).orElse(null);
+    return view == null
+        || view.allPartitions().stream()
+            .map(partition -> site.logs().of(view.cluster(), partition))
+            .anyMatch(logs -> logs.configurations().isEmpty() || isVoterIn(logs, machine));
+  }
+
+  private static boolean isVoterIn(DiskLogs.Partition logs, Machine machine) {
+    return logs.configurations().stream()
+        .flatMap(each -> Stream.of(each.voters(), each.outgoing()))
+        .anyMatch(voters -> logs.machinesOf(voters).contains(machine));
   }
 
   private void crashed(Machine machine, @Nullable Throwable cause) {
