@@ -133,6 +133,11 @@ final class OwnMachine {
     excusedUntil = until;
   }
 
+  /** Returns for how long the present call has lasted, or 0 if there is none. */
+  long callAge(long now) {
+    return busySince == ReplicaState.NEVER ? 0 : now - busySince;
+  }
+
   private boolean isStalled(long now) {
     return busySince != ReplicaState.NEVER && now - busySince >= settings.applyStallTimeout();
   }

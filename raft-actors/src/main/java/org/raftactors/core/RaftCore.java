@@ -743,6 +743,7 @@ public final class RaftCore {
     Replication leading = replica.replication();
     return new Vitals(
         state.machine.condition(state.now()),
+        state.machine.callAge(state.now()),
         state.electionTimeout(),
         state.leader() != null && replica.sleep.excuses(state.leader()) ? 0 : state.leaderSilence(),
         state.pipeline.writeAge(state.now()),

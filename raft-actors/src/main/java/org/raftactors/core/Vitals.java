@@ -11,6 +11,7 @@ import org.raftactors.core.membership.ReplicaId;
  * Queues and waiting times of a replica. Later releases tell more: read it by its accessors.
  *
  * @param machine condition of its state machine
+ * @param callAgeNanos age of the state machine's present call, 0 if there is none
  * @param electionTimeoutNanos the election timeout that it has drawn last
  * @param leaderSilenceNanos time since it heard a leader; 0 if it leads, -1 if unknown
  * @param writeAgeNanos age of the journal write in flight, 0 if there is none
@@ -29,6 +30,7 @@ import org.raftactors.core.membership.ReplicaId;
 @InternalApi
 public record Vitals(
     MachineCondition machine,
+    long callAgeNanos,
     long electionTimeoutNanos,
     long leaderSilenceNanos,
     long writeAgeNanos,
@@ -47,6 +49,7 @@ public record Vitals(
   public static final Vitals NONE =
       new Vitals(
           MachineCondition.STARTING,
+          0,
           0,
           -1,
           0,

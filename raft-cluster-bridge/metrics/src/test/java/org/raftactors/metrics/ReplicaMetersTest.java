@@ -27,6 +27,7 @@ class ReplicaMetersTest {
   private static final Vitals SERVING =
       new Vitals(
           MachineCondition.SERVING,
+          0,
           1_500_000_000,
           0,
           0,

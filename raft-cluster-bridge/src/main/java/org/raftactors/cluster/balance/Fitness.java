@@ -23,6 +23,9 @@ import org.raftactors.monitoring.ReplicaSample;
  * voter, is silent or restores a snapshot. It is also skipped if the log, disk or state machine of
  * the successor lags by more than a quarter of a second, or if the leader has such a backlog
  * itself. Only a leader on a slow disk hands over although its own writes wait.
+ *
+ * <p>A long call of either state machine is such a lag. It may be a recorded command that never
+ * ends. The next leader would run that command again, unless this leader suspends its key first.
  */
 final class Fitness {
 
@@ -50,6 +53,7 @@ final class Fitness {
         && status.caughtUp()
         && !follower.vitals().cautious()
         && !waitsForItsDisk(follower)
+        && !isInALongCall(follower)
         && serves(follower, load);
   }
 
@@ -58,7 +62,9 @@ final class Fitness {
    * give up on their answers once the next one serves.
    */
   static List<NodeId> targets(ReplicaSample leader, long load, ClusterMap map) {
-    return leader.vitals().commitWaitNanos() > LAG.toNanos() || waitsForItsDisk(leader)
+    return leader.vitals().commitWaitNanos() > LAG.toNanos()
+            || waitsForItsDisk(leader)
+            || isInALongCall(leader)
         ? List.of()
         : targetsDespiteItsDisk(leader, load, map);
   }
@@ -100,6 +106,10 @@ final class Fitness {
 
   private static boolean waitsForItsDisk(ReplicaSample sample) {
     return sample.vitals().writeAgeNanos() > LAG.toNanos();
+  }
+
+  private static boolean isInALongCall(ReplicaSample sample) {
+    return sample.vitals().callAgeNanos() > LAG.toNanos();
   }
 
   private static boolean isNear(long index, long commitIndex, long load) {

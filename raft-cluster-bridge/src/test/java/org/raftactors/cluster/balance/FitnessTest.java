@@ -41,6 +41,7 @@ class FitnessTest {
     long applied = 1_000;
     long matched = 1_000;
     long silence;
+    long callAge;
     long writeAge;
     long commitWait;
     long age;
@@ -71,6 +72,7 @@ class FitnessTest {
     Vitals vitals =
         new Vitals(
             is.machine,
+            is.callAge,
             SECOND,
             0,
             is.writeAge,
@@ -104,6 +106,7 @@ class FitnessTest {
     assertThat(targets(0, is -> is.voters = List.of(LEADER))).isEmpty();
     assertThat(targets(0, is -> is.applied = 900)).isEmpty();
     assertThat(targets(0, is -> is.commitWait = SECOND)).isEmpty();
+    assertThat(targets(0, is -> is.callAge = SECOND)).isEmpty();
   }
 
   @Test
@@ -113,6 +116,7 @@ class FitnessTest {
     assertThat(canTake(is -> is.caughtUp = false)).isFalse();
     assertThat(canTake(is -> is.machine = MachineCondition.STALLED)).isFalse();
     assertThat(canTake(is -> is.writeAge = SECOND)).isFalse();
+    assertThat(canTake(is -> is.callAge = SECOND)).isFalse();
     assertThat(canTake(is -> is.age = 5 * SECOND)).isFalse();
   }
 

@@ -160,6 +160,25 @@ class SuspendedKeysTest {
   }
 
   @Test
+  void endlessLoop_isNotPassedToAnotherLeaderByTheBalancing() {
+    settings.put("raft-actors.leader-balancing.preferred-zone", "z2");
+    settings.put("raft-actors.leader-balancing.stability", "1s");
+    settings.put("raft-actors.leader-balancing.cool-down", "3s");
+    start(3, "auto", state -> pause(Duration.ofSeconds(ENDLESS)));
+    node.cluster.node(2).kill();
+    node.cluster.pass(15);
+
+    node.propose("bank", "pay").resultOrThrow();
+    node.cluster.node(2).start();
+    node.cluster.pass(9);
+    assertThat(node.cluster.leaders()).as("the balancing is at work").contains("n2");
+    node.cluster.pass(20);
+
+    assertThat(runs).isOne();
+    assertThat(outcome(neighbour(), "add")).isEqualTo("done");
+  }
+
+  @Test
   void waitingMessage_arrivesAfterAResume_whileItsSendersLeaderKeepsChanging() {
     start(3, "1s", state -> work(runs == 1 ? ENDLESS : 0, SuspendedKeysTest::heedInterrupt));
     node.propose("bank", "pay").resultOrThrow();
