@@ -7,11 +7,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
+import org.raftactors.cluster.nodesim.resources.Scarcity;
 import org.raftactors.cluster.nodesim.schedule.Schedule;
 import org.raftactors.cluster.nodesim.state.OnDisk;
 
@@ -63,6 +65,14 @@ class RepeatabilityTest {
     } finally {
       other.destroyForcibly();
     }
+  }
+
+  /** With a bandwidth, the sizes of the messages decide when they arrive. */
+  @Test
+  void seed_givesTheSameTrace_withABandwidth() {
+    Schedule schedule = Run.draw(FIRST_SEED).with(Map.of(Scarcity.BANDWIDTH, 1 << 20));
+
+    assertThat(digest(schedule)).isEqualTo(digest(schedule));
   }
 
   private static String readLog(Path log) {

@@ -228,11 +228,21 @@ public final class Endpoint implements Remoting {
     if (connection.waitingMessages() < longestQueue) {
       connection.send(
           kindOf(message),
-          envelope.bytes.length,
+          envelope.bytes.length - unrepeatableBytesIn(message),
           network.watched(message, to -> to.deliver(envelope)));
     } else {
       world.count("message dropped by a full queue of remoting");
     }
+  }
+
+  /**
+   * Returns the length of a stage actor's path, which must not delay its message. That path has a
+   * random uid, and a number that counts all materializers of the JVM.
+   */
+  private static int unrepeatableBytesIn(Object message) {
+    return message instanceof FollowLog follow
+        ? follow.replyTo().path().toSerializationFormat().length()
+        : 0;
   }
 
   /**
