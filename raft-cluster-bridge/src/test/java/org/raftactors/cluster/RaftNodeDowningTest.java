@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.raftactors.cluster.RealCluster.LONG;
 import static org.raftactors.fixtures.Await.done;
 
+import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -145,7 +146,9 @@ class RaftNodeDowningTest {
    */
   @Test
   void sleepingPartition_wakesOnPekkosVerdict_withTheShippedSettings() {
-    ALL.forEach(id -> cluster.up(id, Cut.ENABLED));
+    String hellos = "raft-actors.node.hello-interval"; // The other tests shorten it.
+    String shipped = hellos + " = " + ConfigFactory.defaultReference().getString(hellos);
+    ALL.forEach(id -> cluster.up(id, Cut.ENABLED, shipped));
     cluster.awaitReady();
     PartitionId partition = cluster.get("n1").node().partitionFor("a");
     await().atMost(LONG).until(() -> wakesOnAVerdict(partition));
