@@ -9,6 +9,7 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -142,7 +143,7 @@ record BillingApi(RaftClient<Command, Query, Result> client) {
   }
 
   private static Reply undecided(Throwable failure) {
-    return new Reply(
-        504, "There is no outcome yet, so repeat the request: " + failure.getCause(), 1);
+    String reason = Objects.requireNonNullElse(failure.getCause(), failure).getMessage();
+    return new Reply(504, "There is no outcome yet, so repeat the request: " + reason, 1);
   }
 }
