@@ -25,6 +25,9 @@ final class Callers {
     CompletionStage<Long> send();
   }
 
+  /** The field of the figures that names a failure, if an attempt has failed. */
+  static final String FIRST_ERROR = "first_error";
+
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(3);
   private static final Executor AFTER_PAUSE =
       CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
@@ -35,6 +38,7 @@ final class Callers {
   private final AtomicLong numbers = new AtomicLong();
   private final LongAdder sum = new LongAdder();
   private final LongAdder errors = new LongAdder();
+  private final CompletableFuture<String> firstError = new CompletableFuture<>();
   private final Histogram micros = new ConcurrentHistogram(2);
   private volatile boolean hasGivenUp;
 
@@ -69,8 +73,8 @@ final class Callers {
     ends.forEach(this::next);
     ends.forEach(CompletableFuture::join);
     double seconds = (System.nanoTime() - start) / 1e9;
-    return JsonNodeFactory.instance
-        .objectNode()
+    ObjectNode figures = JsonNodeFactory.instance.objectNode();
+    figures
         .put("done", micros.getTotalCount())
         .put("sum", sum.sum())
         .put("errors", errors.sum())
@@ -78,6 +82,7 @@ final class Callers {
         .put("ops_s", Math.round(micros.getTotalCount() / seconds))
         .put("p50_us", micros.getValueAtPercentile(50))
         .put("p99_us", micros.getValueAtPercentile(99));
+    return firstError.isDone() ? figures.put(FIRST_ERROR, firstError.join()) : figures;
   }
 
   /** Loops over answers that are there at once, because a recursion could overflow the stack. */
@@ -116,6 +121,7 @@ final class Callers {
                       end.completeExceptionally(failure);
                     } else {
                       errors.increment();
+                      firstError.complete(failure.toString());
                       AFTER_PAUSE.execute(() -> attempt(request, since, answered, end));
                     }
                   });

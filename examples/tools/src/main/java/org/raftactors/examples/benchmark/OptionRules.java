@@ -86,6 +86,7 @@ final class OptionRules {
           "--beside-factory",
           "--beside-rocksdb-log",
           "--beside-calls",
+          "--beside-forgetting",
           "--steady",
           "--steady-rounds",
           "--postgres",
@@ -209,6 +210,7 @@ final class OptionRules {
     cases.need("--beside-factory", "deposit", "transfer");
     cases.need("--beside-rocksdb-log", "deposit", "transfer");
     cases.need("--beside-calls", "deposit", "transfer");
+    cases.need("--beside-forgetting", "deposit", "transfer");
     cases.need("--steady", "steady");
     cases.need("--steady-rounds", "steady");
   }

@@ -100,6 +100,9 @@ final class OptionsParser {
   @Option(names = "--beside-calls")
   boolean besideCalls;
 
+  @Option(names = "--beside-forgetting")
+  boolean besideForgetting;
+
   @Option(names = "--beside-restate")
   boolean besideRestate;
 
@@ -313,6 +316,7 @@ final class OptionsParser {
         besideFactory,
         besideRocksDbLog,
         besideCalls,
+        besideForgetting,
         steady,
         steadyRounds,
         postgres);

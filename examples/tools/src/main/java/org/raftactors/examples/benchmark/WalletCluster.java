@@ -15,6 +15,7 @@ final class WalletCluster implements Bank {
   static final String FACTORY = "factory";
   static final String ROCKSDB_LOG = "rocksdb-log";
   static final String CALLS = "calls";
+  static final String FORGETTING = "forgetting";
 
   private static final int NODES = 3;
   private static final int BUSY = 1_024;
@@ -53,6 +54,11 @@ final class WalletCluster implements Bank {
 
   static WalletCluster withCalls(Options options, StateNodes nodes) {
     return new WalletCluster(options, nodes, CALLS, "-D" + WalletServer.CALLS + "=true");
+  }
+
+  static WalletCluster withForgetting(Options options, StateNodes nodes) {
+    String soon = "-Draft-actors.background-work.forget-pairs-after=1s";
+    return new WalletCluster(options, nodes, FORGETTING, soon);
   }
 
   void start() throws Exception {
@@ -125,8 +131,8 @@ final class WalletCluster implements Bank {
     long done = sum(parts, "done");
     storedIds += operation == Operation.READ ? 0 : done;
     paidIn += operation == Operation.DEPOSIT ? done : 0;
-    return JsonNodeFactory.instance
-        .objectNode()
+    ObjectNode figures = JsonNodeFactory.instance.objectNode();
+    figures
         .put("ops_s", Results.thousandths(done / took))
         .put("seconds", Results.thousandths(took))
         .put("p50_us", highest(parts, "p50_us"))
@@ -134,6 +140,11 @@ final class WalletCluster implements Bank {
         .put("cpu_us", Math.round(1e6 * (nodes.cpuSeconds() - cpu) / Math.max(1, done)))
         .put("errors", sum(parts, "errors"))
         .put("ids", storedIds);
+    parts.stream()
+        .filter(part -> part.has(Callers.FIRST_ERROR))
+        .findFirst()
+        .ifPresent(part -> figures.set(Callers.FIRST_ERROR, part.get(Callers.FIRST_ERROR)));
+    return figures;
   }
 
   /** A message leaves the backlog only after its credit has been committed. */

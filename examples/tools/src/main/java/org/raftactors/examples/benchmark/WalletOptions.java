@@ -16,6 +16,7 @@ import org.raftactors.examples.benchmark.Bank.Operation;
  * @param besideFactory true if a cluster with {@code StateStore.factory} takes turns, too
  * @param besideRocksDbLog true if a cluster with the log form {@code rocksdb} takes turns, too
  * @param besideCalls true if a cluster whose transfers are calls takes turns, too
+ * @param besideForgetting true if a cluster that forgets idle pairs within seconds takes turns, too
  * @param steadySeconds the length of a turn in the case {@code steady}
  * @param steadyRounds the number of rounds in that case
  * @param postgres the directory with PostgreSQL's programs, or null to search for it
@@ -28,6 +29,7 @@ record WalletOptions(
     boolean besideFactory,
     boolean besideRocksDbLog,
     boolean besideCalls,
+    boolean besideForgetting,
     int steadySeconds,
     int steadyRounds,
     @Nullable Path postgres) {

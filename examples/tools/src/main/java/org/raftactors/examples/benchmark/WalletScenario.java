@@ -17,7 +17,11 @@ final class WalletScenario {
 
   private static final Set<Case> LARGE = Set.of(Case.STEADY, Case.MANY, Case.LATE);
   private static final Set<String> VARIANTS =
-      Set.of(WalletCluster.FACTORY, WalletCluster.ROCKSDB_LOG, WalletCluster.CALLS);
+      Set.of(
+          WalletCluster.FACTORY,
+          WalletCluster.ROCKSDB_LOG,
+          WalletCluster.CALLS,
+          WalletCluster.FORGETTING);
 
   private final Options options;
   private final WalletOptions sizes;
@@ -42,6 +46,9 @@ final class WalletScenario {
     }
     if (options.wallet().besideCalls()) {
       clusters.add(WalletCluster.withCalls(options, new StateNodes(options, root)));
+    }
+    if (options.wallet().besideForgetting()) {
+      clusters.add(WalletCluster.withForgetting(options, new StateNodes(options, root)));
     }
     Optional<PostgresServers> postgres =
         PostgresServers.find(options.wallet().postgres())

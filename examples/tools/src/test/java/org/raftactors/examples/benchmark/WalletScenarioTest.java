@@ -141,7 +141,10 @@ class WalletScenarioTest {
                       : CompletableFuture.failedStage(new IllegalStateException());
             });
 
-    assertThat(callers.run(2).retain("done", "sum", "errors"))
+    var figures = callers.run(2);
+
+    assertThat(figures.path("first_error").asText()).contains("IllegalStateException");
+    assertThat(figures.retain("done", "sum", "errors"))
         .hasToString("{\"done\":3,\"sum\":33,\"errors\":3}");
   }
 
