@@ -163,12 +163,12 @@ class CodecMistakesTest {
   private static void assertFails(String verb, String... words) {
     assertThat(
             cluster
-                .await(cluster.remote().client(CODECS).propose(new Order("secret", verb)))
+                .await(cluster.remote().client(CODECS).propose(new Order("alice", verb)))
                 .toString())
         .contains("command-failed", "Order")
         .contains(words)
-        .doesNotContain("secret");
-    assertThat(cluster.await(client.read("secret", ReadLevel.LINEARIZABLE)).resultOrThrow().extra())
+        .doesNotContain("secret", "alice");
+    assertThat(cluster.await(client.read("alice", ReadLevel.LINEARIZABLE)).resultOrThrow().extra())
         .isEqualTo(0);
   }
 
@@ -184,7 +184,7 @@ class CodecMistakesTest {
         .filteredOn(finding -> finding.code().equals("commands-failing"))
         .singleElement()
         .asString()
-        .contains(Order.class.getName())
+        .contains(Order.class.getName(), "the key 'alice'")
         .doesNotContain("secret");
   }
 
