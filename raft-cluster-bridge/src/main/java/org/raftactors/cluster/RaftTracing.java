@@ -39,6 +39,9 @@ public final class RaftTracing {
    * Traces the clients, nodes and groups of an actor system from now on. A later call replaces an
    * earlier one. Spans end on a thread of their own, but samplers and {@code onStart} run on the
    * thread of the command, and must not block.
+   *
+   * @param system the actor system whose requests are traced
+   * @param openTelemetry the instance of the application, which samples and exports the spans
    */
   public static void install(ActorSystem<?> system, OpenTelemetry openTelemetry) {
     ProcessEnvironment process = ProcessEnvironment.of(system);
