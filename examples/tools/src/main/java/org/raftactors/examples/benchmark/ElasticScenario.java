@@ -90,7 +90,8 @@ final class ElasticScenario {
   }
 
   private ObjectNode measure(String kind, String arguments) throws Exception {
-    String figures = first.ask(kind + " " + arguments, "done", 2 * SECONDS).get(1);
+    first.send(kind + " " + arguments);
+    String figures = first.awaitText("done", 2 * SECONDS);
     ObjectNode line =
         Results.line(kind, options)
             .put("state_mb", options.mebibytes())

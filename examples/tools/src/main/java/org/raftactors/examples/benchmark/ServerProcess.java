@@ -159,6 +159,12 @@ final class ServerProcess {
     }
   }
 
+  /** Waits for the answer that starts with the given word, and returns all text after that word. */
+  String awaitText(String word, int seconds) throws InterruptedException {
+    List<String> words = await(word, seconds);
+    return String.join(" ", words.subList(1, words.size()));
+  }
+
   /** Begins a load; what is left of the one before is of no interest any more. */
   void load(Load load) {
     early.clear();

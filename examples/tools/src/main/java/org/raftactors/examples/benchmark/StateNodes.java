@@ -87,8 +87,8 @@ final class StateNodes {
   /** Has the first node obey a command of its program, and returns its figures. */
   ObjectNode ask(Object... words) throws IOException, InterruptedException {
     String line = Stream.of(words).map(String::valueOf).collect(Collectors.joining(" "));
-    String answer = processes.get(0).ask(line, "done", PATIENCE_SECONDS).get(1);
-    return (ObjectNode) json.readTree(answer);
+    processes.get(0).send(line);
+    return (ObjectNode) json.readTree(processes.get(0).awaitText("done", PATIENCE_SECONDS));
   }
 
   /**
@@ -115,7 +115,7 @@ final class StateNodes {
     }
     List<JsonNode> answers = new ArrayList<>();
     for (ServerProcess process : processes) {
-      answers.add(json.readTree(process.await("done", PATIENCE_SECONDS).get(1)));
+      answers.add(json.readTree(process.awaitText("done", PATIENCE_SECONDS)));
     }
     return answers;
   }
