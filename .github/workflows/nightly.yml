@@ -12,7 +12,7 @@ permissions:
 jobs:
   part:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
