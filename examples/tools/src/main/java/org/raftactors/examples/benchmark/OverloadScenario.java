@@ -89,7 +89,8 @@ final class OverloadScenario {
   }
 
   private JsonNode outcomes() throws Exception {
-    return json.readTree(cluster.generator().ask("outcomes", "outcomes", 60).get(1));
+    cluster.generator().send("outcomes");
+    return json.readTree(cluster.generator().awaitText("outcomes", 60));
   }
 
   private long terms() throws Exception {
