@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -42,10 +43,12 @@ public final class Attempts implements Extension {
   private static final long LOOK_EVERY = Duration.ofMillis(20).toNanos();
 
   final CallEnvironment environment;
-  private final Tracing tracing;
+  final Tracing tracing;
 
   private final Map<CallRunner.Limits, CallRunner> runners = new LinkedHashMap<>();
   private volatile BooleanSupplier holdsNode = () -> true;
+  private volatile Predicate<String> isPaused = kind -> false;
+  private volatile IntSupplier nodes = () -> 1;
   private volatile boolean nodeStops;
   private boolean isClosed;
 
@@ -68,8 +71,7 @@ public final class Attempts implements Extension {
   }
 
   synchronized CallRunner runnerOf(CallRunner.Limits limits) {
-    CallRunner runner =
-        runners.computeIfAbsent(limits, any -> new CallRunner(limits, environment, tracing));
+    CallRunner runner = runners.computeIfAbsent(limits, any -> new CallRunner(limits, this));
     if (isClosed) {
       runner.close();
     }
@@ -86,6 +88,26 @@ public final class Attempts implements Extension {
    */
   public void holdNodeWhile(BooleanSupplier condition) {
     holdsNode = condition;
+  }
+
+  /**
+   * Tells the attempts what the node knows of its cluster. Both arguments are asked on any thread
+   * and under a lock, before each attempt and once a second, so they must be quick.
+   *
+   * @param isKindPaused holds back the node's replicas, but no groups
+   * @param numberOfNodes the nodes that share each rate
+   */
+  public void followCluster(Predicate<String> isKindPaused, IntSupplier numberOfNodes) {
+    isPaused = isKindPaused;
+    nodes = numberOfNodes;
+  }
+
+  boolean isPaused(String kind) {
+    return isPaused.test(kind);
+  }
+
+  int nodes() {
+    return Math.max(1, nodes.getAsInt());
   }
 
   boolean holdsNode() {
@@ -141,6 +163,8 @@ public final class Attempts implements Extension {
         one.failed() + other.failed(),
         one.timedOut() + other.timedOut(),
         one.running() + other.running(),
+        one.isPaused() && other.isPaused(),
+        one.onlyFails() || other.onlyFails(),
         Stream.concat(one.waiting().stream(), other.waiting().stream()).toList());
   }
 }

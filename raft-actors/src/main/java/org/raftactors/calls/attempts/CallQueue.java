@@ -68,7 +68,7 @@ final class CallQueue {
   }
 
   private Cause obstacle() {
-    Cause ofNode = sweep.obstacle();
+    Cause ofNode = sweep.obstacle(kind);
     if (ofNode != Cause.NONE) {
       return ofNode;
     } else if (!runner.hasHandler()) {
@@ -134,7 +134,8 @@ final class CallQueue {
    * @param threadHangs is true if any thread of the kind hangs. It keeps its place even if its call
    *     has ended, or belongs to another partition or leadership
    */
-  KindStatus.Waiting status(List<Job> onHeap, boolean threadHangs, long nowMillis) {
+  KindStatus.Waiting status(
+      List<Job> onHeap, boolean threadHangs, Cause otherwise, long nowMillis) {
     PendingCall oldest =
         oldestOnDisk != null && (!lacksOldest || hasCallsOnDisk()) ? oldestOnDisk : UNKNOWN;
     Trouble worst = trouble;
@@ -147,12 +148,12 @@ final class CallQueue {
     } else if (threadHangs && (worst == null || worst.cause() == Cause.TIMING_OUT)) {
       worst = new Trouble(oldest, Cause.HANGING_THREAD, "");
     } else if (worst == null) {
-      worst = new Trouble(oldest, Cause.NONE, "");
+      worst = new Trouble(oldest, otherwise, "");
     }
     return new KindStatus.Waiting(
         sweep.partition(),
         count,
-        Math.min(nowMillis, oldest.madeAtMillis()),
+        nowMillis - Math.min(nowMillis, oldest.madeAtMillis()),
         worst.call().key(),
         worst.cause(),
         worst.exception());

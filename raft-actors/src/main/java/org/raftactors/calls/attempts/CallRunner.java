@@ -29,15 +29,15 @@ final class CallRunner {
   private static final long NEVER = Long.MAX_VALUE;
 
   /** A kind without a handler has no places. */
-  record Limits(String kind, int places, Duration timeout) {
+  record Limits(String kind, int places, Duration timeout, long spacingNanos) {
     static Limits of(CallKind kind) {
-      return new Limits(kind.name(), kind.places(), kind.timeout());
+      return new Limits(kind.name(), kind.places(), kind.timeout(), kind.spacingNanos());
     }
   }
 
   private final Limits limits;
   private final CallEnvironment environment;
-  private final Tracing tracing;
+  private final Attempts attempts;
   private final CallSchedule schedule;
   private final ArrayDeque<CompletableFuture<Boolean>> idle = new ArrayDeque<>();
 
@@ -54,11 +54,12 @@ final class CallRunner {
   private long failed;
   private long timedOut;
 
-  CallRunner(Limits limits, CallEnvironment environment, Tracing tracing) {
-    this.tracing = tracing;
+  CallRunner(Limits limits, Attempts attempts) {
+    this.attempts = attempts;
     this.limits = limits;
-    this.environment = environment;
-    this.schedule = new CallSchedule(limits.places(), environment);
+    this.environment = attempts.environment;
+    this.schedule =
+        new CallSchedule(limits.places(), new Pace(limits.spacingNanos(), attempts), environment);
   }
 
   boolean hasHandler() {
@@ -212,7 +213,7 @@ final class CallRunner {
 
   /** Whatever a handler throws fails only its attempt, because no state depends on it. */
   private void attempt(Job job) {
-    Tracing.Span span = tracing.attempt(job.stored.trace(), job.call);
+    Tracing.Span span = attempts.tracing.attempt(job.stored.trace(), job.call);
     CompletionStage<?> stage;
     try {
       stage = job.queue.sweep.attempt(job.stored);
@@ -312,6 +313,8 @@ final class CallRunner {
         failed,
         timedOut,
         schedule.places.running.size(),
+        attempts.isPaused(limits.kind()),
+        schedule.failures.onlyFails(environment.nanos()),
         schedule.waiting());
   }
 }

@@ -40,7 +40,9 @@ final class CallSchedule {
   private static final long OVERDUE_MILLIS = 5_000;
 
   final Places places;
+  final Failures failures = new Failures();
 
+  private final Pace pace;
   private final CallEnvironment environment;
   private final Set<CallQueue> queues = new LinkedHashSet<>();
   private final Map<String, Job> jobs = new LinkedHashMap<>();
@@ -56,7 +58,8 @@ final class CallSchedule {
   private long repeatedAt;
   private long hurriedAt;
 
-  CallSchedule(int places, CallEnvironment environment) {
+  CallSchedule(int places, Pace pace, CallEnvironment environment) {
+    this.pace = pace;
     this.places = new Places(places);
     this.environment = environment;
     this.repeatedAt = environment.nanos();
@@ -91,6 +94,7 @@ final class CallSchedule {
   private boolean checkExpired(CallQueue queue, StoredCall stored) {
     if (stored.deadlineMillis() <= environment.wallClockMillis() - OVERDUE_MILLIS) {
       queue.trouble = new CallQueue.Trouble(stored.call(), Cause.PAST_DEADLINE, "");
+      failures.failed(stored.call().key(), environment.nanos());
     }
     return hasExpired(stored);
   }
@@ -220,6 +224,10 @@ final class CallSchedule {
 
   /** May also be true if {@link #start} then finds that the waiting jobs are held up. */
   boolean hasWork() {
+    return wantsToStart() && pace.nextStart() <= environment.nanos();
+  }
+
+  private boolean wantsToStart() {
     return places.hasFree()
         && (fresh.hasTurns() || repeated.hasTurns() || (old.hasTurns() && places.admitsOld()));
   }
@@ -238,6 +246,7 @@ final class CallSchedule {
       }
       if (!checkExpired(job.queue, job.stored)) {
         repeatedAt = job.isOld || job.failures > 0 ? environment.nanos() : repeatedAt;
+        pace.started(environment.nanos());
         places.take(job);
         return job;
       }
@@ -250,6 +259,7 @@ final class CallSchedule {
   void succeeded(Job job, Letter outcome) {
     long now = environment.nanos();
     places.leave(job, false, now);
+    failures.succeeded();
     job.queue.outcomeSent();
     bytesOnTheWay += job.bytes() + outcome.weight();
     if (job.isOld) {
@@ -276,6 +286,7 @@ final class CallSchedule {
   }
 
   void noteTrouble(Job job, Cause cause, String exception) {
+    failures.failed(job.call.key(), environment.nanos());
     if (!job.isOutdated) {
       job.queue.trouble = new CallQueue.Trouble(job.call, cause, exception);
     }
@@ -326,6 +337,7 @@ final class CallSchedule {
       review(now);
     }
     long next = Math.min(nextReview, places.endRests(now));
+    next = wantsToStart() && pace.nextStart() > now ? Math.min(next, pace.nextStart()) : next;
     return paused.isEmpty() ? next : Math.min(next, paused.first().until);
   }
 
@@ -372,9 +384,12 @@ final class CallSchedule {
     }
     long now = environment.wallClockMillis();
     boolean threadHangs = places.running.stream().anyMatch(Job::isHanging);
+    Cause otherwise = wantsToStart() && pace.hasRate() ? Cause.RATE_LIMITED : Cause.NONE;
     return queues.stream()
         .filter(queue -> queue.count > 0 && queue.sweep.leads())
-        .map(queue -> queue.status(onHeap.getOrDefault(queue, List.of()), threadHangs, now))
+        .map(
+            queue ->
+                queue.status(onHeap.getOrDefault(queue, List.of()), threadHangs, otherwise, now))
         .toList();
   }
 }

@@ -158,7 +158,7 @@ public final class CallSweep implements StoredCalls.Listener {
     CallRunner runner =
         attempts.runnerOf(
             handled == null
-                ? new CallRunner.Limits(kind, 0, Duration.ZERO)
+                ? new CallRunner.Limits(kind, 0, Duration.ZERO, 0)
                 : CallRunner.Limits.of(handled));
     CallQueue queue = new CallQueue(kind, this, runner, leader.range().first());
     queues.put(kind, queue);
@@ -379,11 +379,13 @@ public final class CallSweep implements StoredCalls.Listener {
     return leader.isOfNode() && attempts.nodeStops();
   }
 
-  Cause obstacle() {
+  Cause obstacle(String kind) {
     if (leader.isSwitchedOff()) {
       return Cause.SWITCHED_OFF;
+    } else if (!leader.isOfNode()) {
+      return Cause.NONE;
     }
-    return leader.isOfNode() && attempts.holdsNode() ? Cause.HELD : Cause.NONE;
+    return attempts.holdsNode() ? Cause.HELD : attempts.isPaused(kind) ? Cause.PAUSED : Cause.NONE;
   }
 
   /** Runs the handler on the calling thread. */

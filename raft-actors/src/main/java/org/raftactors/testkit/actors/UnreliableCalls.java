@@ -47,7 +47,13 @@ final class UnreliableCalls {
   CallKind around(CallKind real) {
     CallKind.Handler handler = (call, request) -> begin(new TestedCall(real, call, request));
     return new CallKind(
-        real.name(), real.type(), real.codec(), handler, real.places(), real.timeout());
+        real.name(),
+        real.type(),
+        real.codec(),
+        handler,
+        real.places(),
+        real.timeout(),
+        real.spacingNanos());
   }
 
   /** Makes the runners of a new process. */

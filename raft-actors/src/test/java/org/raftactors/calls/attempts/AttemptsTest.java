@@ -115,7 +115,7 @@ class AttemptsTest {
     assertThat(waiting())
         .isEqualTo(
             new KindStatus.Waiting(
-                1, 1, 1_800_000_000_000L, "a", Cause.FAILING, IOException.class.getName()));
+                1, 1, 3_600_000, "a", Cause.FAILING, IOException.class.getName()));
   }
 
   @Test
@@ -586,9 +586,7 @@ class AttemptsTest {
     time.pass(10);
     assertThat(tried).isEmpty();
     assertThat(waiting())
-        .isEqualTo(
-            new KindStatus.Waiting(
-                1, 2, calls.get(1).madeAtMillis(), "k1", Cause.SWITCHED_OFF, ""));
+        .isEqualTo(new KindStatus.Waiting(1, 2, 210_000, "k1", Cause.SWITCHED_OFF, ""));
 
     partition(2, 16).lead().calls("fax", "k", 2);
     time.pass(100);

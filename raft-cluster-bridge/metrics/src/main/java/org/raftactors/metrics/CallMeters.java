@@ -38,10 +38,7 @@ final class CallMeters {
   }
 
   private static long ageMillis(KindStatus kind) {
-    long now = System.currentTimeMillis();
-    return kind.waiting().stream()
-        .mapToLong(each -> now - each.oldestMillis())
-        .reduce(0, Math::max);
+    return kind.waiting().stream().mapToLong(KindStatus.Waiting::ageMillis).reduce(0, Math::max);
   }
 
   synchronized void refresh() {

@@ -57,7 +57,7 @@ public record CallFacts(boolean hasHandlers, boolean awaitsResume, List<Backlog>
    * @param only leaves out the calls of all other partitions
    */
   public static CallFacts of(
-      List<KindStatus> kinds, boolean awaitsResume, Optional<PartitionId> only, long nowMillis) {
+      List<KindStatus> kinds, boolean awaitsResume, Optional<PartitionId> only) {
     Map<List<String>, Backlog> backlogs = new LinkedHashMap<>();
     for (KindStatus kind : kinds) {
       // A handler may take as long as its timeout allows.
@@ -73,7 +73,7 @@ public record CallFacts(boolean hasHandlers, boolean awaitsResume, List<Backlog>
                   each.cause().name(),
                   each.exception(),
                   each.count(),
-                  Math.max(0, nowMillis - each.oldestMillis()),
+                  each.ageMillis(),
                   partition,
                   ShellWord.upTo(LONGEST_KEY, each.key()));
           backlogs.merge(backlog.subject(), backlog, Backlog::plus);

@@ -117,6 +117,12 @@ record CallRules(Survey survey, Findings findings) {
                   + " although the commands of these deadlines have not been sent",
               "If the finding clock-offset names the leader, set its clock right or drain it."
                   + " Otherwise see to any findings about the partition's scheduled commands.");
+      case PAUSED -> new Advice("An operator has paused this kind", "Run `unpause-calls KIND`.");
+      case RATE_LIMITED ->
+          new Advice(
+              "The calls wait for their leader's share of the kind's rate",
+              "If their number keeps growing, raise Calls.rate as far as the called system"
+                  + " allows.");
       case HELD -> new Advice(HELD, howToResume());
       case SWITCHED_OFF ->
           new Advice(

@@ -143,10 +143,7 @@ record OwnFacts(
 
   private CallFacts calls(Optional<PartitionId> only) {
     return CallFacts.of(
-        Attempts.get(system).status(),
-        state.awaitsResumeOfCalls(state.routingMap()),
-        only,
-        ProcessEnvironment.of(system).currentTimeMillis());
+        Attempts.get(system).status(), state.awaitsResumeOfCalls(state.routingMap()), only);
   }
 
   private NodeFacts.Formation formation() {

@@ -17,8 +17,6 @@ import org.raftactors.codec.CodecException;
 
 class CallRulesTest {
 
-  private static final long NOW = 1_000_000;
-
   private final Scene scene = new Scene(3);
   private boolean awaitsResume;
   private int running;
@@ -64,7 +62,7 @@ class CallRulesTest {
   @Test
   void failureOfACodec_isNotBlamedOnTheCalledSystem() {
     String exception = CodecException.class.getName();
-    tell(1, new Waiting(1, 1, NOW - 20_000, "invoice-1", Cause.FAILING, exception));
+    tell(1, new Waiting(1, 1, 20_000, "invoice-1", Cause.FAILING, exception));
 
     assertThat(findings().get(0).remedy())
         .contains("cannot read", "cannot be stored")
@@ -83,7 +81,7 @@ class CallRulesTest {
   @Test
   void restore_isReportedOnce_ifTheApplicationHasCalls() {
     awaitsResume = true;
-    scene.node(1).calls = Optional.of(CallFacts.of(List.of(), true, Optional.empty(), NOW));
+    scene.node(1).calls = Optional.of(CallFacts.of(List.of(), true, Optional.empty()));
     assertThat(findings()).isEmpty();
 
     tell(1);
@@ -97,13 +95,13 @@ class CallRulesTest {
   private static Waiting waiting(long partition, long count, int seconds, Cause cause) {
     String exception = cause == Cause.FAILING ? "java.io.IOException" : "";
     return new Waiting(
-        partition, count, NOW - 1_000L * seconds, "invoice-" + partition, cause, exception);
+        partition, count, 1_000L * seconds, "invoice-" + partition, cause, exception);
   }
 
   private void tell(int node, Waiting... waiting) {
-    var kind = new KindStatus("charge", true, 0, 0, 0, running, List.of(waiting));
+    var kind = new KindStatus("charge", true, 0, 0, 0, running, false, false, List.of(waiting));
     scene.node(node).calls =
-        Optional.of(CallFacts.of(List.of(kind), awaitsResume, Optional.empty(), NOW));
+        Optional.of(CallFacts.of(List.of(kind), awaitsResume, Optional.empty()));
   }
 
   private List<Finding> findings() {

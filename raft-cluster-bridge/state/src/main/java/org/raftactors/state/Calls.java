@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.Codec;
 import org.raftactors.calls.CallKind;
@@ -116,8 +117,8 @@ public final class Calls<C> {
   private static final int DEFAULT_PLACES = 16;
   private static final int MOST_PLACES = 10_000;
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
-  private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(1);
-  private static final Duration LONGEST_TIMEOUT = Duration.ofDays(1);
+  private static final Duration SHORTEST_TIME = Duration.ofMillis(1);
+  private static final Duration LONGEST_TIME = Duration.ofDays(1);
 
   private final Class<C> commands;
   private final List<CallKind> kinds;
@@ -245,16 +246,49 @@ public final class Calls<C> {
     if (attempts < 1 || attempts > MOST_PLACES) {
       throw new IllegalArgumentException(
           "attempts = " + attempts + ": must be from 1 to " + MOST_PLACES);
-    } else if (timeout.compareTo(SHORTEST_TIMEOUT) < 0 || timeout.compareTo(LONGEST_TIMEOUT) > 0) {
-      throw new IllegalArgumentException("timeout = " + timeout + ": must be from 1 ms to a day");
-    } else if (kinds.isEmpty()) {
+    }
+    checkTime("timeout", timeout);
+    return withLast("limit", last -> last.withLimit(attempts, timeout));
+  }
+
+  /**
+   * Bounds the attempts of the kind that was added last, in the whole cluster and with all retries.
+   * Calls that exceed the rate wait, and their deadlines still pass.
+   *
+   * <p>Each of the cluster's N nodes spaces its attempts evenly, at an Nth of the rate. So in any
+   * time t, at most {@code attempts * (t + 100 ms) / period + N} attempts start, as long as all
+   * nodes know the same rate and the same N. A node lends no unused share and saves none, so the
+   * calls of one partition get at most an Nth. For spawned groups, the rate holds in each actor
+   * system.
+   *
+   * @param attempts the attempts that may start in a period, at least 1
+   * @param period from 1 ms to a day
+   * @return these calls with the new rate
+   * @throws IllegalArgumentException if an argument breaks its rule
+   * @throws IllegalStateException if no kind has been added
+   */
+  public Calls<C> rate(int attempts, Duration period) {
+    Objects.requireNonNull(period, "period");
+    if (attempts < 1) {
+      throw new IllegalArgumentException("attempts = " + attempts + ": must be at least 1");
+    }
+    checkTime("period", period);
+    return withLast("rate", last -> last.withSpacing((period.toNanos() + attempts - 1) / attempts));
+  }
+
+  private static void checkTime(String parameter, Duration time) {
+    if (time.compareTo(SHORTEST_TIME) < 0 || time.compareTo(LONGEST_TIME) > 0) {
+      throw new IllegalArgumentException(parameter + " = " + time + ": must be from 1 ms to a day");
+    }
+  }
+
+  private Calls<C> withLast(String method, UnaryOperator<CallKind> change) {
+    if (kinds.isEmpty()) {
       throw new IllegalStateException(
-          "limit applies to the kind that was added last: call it after on or onAsync");
+          method + " applies to the kind that was added last: call it after on or onAsync");
     }
     List<CallKind> all = new ArrayList<>(kinds);
-    CallKind last = all.remove(all.size() - 1);
-    all.add(
-        new CallKind(last.name(), last.type(), last.codec(), last.handler(), attempts, timeout));
+    all.add(change.apply(all.remove(all.size() - 1)));
     return new Calls<>(commands, all);
   }
 
