@@ -39,15 +39,13 @@ public final class Wallet implements DiskMachine<Wallet.Command, String, Wallet.
   @Override
   public Result apply(ApplyContext context, Command command, DiskState state) {
     Rows rows = state.of(command.account());
-    Optional<Long> stored = rows.get("balance", Long.class);
-    long before = stored.orElse(0L);
+    if (command instanceof Deposit && context.sender().isPresent()) {
+      return credit(rows, context.sender().get(), command.cents());
+    }
+    // The rules for callers begin here.
+    long before = rows.get("balance", Long.class).orElse(0L);
     long after = command instanceof Deposit ? before + command.cents() : before - command.cents();
     if (command.cents() <= 0 || after < 0) {
-      return new Result(false, before);
-    }
-    if (stored.isEmpty() && context.sender().isPresent()) {
-      String payer = context.sender().get(); // The payee has no account, so refund the money.
-      rows.send(new Deposit(payer, command.cents()));
       return new Result(false, before);
     }
     if (command instanceof Transfer transfer) {
@@ -55,6 +53,17 @@ public final class Wallet implements DiskMachine<Wallet.Command, String, Wallet.
     }
     rows.put("balance", Long.class, after);
     return new Result(true, after);
+  }
+
+  /** Takes a transfer or a refund. The money has left its sender, so keep it or send it back. */
+  private static Result credit(Rows rows, String sender, int cents) {
+    Optional<Long> before = rows.get("balance", Long.class);
+    if (before.isEmpty()) {
+      rows.send(new Deposit(sender, cents)); // There is no such account.
+      return new Result(false, 0);
+    }
+    rows.put("balance", Long.class, before.get() + cents);
+    return new Result(true, before.get() + cents);
   }
 
   @Override
