@@ -79,7 +79,12 @@ public final class SettingsReader {
   }
 
   public boolean flag(String key) {
-    return read(key, root::getBoolean, value -> true, "on or off");
+    return flag(key, "on or off");
+  }
+
+  /** Reads a flag that also accepts other words, which the rule names. */
+  public boolean flag(String key, String rule) {
+    return read(key, root::getBoolean, value -> true, rule);
   }
 
   /** Reads a whole number. The bounds are inclusive, here and in the other methods. */

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.cluster.settings.NodeSettings;
 
 /** The starter project takes its settings from the usual places of a Pekko application. */
 class WalletSettingsTest {
@@ -81,6 +83,17 @@ class WalletSettingsTest {
 
     assertThat(config.getDuration("raft-actors.node.client." + name))
         .isLessThan(config.getDuration("pekko.http.server.request-timeout"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"127.0.0.1, true", "localhost, true", "n2.example.com, false", "192.0.2.2, false"})
+  void cluster_isCreatedUnasked_onlyOnLoopback(String host, boolean creates) throws IOException {
+    String nodes = "raft-actors.node.initial-nodes = [\"n1@127.0.0.1:1\", \"n2@%s:2\"]";
+    String file = Files.writeString(jar.resolve("nodes.conf"), nodes.formatted(host)).toString();
+
+    assertThat(NodeSettings.bootstraps(settings(Map.of("config.file", file)))).isEqualTo(creates);
+    assertThat(NodeSettings.bootstraps(settings(Map.of("config.file", file, BOOTSTRAP, "on"))))
+        .isTrue();
   }
 
   private static void assertIsProduction(Config config) {

@@ -136,7 +136,7 @@ public record NodeSettings(
         reader.number("partitions", 1, 100_000),
         reader.number("eager-partitions", 0, 100_000),
         reader.number("background-starts-per-second", 1, 100_000),
-        reader.flag("bootstrap"),
+        bootstraps(config),
         reader.flag("begin-at-newest-level"),
         reader.text("cluster-id"),
         ClusterKind.parse(reader.path("cluster-kind"), reader.text("cluster-kind")),
@@ -160,9 +160,19 @@ public record NodeSettings(
     if (!reader.is("founding-delay", "auto")) {
       return reader.duration("founding-delay", Duration.ZERO, Duration.ofHours(1));
     }
-    boolean isLocal =
-        reader.texts("initial-nodes").stream().allMatch(node -> node.matches(ON_LOOPBACK));
-    return isLocal ? Duration.ZERO : FOUNDING_DELAY;
+    return isOnLoopback(reader) ? Duration.ZERO : FOUNDING_DELAY;
+  }
+
+  /** Reads whether the node may take part in creating a cluster. */
+  public static boolean bootstraps(Config config) {
+    SettingsReader reader = SettingsReader.of(config, PATH);
+    return reader.is("bootstrap", "auto")
+        ? isOnLoopback(reader)
+        : reader.flag("bootstrap", "on, off or auto");
+  }
+
+  private static boolean isOnLoopback(SettingsReader reader) {
+    return reader.texts("initial-nodes").stream().allMatch(node -> node.matches(ON_LOOPBACK));
   }
 
   /** Reads the number of loops of the node's dispatcher, which is empty for {@code auto}. */

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.raftactors.cluster.settings.NodeSettings;
 
 /**
  * Recognizes a test that loads application.conf and replaces only some plugins. Such a test must
@@ -69,7 +70,7 @@ final class TestPlugins {
     String store = config.getString("raft-actors.node.journal.store");
     String[] files = new File(config.getString(store + ".directory")).list();
     return (files == null || files.length == 0)
-        && !config.getBoolean("raft-actors.node.bootstrap")
+        && !NodeSettings.bootstraps(config)
         && !config.getBoolean("raft-actors.node.join");
   }
 }
