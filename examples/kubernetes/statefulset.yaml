@@ -93,9 +93,10 @@ spec:
             periodSeconds: 20
             timeoutSeconds: 15
             failureThreshold: 6
-          # Three failures take longer than an election, during which no node is ready.
+          # A pod is ready unless it is catching up, is cut off, or has a trouble of its own.
+          # A partition without a leader does not count, because it would take all its pods out of service.
           readinessProbe:
-            httpGet: {path: /health/ready, port: https, scheme: HTTPS}
+            httpGet: {path: "/health/ready?ignore=leaderless", port: https, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 3

@@ -96,9 +96,10 @@ spec:
             periodSeconds: 20
             timeoutSeconds: 15
             failureThreshold: 6
-          # Three failures take longer than an election, during which no node is ready.
+          # A pod is ready unless it is catching up, is cut off, or has a trouble of its own.
+          # A partition without a leader does not count, because it would take all its pods out of service.
           readinessProbe:
-            httpGet: {path: /health/ready, port: admin, scheme: HTTPS}
+            httpGet: {path: "/health/ready?ignore=leaderless", port: admin, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 3
@@ -137,4 +138,6 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          requests: {storage: 20Gi}
+          # Yours: this fits 100 writes a second with a day of request ids, even if each write is a transfer
+          # between a new pair of accounts. Add thirteen times the size of your own rows.
+          requests: {storage: 100Gi}

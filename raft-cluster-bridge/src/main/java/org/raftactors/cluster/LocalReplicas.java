@@ -93,15 +93,16 @@ record LocalReplicas(
         settings.self(), state, changes, store, lifecycle.partitionSettings());
   }
 
-  /** See {@link RaftNode#health}. */
-  CompletionStage<NodeHealth> health() {
+  /** See {@link RaftNode#health} and {@link RaftNode#healthIgnoringLeaderless}. */
+  CompletionStage<NodeHealth> health(boolean mayIgnoreLeaderless) {
     Optional<NodeHealth> notRunning = Health.unlessRunning(system, state);
     if (notRunning.isPresent()) {
       return CompletableFuture.completedStage(notRunning.get());
     }
+    boolean ignores = mayIgnoreLeaderless && Health.hearsMostNodes(state);
     return ReplicaStatuses.forHealth(system, state, settings.describeTimeout())
         .thenApply(all -> ApplicationHealth.counted(all, state.map(), Monitor.get(system)))
-        .thenCompose(sharedFailures::without)
+        .thenCompose(counted -> sharedFailures.without(counted, ignores))
         .handle(
             (statuses, failure) -> {
               List<String> problems =
@@ -111,7 +112,7 @@ record LocalReplicas(
                           StartProgress.of(system),
                           lifecycle.partitionSettings().snapshots().directory(),
                           Health.withStateStore(
-                              system, Health.byTheMap(state, placement::nextChange)),
+                              system, Health.byTheMap(state, placement::nextChange, ignores)),
                           lifecycle.store())
                       : List.of("a replica did not say how it is: " + failure);
               return new NodeHealth(

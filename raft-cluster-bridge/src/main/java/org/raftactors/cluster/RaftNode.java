@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -168,6 +169,7 @@ public final class RaftNode implements Extension {
   private final LocalReplicas local;
   private final RaftLeaders leaders;
   private final RaftCluster cluster;
+  private final AtomicInteger unopenedServers = new AtomicInteger();
 
   private RaftNode(ActorSystem<?> system) {
     RefusedStart.nodeIsMade();
@@ -265,7 +267,7 @@ public final class RaftNode implements Extension {
    */
   public CompletionStage<Started> start(
       RaftApplication<?, ?, ?> application, List<? extends NamedApplication<?, ?, ?>> named) {
-    return lifecycle.start(new NodeApplications(application, named), local::health);
+    return lifecycle.start(new NodeApplications(application, named), this::health);
   }
 
   /**
@@ -290,7 +292,10 @@ public final class RaftNode implements Extension {
    *     opener} throws, or the node stops first
    */
   public CompletionStage<Done> serve(Callable<? extends AutoCloseable> opener) {
-    return lifecycle.serve(new ApplicationServer(system, opener, this::health));
+    var opened = lifecycle.serve(new ApplicationServer(system, opener, this::health));
+    unopenedServers.incrementAndGet();
+    var unused = opened.thenRun(unopenedServers::decrementAndGet);
+    return opened;
   }
 
   /**
@@ -585,6 +590,18 @@ public final class RaftNode implements Extension {
    * @return never fails
    */
   public CompletionStage<NodeHealth> health() {
-    return local.health();
+    return local.health(false);
+  }
+
+  /**
+   * Tells whether a load balancer should send requests to this node. Unlike in {@link #health}, a
+   * partition that has no leader on any node does not count, so that callers still reach the other
+   * partitions. It does count while this node hears no majority of the nodes that hold voters, or a
+   * server of {@link #serve} is not open yet.
+   *
+   * @return never fails
+   */
+  public CompletionStage<NodeHealth> healthIgnoringLeaderless() {
+    return local.health(unopenedServers.get() == 0);
   }
 }

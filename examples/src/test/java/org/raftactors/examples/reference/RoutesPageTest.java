@@ -66,7 +66,7 @@ class RoutesPageTest {
 
       HEADER
       GET /health/live | | Says whether the node is [live](deploying.md#health-checks). | 200, or 503 with the `problems`
-      GET /health/ready | | Says whether the node's replicas know a leader and have caught up. | 200, or 503 with the `problems`
+      GET /health/ready | [`ignore`] | Says whether the node's replicas know a leader and have caught up. With `ignore=leaderless`, partitions that have no leader on any node do not count. | 200, or 503 with the `problems`
       GET /health/leader | `partition` | Says whether this node leads the partition and serves its requests. | 200 at the leader, otherwise 503
       GET /cluster/ready | [`without`] | Says whether every partition has a majority that has caught up. The nodes in `without`, such as `n1,n2`, do not count. If their stop makes a broken partition no worse, `remaining` has its problem. | 200, or 503 with the `problems`
 

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.raftactors.examples.process.Programs;
@@ -58,6 +61,20 @@ class StarterDeploymentTest {
             .toList();
 
     assertThat(variables).isNotEmpty().isSubsetOf(Files.readAllLines(Path.of("wallet/Dockerfile")));
+  }
+
+  /** The figures are those of "How much disk to plan" in disks.md. */
+  @Test
+  void volume_fitsAHundredTransfersASecond() throws IOException {
+    double ids = 1.6e9;
+    double pairs = 100 * 120 * Duration.ofDays(5).toSeconds();
+    double logs = 4 * 2 * 1.5 * (1 << 30);
+    String manifest = Files.readString(Path.of("deploy/kubernetes/statefulset.yaml"));
+    Matcher request = Pattern.compile("storage: (\\d+)Gi").matcher(manifest);
+
+    assertThat(request.find()).isTrue();
+    assertThat(Double.parseDouble(request.group(1)) * (1 << 30))
+        .isGreaterThan(13 * (ids + pairs) + logs);
   }
 
   @Test

@@ -103,9 +103,12 @@ public final class Health {
    * Lists what the map and the absence of nodes tell against readiness.
    *
    * @param nextChange gives the change that the planner would make to a map next
+   * @param ignoresLeaderless whether to leave out the partitions that lack a majority
    */
   public static List<String> byTheMap(
-      NodeState state, Function<ClusterMap, Optional<SystemCommand>> nextChange) {
+      NodeState state,
+      Function<ClusterMap, Optional<SystemCommand>> nextChange,
+      boolean ignoresLeaderless) {
     List<String> problems = new ArrayList<>(expected(state, nextChange));
     if (state.isOutnumbered()) {
       problems.add(
@@ -115,7 +118,7 @@ public final class Health {
     }
     problems.addAll(state.arrivals().problems());
     aheadOf(state.map(), state).ifPresent(problems::add);
-    withoutMajority(state).ifPresent(problems::add);
+    withoutMajority(state, ignoresLeaderless).ifPresent(problems::add);
     return problems;
   }
 
@@ -130,11 +133,11 @@ public final class Health {
   }
 
   /** A replica at rest does not notice that the other voters are gone. */
-  private static Optional<String> withoutMajority(NodeState state) {
+  private static Optional<String> withoutMajority(NodeState state, boolean ignoresLeaderless) {
     Presence presence = state.presence();
     List<NodeId> absent =
         state.holders().stream().filter(node -> !presence.isPresent(node)).toList();
-    if (absent.isEmpty()) {
+    if (absent.isEmpty() || ignoresLeaderless) {
       return Optional.empty();
     }
     return state.map().partitions().all().stream()
@@ -142,6 +145,12 @@ public final class Health {
         .filter(each -> !each.isRetired() && each.part().isEmpty() && lacksMajority(each, absent))
         .findFirst()
         .map(each -> "%s has no majority: %s cannot be heard".formatted(each.id(), absent));
+  }
+
+  /** Tells whether the node hears a majority of the nodes with voters, and so is not cut off. */
+  public static boolean hearsMostNodes(NodeState state) {
+    List<NodeId> holders = state.holders();
+    return 2 * holders.stream().filter(state.presence()::isPresent).count() > holders.size();
   }
 
   private static boolean lacksMajority(MappedPartition partition, List<NodeId> absent) {

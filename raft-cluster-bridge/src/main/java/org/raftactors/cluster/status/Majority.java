@@ -113,6 +113,13 @@ record Majority(
             .anyMatch(voters -> 2 * voters.stream().filter(mayServe).count() <= voters.size());
   }
 
+  /** Tells whether each replica on a node that is heard has answered that it knows no leader. */
+  boolean isLeaderless(Predicate<NodeId> isHeard) {
+    return statuses.values().stream().allMatch(each -> each.leader().isEmpty())
+        && partition.replicas().stream()
+            .allMatch(each -> statuses.containsKey(each.id()) || !isHeard.test(each.node()));
+  }
+
   private static boolean hasFailed(PartitionStatus status) {
     return status.state() == PartitionStatus.State.FAILED && !status.removed();
   }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.raftactors.PartitionStatus;
@@ -25,10 +26,21 @@ public record SharedFailures(ActorSystem<?> system, NodeState state, Addresses a
   private static final Duration PATIENCE = Duration.ofSeconds(1);
   private static final int BATCH = 128;
 
-  /** Leaves out such replicas. It asks other nodes only until a replica is found that counts. */
-  public CompletionStage<List<PartitionStatus>> without(List<PartitionStatus> own) {
-    List<PartitionStatus> batch = own.stream().filter(this::maySuffer).limit(BATCH).toList();
-    return MajoritySurvey.all(batch.stream().map(this::isShared))
+  /**
+   * Leaves out such replicas. It asks other nodes only until a replica is found that counts.
+   *
+   * @param alsoLeaderless whether to leave out every replica whose partition has no leader, too
+   */
+  public CompletionStage<List<PartitionStatus>> without(
+      List<PartitionStatus> own, boolean alsoLeaderless) {
+    Predicate<PartitionStatus> lacksLeader =
+        each ->
+            alsoLeaderless
+                && each.leader().isEmpty()
+                && each.state() != PartitionStatus.State.RESTORING;
+    List<PartitionStatus> batch =
+        own.stream().filter(lacksLeader.or(this::maySuffer)).limit(BATCH).toList();
+    return MajoritySurvey.all(batch.stream().map(each -> isShared(each, lacksLeader.test(each))))
         .thenCompose(
             shared -> {
               List<PartitionStatus> rest = new ArrayList<>(own);
@@ -37,7 +49,7 @@ public record SharedFailures(ActorSystem<?> system, NodeState state, Addresses a
                   .mapToObj(batch::get)
                   .forEach(rest::remove);
               return own.size() - rest.size() == BATCH
-                  ? without(rest)
+                  ? without(rest, alsoLeaderless)
                   : CompletableFuture.completedStage(rest);
             });
   }
@@ -49,13 +61,17 @@ public record SharedFailures(ActorSystem<?> system, NodeState state, Addresses a
         : own.detail().isEmpty() && own.leader().isEmpty();
   }
 
-  private CompletionStage<Boolean> isShared(PartitionStatus own) {
+  private CompletionStage<Boolean> isShared(PartitionStatus own, boolean lacksLeader) {
     MappedPartition partition = state.map().partitions().get(own.partition());
     return partition == null
         ? CompletableFuture.completedStage(false)
         : new MajoritySurvey(system, state, addresses, Set.of())
             .glance(partition, PATIENCE)
-            .thenApplyAsync(seen -> seen.isCrippled(this::isDown), system.executionContext());
+            .thenApplyAsync(
+                seen ->
+                    (maySuffer(own) && seen.isCrippled(this::isDown))
+                        || (lacksLeader && seen.isLeaderless(state.presence()::isPresent)),
+                system.executionContext());
   }
 
   /** A node that has just been deployed may not have heard all running nodes yet. */

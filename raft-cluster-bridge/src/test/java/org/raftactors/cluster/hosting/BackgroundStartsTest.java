@@ -142,14 +142,18 @@ class BackgroundStartsTest {
     }
     assertThat(
             Health.byTheMap(
-                state, new NodePlacement(settings, state, ProcessEnvironment.real())::nextChange))
+                state,
+                new NodePlacement(settings, state, ProcessEnvironment.real())::nextChange,
+                false))
         .containsExactly("p1 has no majority: [n2, n3] cannot be heard");
     state.presence().heard(new NodeId("n3"), List.of());
 
     assertThat(start.candidates()).extracting(ReplicaId::value).containsExactly(1L, 3L);
     assertThat(
             Health.byTheMap(
-                state, new NodePlacement(settings, state, ProcessEnvironment.real())::nextChange))
+                state,
+                new NodePlacement(settings, state, ProcessEnvironment.real())::nextChange,
+                false))
         .isEmpty();
   }
 }

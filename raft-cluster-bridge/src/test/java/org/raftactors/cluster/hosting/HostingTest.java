@@ -435,7 +435,9 @@ class HostingTest {
     awaitOrder(node, "+p1/r1", "+p3/r1", "+p0/r1");
     assertThat(
             Health.byTheMap(
-                state, new NodePlacement(settings, state, ProcessEnvironment.real())::nextChange))
+                state,
+                new NodePlacement(settings, state, ProcessEnvironment.real())::nextChange,
+                false))
         .anyMatch(text -> text.startsWith("p10 has data here"));
     assertThat(watch(1).wantsSeed(CHILD)).isCompletedWithValue(false);
     change(node, afterSplits(5, 1, 2));

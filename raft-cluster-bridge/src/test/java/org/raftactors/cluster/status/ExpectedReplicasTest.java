@@ -37,7 +37,7 @@ class ExpectedReplicasTest {
     for (int i = 0; i < intervals; i++) {
       state.arrivals().tick(state.map());
     }
-    return Health.byTheMap(state, this::ownReplica);
+    return Health.byTheMap(state, this::ownReplica, false);
   }
 
   @Test

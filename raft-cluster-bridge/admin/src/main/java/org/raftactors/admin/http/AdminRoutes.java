@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.InputStream;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -183,13 +184,27 @@ public final class AdminRoutes {
         health(node::health));
   }
 
-  static Route health(Supplier<CompletionStage<NodeHealth>> source) {
+  /**
+   * Serves the health checks from a source that is told whether to ignore leaderless partitions.
+   */
+  static Route health(Function<Boolean, CompletionStage<NodeHealth>> source) {
     return pathPrefix(
         "health",
         () ->
             concat(
-                path("live", () -> get(() -> health(source.get(), "live", NodeHealth::live))),
-                path("ready", () -> get(() -> health(source.get(), "ready", NodeHealth::ready)))));
+                path(
+                    "live", () -> get(() -> health(source.apply(false), "live", NodeHealth::live))),
+                path(
+                    "ready",
+                    () -> get(() -> parameterOptional("ignore", it -> ready(source, it))))));
+  }
+
+  private static Route ready(
+      Function<Boolean, CompletionStage<NodeHealth>> source, Optional<String> ignore) {
+    String rule = "parameter ignore is '%s', but must be 'leaderless'";
+    return ignore.orElse("leaderless").equals("leaderless")
+        ? health(source.apply(ignore.isPresent()), "ready", NodeHealth::ready)
+        : complete(error(StatusCodes.BAD_REQUEST, "bad-request", rule.formatted(ignore.get())));
   }
 
   private static Route health(

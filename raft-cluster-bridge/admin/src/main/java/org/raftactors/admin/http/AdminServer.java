@@ -134,7 +134,7 @@ final class AdminServer implements OperatorServer {
   private static Route ofClient(ActorSystem<?> system, RaftRemote client) {
     CompletableFuture<String> replaced = client.whenReplaced().toCompletableFuture();
     return concat(
-        AdminRoutes.health(() -> CompletableFuture.completedStage(health(client, replaced))),
+        AdminRoutes.health(any -> CompletableFuture.completedStage(health(client, replaced))),
         AdminRoutes.metrics(system),
         complete(AdminRoutes.error(StatusCodes.NOT_FOUND, "no-node", NO_NODE)));
   }

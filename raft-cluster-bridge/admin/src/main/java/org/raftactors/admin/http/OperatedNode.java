@@ -98,7 +98,7 @@ interface OperatedNode {
   CompletionStage<ClusterChange> undrain(NodeId node);
 
   /** Health of the node, with the problems that keep it from serving. */
-  CompletionStage<NodeHealth> health();
+  CompletionStage<NodeHealth> health(boolean ignoresLeaderless);
 
   /** Changes the number of replicas of each partition. */
   CompletionStage<ClusterChange> replicate(int factor);

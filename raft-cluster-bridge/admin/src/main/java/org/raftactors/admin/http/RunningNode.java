@@ -132,8 +132,8 @@ final class RunningNode implements OperatedNode {
   }
 
   @Override
-  public CompletionStage<NodeHealth> health() {
-    return node.health();
+  public CompletionStage<NodeHealth> health(boolean ignoresLeaderless) {
+    return ignoresLeaderless ? node.healthIgnoringLeaderless() : node.health();
   }
 
   @Override

@@ -185,6 +185,16 @@ class AdminRoutesTest {
   }
 
   @Test
+  void readiness_ignoresLeaderlessPartitions_onlyIfAsked() throws Exception {
+    node.ready = false;
+    answers(503, "{\"ready\":false,\"problems\":[\"not yet\"]}", "GET", "/health/ready");
+    assertThat(send("GET", "/health/ready?ignore=leaderless").statusCode()).isEqualTo(200);
+    var misspelt = send("GET", "/health/ready?ignore=leaderles");
+    assertThat(misspelt.statusCode()).isEqualTo(400);
+    assertThat(misspelt.body()).asString().contains("'leaderles', but must be 'leaderless'");
+  }
+
+  @Test
   void routes_saySo_untilTheNodeHasStarted() throws Exception {
     node.ready = false;
     node.started = false;

@@ -262,9 +262,10 @@ public final class FakeNode implements OperatedNode {
   }
 
   @Override
-  public CompletionStage<NodeHealth> health() {
+  public CompletionStage<NodeHealth> health(boolean ignoresLeaderless) {
+    boolean isReady = ready || (ignoresLeaderless && started);
     return CompletableFuture.completedFuture(
-        new NodeHealth(true, ready, ready ? List.of() : List.of("not yet")));
+        new NodeHealth(true, isReady, isReady ? List.of() : List.of("not yet")));
   }
 
   @Override

@@ -299,6 +299,9 @@ record NodeStops(Visit visit, Writes writes) {
     if (needsOthers) {
       var unusedEnd = visit.cutOff(machine);
       visit.await("a node that is cut off is not ready", () -> !visit.ask(at, at.node()::ready));
+      visit.await(
+          "a node that is cut off leaves the load balancer",
+          () -> !visit.ask(at, at.node()::healthIgnoringLeaderless).ready());
       NodeHealth cutOff = visit.ask(at, at.node()::health);
       visit.expect(
           cutOff.live() && cutOff.ready() == cutOff.problems().isEmpty(),
