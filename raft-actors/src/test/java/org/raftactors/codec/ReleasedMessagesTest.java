@@ -76,7 +76,8 @@ class ReleasedMessagesTest {
         Samples.results(),
         rare(),
         Samples.hosted(ref()),
-        Samples.fenced(ref()));
+        Samples.fenced(ref()),
+        RecordingSamples.all(ref()));
   }
 
   @SuppressWarnings("deprecation") // released programs still send ReadLog
@@ -140,7 +141,8 @@ class ReleasedMessagesTest {
     "0.3.0, 9",
     "0.4.0, 9",
     "0.5.0, 9",
-    "0.6.0, 9"
+    "0.6.0, 9",
+    "0.7.0, 10"
   })
   void releasedMessages_areReadAsBefore(String release, int groups) throws Exception {
     List<List<Object>> samples = samples();
@@ -152,13 +154,8 @@ class ReleasedMessagesTest {
         number = 0;
         continue;
       }
-      String[] parts = line.split(" ", -1);
       Object expected = samples.get(group).get(number++);
-      assertThat(
-              SERIALIZATION
-                  .deserialize(
-                      HexFormat.of().parseHex(parts[2]), Integer.parseInt(parts[0]), parts[1])
-                  .get())
+      assertThat(read(line))
           .as("%s, which release %s wrote as %s", expected, release, line)
           .usingRecursiveComparison()
           .withEqualsForType(ReleasedMessagesTest::samePayload, Payload.class)
@@ -173,9 +170,19 @@ class ReleasedMessagesTest {
    * compared: its records may grow.
    */
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
   void releasedMessages_areWrittenAsBefore(String release) throws Exception {
     assertThat(whatReadersNeed(write())).containsAll(whatReadersNeed(lines(release)));
+  }
+
+  /** A comparison of messages overlooks their traces, which stand beside the commands. */
+  @ParameterizedTest
+  @ValueSource(strings = "0.7.0")
+  void releasedRequests_keepTheirTraces_whenTheyAreRead(String release) throws Exception {
+    List<String> requests =
+        lines(release).stream().filter(line -> line.matches("\\d+ [bh] .*")).toList();
+
+    assertThat(requests).isNotEmpty().map(line -> line(read(line))).isEqualTo(requests);
   }
 
   private static List<String> whatReadersNeed(List<String> lines) {
@@ -198,17 +205,25 @@ class ReleasedMessagesTest {
       if (!lines.isEmpty()) {
         lines.add("");
       }
-      for (Object sample : group) {
-        Serializer serializer = SERIALIZATION.findSerializerFor(sample);
-        lines.add(
-            serializer.identifier()
-                + " "
-                + Serializers.manifestFor(serializer, sample)
-                + " "
-                + HexFormat.of().formatHex(SERIALIZATION.serialize(sample).get()));
-      }
+      group.forEach(sample -> lines.add(line(sample)));
     }
     return lines;
+  }
+
+  private static String line(Object sample) {
+    Serializer serializer = SERIALIZATION.findSerializerFor(sample);
+    return serializer.identifier()
+        + " "
+        + Serializers.manifestFor(serializer, sample)
+        + " "
+        + HexFormat.of().formatHex(SERIALIZATION.serialize(sample).get());
+  }
+
+  private static Object read(String line) {
+    String[] parts = line.split(" ", -1);
+    return SERIALIZATION
+        .deserialize(HexFormat.of().parseHex(parts[2]), Integer.parseInt(parts[0]), parts[1])
+        .get();
   }
 
   private static List<String> lines(String release) throws Exception {

@@ -45,8 +45,8 @@ class ReleasedClusterIT {
 
   static List<String> releases() {
     return UpgradeIT.ALL_ORDERS
-        ? List.of("0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0")
-        : List.of("0.2.0", "0.3.0", "0.5.0", "0.6.0");
+        ? List.of("0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0")
+        : List.of("0.2.0", "0.3.0", "0.6.0", "0.7.0");
   }
 
   @ParameterizedTest

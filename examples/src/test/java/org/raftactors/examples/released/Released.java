@@ -48,7 +48,7 @@ public final class Released {
    */
   public static List<String> ofAllReleases(String list) throws IOException {
     List<String> all = new ArrayList<>();
-    for (String release : List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0")) {
+    for (String release : List.of("0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0")) {
       all.addAll(lines(list + "-" + release + ".txt"));
     }
     return all;

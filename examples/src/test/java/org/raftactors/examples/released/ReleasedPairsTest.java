@@ -21,7 +21,6 @@ import org.raftactors.Rejection;
 import org.raftactors.cluster.Restore;
 import org.raftactors.cluster.StalledPair;
 import org.raftactors.core.post.Letter.Stage;
-import org.raftactors.examples.released.Depots.Close;
 import org.raftactors.examples.released.Depots.Note;
 import org.raftactors.examples.released.Depots.Open;
 import org.raftactors.examples.released.Depots.Shelf;
@@ -48,7 +47,7 @@ class ReleasedPairsTest {
   @TempDir private Path directory = Path.of("");
 
   @ParameterizedTest
-  @CsvSource({"0.6.0, 7"})
+  @CsvSource({"0.6.0, 7", "0.7.0, 8"})
   void nodeAndReadModel_continueWithTheDataOfARelease(String release, int level) throws Exception {
     unpack(release);
     try (DepotNode node = new DepotNode(directory, STILL)) {
@@ -68,7 +67,7 @@ class ReleasedPairsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.6.0, 7"})
+  @CsvSource({"0.6.0, 7", "0.7.0, 8"})
   void node_rebuildsItsRowsFromTheSnapshotsAndLogsOfARelease(String release, int level)
       throws Exception {
     unpack(release);
@@ -80,7 +79,7 @@ class ReleasedPairsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0.6.0, 7"})
+  @CsvSource({"0.6.0, 7", "0.7.0, 8"})
   void newCluster_continuesFromTheBackupOfARelease(String release, int level) throws Exception {
     unpack(release);
     Path restored = directory.resolve("restored");
@@ -130,7 +129,11 @@ class ReleasedPairsTest {
     for (String sender : ENDED) {
       PATIENTLY.untilAsserted(() -> assertMarks(node, sender, 0, Stage.ABSENT));
     }
-    assertMarks(node, "live", 1, Stage.LIVE);
+    if (level < 8) { // Only from that level on are pairs of keys with rows forgotten.
+      assertMarks(node, "live", 1, Stage.LIVE);
+    } else {
+      PATIENTLY.untilAsserted(() -> assertMarks(node, "live", 0, Stage.ABSENT));
+    }
     List<String> arrived = new ArrayList<>(List.of("f1", "a1", "r1", "l1"));
     for (String sender : List.of("forgotten", "alone", "retired", "live")) {
       node.ship(sender, HUB, sender.charAt(0) + "1"); // a retry, which sends nothing
@@ -169,7 +172,7 @@ class ReleasedPairsTest {
   @Test
   @EnabledIfSystemProperty(named = "released.write", matches = "[\\w.-]+")
   void nextRelease_isRecorded() throws Exception {
-    try (DepotNode node = new DepotNode(directory, forgettingAfter("4s"))) {
+    try (DepotNode node = new DepotNode(directory, forgettingAfter("10s"))) {
       node.follow(model());
       recordPairs(node);
     }
@@ -197,20 +200,24 @@ class ReleasedPairsTest {
     Zip.pack(directory, file(System.getProperty("released.write")));
   }
 
+  /** Each pair begins so much later than the one before it that all are in different stages. */
   private void recordPairs(DepotNode node) {
     List.of(HUB, "live", "alone", "retired", "kept", "hanging")
         .forEach(depot -> node.run(new Open(depot)));
-    for (String sender : List.of("forgotten", "alone", "retired", "live")) {
-      node.ship(sender, HUB, sender.charAt(0) + "1");
-      PATIENTLY.until(() -> node.waiting(sender) == 0);
-    }
-    PATIENTLY.until(() -> model().parcelsOf(HUB).endsWith("l1"));
+    shipFirstParcel(node, "forgotten");
     PATIENTLY.until(() -> node.stage("forgotten", HUB) == Stage.ABSENT);
-    node.run(new Close("alone"));
-    PATIENTLY.until(() -> node.sent("alone", HUB) == 0);
-    node.run(new Close("retired"));
+    shipFirstParcel(node, "alone");
+    PATIENTLY.until(() -> node.stage("alone", HUB) == Stage.RETIRED);
+    shipFirstParcel(node, "retired");
     PATIENTLY.until(() -> node.stage("alone", HUB) == Stage.ALONE);
     PATIENTLY.until(() -> node.stage("retired", HUB) == Stage.RETIRED);
+    shipFirstParcel(node, "live");
+    PATIENTLY.until(() -> model().parcelsOf(HUB).endsWith("l1"));
+  }
+
+  private static void shipFirstParcel(DepotNode node, String sender) {
+    node.ship(sender, HUB, sender.charAt(0) + "1");
+    PATIENTLY.until(() -> node.waiting(sender) == 0);
   }
 
   private static void recordStalls(DepotNode node) {

@@ -37,7 +37,14 @@ class ReleasedRecordingTest {
   @TempDir private Path directory = Path.of("");
 
   @ParameterizedTest
-  @CsvSource({"0.5.0, 6, false", "0.5.0, 6, true", "0.6.0, 7, false", "0.6.0, 7, true"})
+  @CsvSource({
+    "0.5.0, 6, false",
+    "0.5.0, 6, true",
+    "0.6.0, 7, false",
+    "0.6.0, 7, true",
+    "0.7.0, 8, false",
+    "0.7.0, 8, true"
+  })
   void nodeAndProjection_continueWithTheDataOfARelease(
       String release, int level, boolean rebuildsRows) throws Exception {
     unpack(release);
@@ -58,7 +65,9 @@ class ReleasedRecordingTest {
     "0.5.0, 6, backup, 2",
     "0.5.0, 6, point, 4",
     "0.6.0, 7, backup, 2",
-    "0.6.0, 7, point, 4"
+    "0.6.0, 7, point, 4",
+    "0.7.0, 8, backup, 2",
+    "0.7.0, 8, point, 4"
   })
   void newCluster_continuesFromABackupOrRestorePointOfARelease(
       String release, int level, String source, int payments) throws Exception {

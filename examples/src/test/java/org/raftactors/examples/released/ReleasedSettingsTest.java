@@ -19,7 +19,7 @@ class ReleasedSettingsTest {
   @TempDir private Path directory = Path.of("");
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
   void releasedKeys_areStillThere(String release) throws Exception {
     assertThat(keys(ReleasedSettings.describe()))
         .as("a key with a better name keeps the released one as an alias")
@@ -27,7 +27,7 @@ class ReleasedSettingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
   void processes_endWithTheReleasedExitCodes(String release) throws Exception {
     assertThat(ReleasedSettings.describe())
         .containsAll(
@@ -35,7 +35,7 @@ class ReleasedSettingsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
   void node_works_withEveryReleasedDefaultWrittenOut(String release) throws Exception {
     int port = FreePorts.one();
     Config own =
