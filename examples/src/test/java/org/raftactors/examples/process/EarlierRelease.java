@@ -38,7 +38,10 @@ enum EarlierRelease {
   FIFTH("f7988e6d", 6),
 
   /** Release 0.6.0. */
-  SIXTH("71d54452", 7);
+  SIXTH("71d54452", 7),
+
+  /** Release 0.7.0. */
+  SEVENTH("7385f2e0a", 8);
 
   /** A service that records needs only these modules. */
   private static final List<String> CORE =
@@ -57,7 +60,7 @@ enum EarlierRelease {
   private static final Pattern NOT_OF_A_NODE =
       Pattern.compile(
           "/(testkit|benchmark|chaos|simulation|embedding|examples/process|demo|recipes)/"
-              + "|/ThrowAwayCa|/DiskSimulation|/MachineTestKit");
+              + "|/ThrowAwayCa|/DiskSimulation|/MachineTestKit|/RaftTracing");
 
   /** {@link SwitchOverIT} runs this recipe as the release has taught it. */
   private static final String LEDGER = "recipes/Ledger.java";

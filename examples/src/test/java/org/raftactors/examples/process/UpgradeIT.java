@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.raftactors.ProposalResult;
 import org.raftactors.RejectCause;
@@ -39,7 +41,7 @@ import org.raftactors.examples.released.Released;
 import org.raftactors.testkit.ports.FreePorts;
 
 /**
- * Clusters of 0.1.0, 0.5.0 and 0.6.0 are upgraded under load, as the manual says, and nodes go
+ * Clusters of 0.1.0, 0.6.0 and 0.7.0 are upgraded under load, as the manual says, and nodes go
  * back. With {@code -Dupgrade.orders=all}, so are clusters of the releases in between, with every
  * kind of state, and each node is upgraded and taken back beside every combination of releases on
  * the other two.
@@ -96,9 +98,13 @@ class UpgradeIT {
   }
 
   static Stream<Arguments> recentClusters() {
-    return Stream.of(EarlierRelease.FOURTH, EarlierRelease.FIFTH, EarlierRelease.SIXTH)
-        .filter(release -> ALL_ORDERS || release != EarlierRelease.FOURTH)
+    return since(EarlierRelease.FOURTH).stream()
         .flatMap(release -> kinds().stream().map(kind -> Arguments.of(release, kind)));
+  }
+
+  /** Returns the last two releases, or with all orders each release from the given one on. */
+  private static Set<EarlierRelease> since(EarlierRelease first) {
+    return EnumSet.range(ALL_ORDERS ? first : EarlierRelease.SIXTH, EarlierRelease.SEVENTH);
   }
 
   @Tag("release")
@@ -121,17 +127,14 @@ class UpgradeIT {
     try (Workload load = new Workload(cluster.nodes(), 1, PAUSE)) {
       for (int number : BACK_BEFORE_THE_LAST) {
         awaitProgress(client, archive);
-        assertThat(ask(client, "/raise/" + NEW_LEVEL)).isEqualTo("false");
+        if (release.level() < NEW_LEVEL) {
+          assertThat(ask(client, "/raise/" + NEW_LEVEL)).isEqualTo("false");
+        }
         step(number, release, load);
       }
-      // Release 0.6.0 begins at its own level. In the others, the archive has raised the level.
-      int level = release == EarlierRelease.SIXTH ? 7 : 5;
-      awaiting("the hint at the new level")
-          .untilAsserted(
-              () ->
-                  assertThat(cluster.client.get(cluster.node(1), "/cluster/explain").body())
-                      .contains("is at format level " + level, "raise-level " + NEW_LEVEL));
-      awaiting("the new level").untilAsserted(() -> admin(0, "raise-level", "" + NEW_LEVEL));
+      if (release.level() < NEW_LEVEL) {
+        raiseLevel(release);
+      }
       awaiting("the new level in the table")
           .untilAsserted(
               () -> assertThat(admin(0, "nodes")).contains("level of the cluster: " + NEW_LEVEL));
@@ -144,6 +147,17 @@ class UpgradeIT {
     Programs.Result check =
         Programs.run("bin/kv-admin", "log-archive", "check", "--from", archive.toString());
     assertThat(check.status()).as(check.output()).isZero();
+  }
+
+  private void raiseLevel(EarlierRelease release) {
+    // From 0.6.0 on, a cluster begins at its release's level. Before, the archive has raised it.
+    int level = release.compareTo(EarlierRelease.SIXTH) >= 0 ? release.level() : 5;
+    awaiting("the hint at the new level")
+        .untilAsserted(
+            () ->
+                assertThat(cluster.client.get(cluster.node(1), "/cluster/explain").body())
+                    .contains("is at format level " + level, "raise-level " + NEW_LEVEL));
+    awaiting("the new level").untilAsserted(() -> admin(0, "raise-level", "" + NEW_LEVEL));
   }
 
   @Tag("release")
@@ -191,11 +205,8 @@ class UpgradeIT {
                     .anyMatch(now::isBefore));
   }
 
-  static List<EarlierRelease> journals() {
-    return ALL_ORDERS
-        ? List.of(
-            EarlierRelease.THIRD, EarlierRelease.FOURTH, EarlierRelease.FIFTH, EarlierRelease.SIXTH)
-        : List.of(EarlierRelease.FIFTH, EarlierRelease.SIXTH);
+  static Set<EarlierRelease> journals() {
+    return since(EarlierRelease.THIRD);
   }
 
   @Tag("release")
@@ -236,15 +247,16 @@ class UpgradeIT {
   @Tag("long")
   @Test
   void recordingService_losesNothing_whileAllItsNodesAreUpgradedAndGoBack() throws Exception {
-    upgradeARecordingServiceAndGoBack(EarlierRelease.SIXTH);
+    upgradeARecordingServiceAndGoBack(EarlierRelease.SEVENTH);
   }
 
   @Tag("release")
   @Tag("upgrades")
-  @Test
-  void serviceOfTheFifthRelease_losesNothing_whileAllItsNodesAreUpgradedAndGoBack()
-      throws Exception {
-    upgradeARecordingServiceAndGoBack(EarlierRelease.FIFTH);
+  @ParameterizedTest
+  @EnumSource(names = {"FIFTH", "SIXTH"})
+  void serviceOfAnOlderRelease_losesNothing_whileAllItsNodesAreUpgradedAndGoBack(
+      EarlierRelease release) throws Exception {
+    upgradeARecordingServiceAndGoBack(release);
   }
 
   /** The projection runs on n1, so each release continues from an offset of the other release. */
@@ -437,7 +449,8 @@ class UpgradeIT {
     }
     exchange(number, release, load);
     assertLevels(release);
-    if (!upgraded.contains(cluster.node(number))) {
+    // Nodes cannot tell releases of one level apart, so those must read all that they are sent.
+    if (!upgraded.contains(cluster.node(number)) && release.level() < NEW_LEVEL) {
       excuseMessagesForTheFormerProcess(cluster.node(number), release, load);
     }
   }
@@ -557,7 +570,7 @@ class UpgradeIT {
     }
     List<NodeProcess> old =
         cluster.nodes().stream().filter(node -> !upgraded.contains(node)).toList();
-    if (!old.isEmpty() && release != EarlierRelease.FIRST) {
+    if (!old.isEmpty() && release != EarlierRelease.FIRST && release.level() < NEW_LEVEL) {
       for (NodeProcess node : upgraded) {
         awaiting("a refusal of the new level")
             .untilAsserted(
