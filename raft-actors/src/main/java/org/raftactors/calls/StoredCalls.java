@@ -11,6 +11,9 @@ import org.raftactors.post.Post;
  */
 public interface StoredCalls {
 
+  /** So many {@link #refused} outcomes stop a kind. */
+  int MOST_REFUSED = 256;
+
   /** Is told while an entry is applied, so it must only take notes. */
   interface Listener {
     /** A committed entry has made a call. */
@@ -55,8 +58,8 @@ public interface StoredCalls {
    */
   Page scan(long first, long last, byte @Nullable [] from, int limit);
 
-  /** Returns the place at which a {@link #scan} goes on behind all calls of a key. */
-  byte[] placeAfter(String key);
+  /** Returns the place at which a {@link #scan} finds the calls of a key from an id on. */
+  byte[] placeOf(String key, String id);
 
   /**
    * Returns the number of calls of each kind that has any. After a start, a split or a merge, the
@@ -72,11 +75,19 @@ public interface StoredCalls {
 
   /**
    * Returns the number of a kind's stored outcomes whose letters still wait. It leaves out those
-   * from before the last start, split or merge, and all but a few of each stalled key. It stops
-   * rising at some thousand.
+   * from before the last start, split or merge, and those of stalled keys. It stops rising at some
+   * thousand.
    */
   int unsettled(String kind);
 
-  /** Returns how many outcomes have left that number so far only because their keys stalled. */
+  /**
+   * Returns the number of a kind's outcomes whose keys have stalled, but only a few of each key. It
+   * stops rising at {@link #MOST_REFUSED}, and each accepted outcome lowers it by one.
+   */
+  int refused(String kind);
+
+  /**
+   * Returns how many outcomes have ceased to be {@link #unsettled} only because their keys stalled.
+   */
   long setAside(String kind);
 }

@@ -231,6 +231,11 @@ public final class SnapshotSource {
     told = false;
   }
 
+  /** Returns the log time of the last entry that was counted. */
+  public long timestampMillis() {
+    return timestampMillis;
+  }
+
   /** Counts an entry; false if its bytes are not what the proposer encoded. */
   public boolean add(LogEntry entry) {
     unsavedSince(entry.timestampMillis());

@@ -39,7 +39,9 @@ public final class Attempts implements Extension {
         }
       };
 
-  private static final long TIME_TO_END = Duration.ofSeconds(3).toNanos();
+  /** A stopping node waits so long for its attempts. */
+  static final Duration TIME_TO_END = Duration.ofSeconds(3);
+
   private static final long LOOK_EVERY = Duration.ofMillis(20).toNanos();
 
   final CallEnvironment environment;
@@ -50,6 +52,7 @@ public final class Attempts implements Extension {
   private volatile Predicate<String> isPaused = kind -> false;
   private volatile IntSupplier nodes = () -> 1;
   private volatile boolean nodeStops;
+  private volatile boolean nodeHasStopped;
   private boolean isClosed;
 
   public Attempts(CallEnvironment environment) {
@@ -118,9 +121,14 @@ public final class Attempts implements Extension {
     return nodeStops;
   }
 
+  boolean nodeHasStopped() {
+    return nodeHasStopped;
+  }
+
   /**
    * Lets the node's replicas start no more attempts. The stage completes when the running attempts
-   * have sent their outcomes, or when they are interrupted after three seconds.
+   * have sent their outcomes, or when they are interrupted after three seconds. No outcome counts
+   * from then on, because a handler may take the interruption for the provider's refusal.
    */
   public CompletionStage<Done> stopNode() {
     nodeStops = true;
@@ -131,10 +139,11 @@ public final class Attempts implements Extension {
 
   private void awaitAttempts(long since, CompletableFuture<Done> ended) {
     Predicate<Job> ofNode = job -> job.queue.sweep.isOfNode();
-    if (environment.nanos() - since < TIME_TO_END
+    if (environment.nanos() - since < TIME_TO_END.toNanos()
         && runners().stream().anyMatch(runner -> runner.isBusyWith(ofNode))) {
       var unused = environment.after(LOOK_EVERY, () -> awaitAttempts(since, ended));
     } else {
+      nodeHasStopped = true;
       runners().forEach(runner -> runner.interrupt(ofNode, job -> "its node stops"));
       ended.complete(Done.getInstance());
     }

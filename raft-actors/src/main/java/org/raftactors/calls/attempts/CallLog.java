@@ -3,6 +3,7 @@ package org.raftactors.calls.attempts;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.raftactors.calls.attempts.KindStatus.Cause;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
 import org.slf4j.LoggerFactory;
@@ -17,13 +18,67 @@ final class CallLog {
 
   private CallLog() {}
 
-  static void hasNoHandler(long partition, String kind) {
+  /** Waiting for places or for the rate is no fault, so it gets only a notice. */
+  static void isHeldBack(long partition, String kind, Cause cause) {
+    String format = "p{} has calls of the kind {}, which wait because {}";
+    ThrottledLog log = LOG.about(List.of(kind, cause));
+    if (cause == Cause.NONE || cause == Cause.RATE_LIMITED) {
+      log.info(format, partition, LogText.key(kind), adviceFor(cause));
+    } else {
+      log.warn(format, partition, LogText.key(kind), adviceFor(cause));
+    }
+  }
+
+  private static String adviceFor(Cause cause) {
+    return switch (cause) {
+      case NO_HANDLER ->
+          "this build has no handler for them. Deploy a build whose Calls has this kind, or run"
+              + " `cancel-calls`";
+      case HELD ->
+          "the cluster comes from a restore or a recovery, or this node does not know yet that it"
+              + " does not. Check them with `calls`, and then run `resume-calls`";
+      case PAUSED -> "an operator has paused this kind. Run `unpause-calls KIND`";
+      case SWITCHED_OFF ->
+          "the settings switch calls off. Restart with raft-actors.background-work.enabled and"
+              + " raft-actors.background-work.calls set to on";
+      case OUTCOMES_WAIT ->
+          "too many outcomes have not reached their keys. If the keys refuse them, `stalled-pairs`"
+              + " lists them, so deploy a fix";
+      case KEY_HELD_BACK ->
+          "their keys are suspended, or refuse their own messages. Run `explain` for the way out";
+      case PAST_DEADLINE ->
+          "they are past their deadlines by this node's clock, but have not ended. Check that"
+              + " clock, and run `explain`";
+      case RATE_LIMITED -> "they exceed this node's share of the rate, which Calls.rate sets";
+      default -> "their keys get no further places, whose number Calls.limit sets";
+    };
+  }
+
+  static void hasTooManyThreads(String kind, int abandoned) {
     LOG.about(kind)
-        .warn(
-            "p{} has calls of the kind {}, which wait because this build has no handler for them."
-                + " Deploy a build whose Calls has this kind",
-            partition,
+        .error(
+            "{} abandoned threads of the kind {} still hang, so further ones keep their places."
+                + " Restart this node, and give the handler's client a timeout",
+            abandoned,
             LogText.key(kind));
+  }
+
+  static void isAbandoned(Job job) {
+    LOG.about(job.call.kind())
+        .warn(
+            "an attempt of {} still runs a minute after its interruption, so it loses its place,"
+                + " and is repeated. Give the handler's client a timeout. Its key is {}",
+            nameOf(job),
+            LogText.redactKey(job.call.key()));
+  }
+
+  static void hasLateOutcome(Job job) {
+    LOG.about(job.call.kind())
+        .warn(
+            "an attempt of {} has given an outcome after its interruption, and that outcome counts."
+                + " A handler must not turn an interruption into an outcome. Its key is {}",
+            nameOf(job),
+            LogText.redactKey(job.call.key()));
   }
 
   static void hasNoThread(String kind, Throwable failure) {

@@ -3,6 +3,7 @@ package org.raftactors.calls.attempts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.calls.PendingCall;
+import org.raftactors.calls.StoredCalls;
 import org.raftactors.calls.attempts.KindStatus.Cause;
 import org.raftactors.core.step.StepBound;
 
@@ -15,10 +16,11 @@ final class CallQueue {
   /** A call is young for so long. */
   static final long YOUNG_MILLIS = 60_000;
 
-  private static final StepBound MOST_OUTCOMES = new StepBound("outcomes on their way", 256, 2);
+  private static final StepBound MOST_OUTCOMES =
+      new StepBound("outcomes on their way", StoredCalls.MOST_REFUSED, 2);
 
   /** Outcomes that keep arriving raise that bound by at most this factor. */
-  private static final int MOST_GROWTH = 8;
+  private static final long MOST_GROWTH = 8;
 
   private static final PendingCall UNKNOWN = new PendingCall("", "", "", 0, Long.MAX_VALUE);
 
@@ -28,12 +30,18 @@ final class CallQueue {
   final CallSweep sweep;
   final CallRunner runner;
   final OldCalls old;
+  private final CallSchedule schedule;
 
   /** The number of pending calls. The sweep writes it. */
   volatile long count;
 
-  /** The stored outcomes whose letters wait. */
+  /** The stored outcomes whose letters are on their way. */
   int unsettled;
+
+  /** The outcomes that keys have refused, less one for each that a key has accepted since. */
+  int refused;
+
+  int running;
 
   /** The outcomes of stalled keys that have ceased to count as unsettled. */
   long setAside;
@@ -54,39 +62,67 @@ final class CallQueue {
   int ahead = 1;
 
   @Nullable Trouble trouble;
+  private long troubleAtMillis;
   private @Nullable PendingCall oldestOnDisk;
 
   CallQueue(String kind, CallSweep sweep, CallRunner runner, long firstPosition) {
     this.kind = kind;
     this.sweep = sweep;
     this.runner = runner;
+    this.schedule = runner.ask(it -> it);
     this.old = new OldCalls(firstPosition);
   }
 
   boolean mayStart() {
-    return !isClosed && sweep.leads() && !sweep.isStopping() && obstacle() == Cause.NONE;
+    Cause obstacle = obstacle();
+    return (obstacle == Cause.NONE || (obstacle == Cause.OUTCOMES_WAIT && mayLeak()))
+        && !isClosed
+        && sweep.leads()
+        && !sweep.isStopping();
   }
 
-  private Cause obstacle() {
+  /**
+   * Only an attempt can show that other keys accept their outcomes. It must be able to store it.
+   */
+  private boolean mayLeak() {
+    return schedule.hasLeak() && refused > 0 && uncommitted == 0 && unsettled < MOST_OUTCOMES.get();
+  }
+
+  Cause obstacle() {
     Cause ofNode = sweep.obstacle(kind);
     if (ofNode != Cause.NONE) {
       return ofNode;
     } else if (!runner.hasHandler()) {
       return Cause.NO_HANDLER;
-    } else if (uncommitted > 0 && runner.ask(CallSchedule::isFullOfOutcomes)) {
-      return Cause.OUTCOMES_WAIT; // A partition that commits its outcomes still goes on.
     }
-    long settled = Math.max(settledLately, settled() - settledAtReview);
-    long most = Math.min(MOST_OUTCOMES.get() + settled, MOST_OUTCOMES.get() * (long) MOST_GROWTH);
-    return uncommitted + unsettled >= most ? Cause.OUTCOMES_WAIT : Cause.NONE;
+    return outcomesWait() ? Cause.OUTCOMES_WAIT : Cause.NONE;
+  }
+
+  boolean outcomesWait() {
+    if (uncommitted > 0 && schedule.isFullOfOutcomes()) {
+      return true; // A partition that commits its outcomes still goes on.
+    }
+    // Refusals let running attempts count, or the room for one outcome would fill all places.
+    int waiting = uncommitted + unsettled + refused + Math.min(running, refused);
+    long growth = Math.max(0, Math.max(settledLately, settled() - settledAtReview) - refused);
+    return waiting >= Math.min(MOST_OUTCOMES.get() + growth, MOST_OUTCOMES.get() * MOST_GROWTH);
   }
 
   private long settled() {
     return committed - unsettled - setAside;
   }
 
+  void noteTrouble(PendingCall call, Cause cause, String exception) {
+    trouble = new Trouble(call, cause, exception);
+    troubleAtMillis = sweep.nowMillis();
+  }
+
+  /** A cause that still holds comes up again each minute, but a backlog can outlast it by hours. */
   void outcomeSent() {
     uncommitted++;
+    if (trouble != null && sweep.nowMillis() - troubleAtMillis > 2 * YOUNG_MILLIS) {
+      trouble = null;
+    }
   }
 
   void outcomeCommitted() {
@@ -108,8 +144,12 @@ final class CallQueue {
     settledAtReview = settled;
   }
 
+  long ageOf(PendingCall call) {
+    return sweep.nowMillis() - call.madeAtMillis();
+  }
+
   boolean hasCallsOnDisk() {
-    return old.isDue() || old.hasPostponed();
+    return old.isDue(key -> true) || old.hasPostponed();
   }
 
   void sawOnDisk(PendingCall call) {
@@ -134,8 +174,8 @@ final class CallQueue {
    * @param threadHangs is true if any thread of the kind hangs. It keeps its place even if its call
    *     has ended, or belongs to another partition or leadership
    */
-  KindStatus.Waiting status(
-      List<Job> onHeap, boolean threadHangs, Cause otherwise, long nowMillis) {
+  KindStatus.Waiting status(List<Job> onHeap, boolean threadHangs, Cause otherwise) {
+    long nowMillis = sweep.nowMillis();
     PendingCall oldest =
         oldestOnDisk != null && (!lacksOldest || hasCallsOnDisk()) ? oldestOnDisk : UNKNOWN;
     Trouble worst = trouble;

@@ -28,6 +28,11 @@ final class CallRunner {
 
   private static final long NEVER = Long.MAX_VALUE;
 
+  /** An attempt that goes on after its interruption keeps its place for so long. */
+  private static final long PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
+
+  private static final int MOST_ABANDONED_THREADS = 128;
+
   /** A kind without a handler has no places. */
   record Limits(String kind, int places, Duration timeout, long spacingNanos) {
     static Limits of(CallKind kind) {
@@ -47,6 +52,10 @@ final class CallRunner {
    */
   private boolean isThreadComing;
 
+  /** No running attempt has to be interrupted or abandoned before this time. */
+  private long nextEnd = NEVER;
+
+  private int abandonedThreads;
   private long timerAt = NEVER;
   private Runnable cancelTimer = () -> {};
   private boolean isClosed;
@@ -58,8 +67,7 @@ final class CallRunner {
     this.attempts = attempts;
     this.limits = limits;
     this.environment = attempts.environment;
-    this.schedule =
-        new CallSchedule(limits.places(), new Pace(limits.spacingNanos(), attempts), environment);
+    this.schedule = new CallSchedule(limits, attempts);
   }
 
   boolean hasHandler() {
@@ -86,7 +94,7 @@ final class CallRunner {
     if (isClosed) {
       return;
     }
-    wakeAt(schedule.advance(environment.nanos()));
+    wakeAt(Math.min(nextEnd, schedule.advance(environment.nanos())));
     if (!isThreadComing && schedule.hasWork()) {
       CompletableFuture<Boolean> woken = idle.pollLast();
       isThreadComing = true;
@@ -121,39 +129,54 @@ final class CallRunner {
     if (time == timerAt) {
       timerAt = NEVER;
       long now = environment.nanos();
-      interrupt(job -> job.until <= now, job -> CallLog.endOfTime(job, limits.timeout()));
-      schedule.places.running.stream()
-          .filter(job -> !job.hasTimedOut)
-          .mapToLong(job -> job.until)
-          .min()
-          .ifPresent(this::wakeAt);
+      if (nextEnd <= now) {
+        endOverdue(now);
+      }
       proceed();
     }
   }
 
-  /** A thread keeps its place until it leaves the handler. A stage loses its place at once. */
+  private void endOverdue(long now) {
+    interrupt(job -> job.until <= now, job -> CallLog.endOfTime(job, limits.timeout()));
+    nextEnd = NEVER;
+    for (Job job : List.copyOf(schedule.places.running())) {
+      if (job.until > now || !abandon(job, now)) {
+        nextEnd = Math.min(nextEnd, job.until);
+      }
+    }
+  }
+
+  /** The attempts keep their places until they end, or until they are abandoned. */
   synchronized void interrupt(Predicate<Job> which, Function<Job, String> reason) {
-    for (Job job : List.copyOf(schedule.places.running)) {
+    for (Job job : List.copyOf(schedule.places.running())) {
       if (!job.hasTimedOut && which.test(job)) {
         job.hasTimedOut = true;
+        job.until = environment.nanos() + PATIENCE_NANOS;
         timedOut++;
         schedule.noteTrouble(job, Cause.TIMING_OUT, "");
         CallLog.isInterrupted(job, reason.apply(job));
         if (job.interruption != null) {
           job.interruption.run();
-        } else {
-          abandon(job);
+        } else if (job.cancellation != null) {
+          // Cancelling runs the stage's dependents, which belong to the application and may block.
+          var unused = startThread(job.cancellation);
         }
       }
     }
   }
 
-  /** Cancelling runs the stage's dependents, which belong to the application and may block. */
-  private void abandon(Job job) {
-    schedule.failed(job);
-    if (job.cancellation != null) {
-      var unused = startThread(job.cancellation);
+  /** Frees the place of an attempt that does not end. Returns false if it has to keep it. */
+  private boolean abandon(Job job, long now) {
+    if (job.isHanging() && abandonedThreads == MOST_ABANDONED_THREADS) {
+      job.until = now + PATIENCE_NANOS;
+      CallLog.hasTooManyThreads(limits.kind(), abandonedThreads);
+      return false;
     }
+    job.isAbandoned = job.isHanging();
+    abandonedThreads += job.isAbandoned ? 1 : 0;
+    CallLog.isAbandoned(job);
+    schedule.failed(job);
+    return true;
   }
 
   private final class Worker implements Runnable {
@@ -168,6 +191,7 @@ final class CallRunner {
         wasCalled = job == null;
         if (job != null) {
           attempt(job);
+          environment.resetThread();
         } else if (!waitFor(woken)) {
           return;
         }
@@ -179,7 +203,7 @@ final class CallRunner {
         isThreadComing &= !wasCalled;
         Job job = isClosed ? null : schedule.start();
         if (job != null) {
-          long millisLeft = job.stored.deadlineMillis() - environment.wallClockMillis();
+          long millisLeft = job.stored.deadlineMillis() - job.queue.sweep.nowMillis();
           long nanos =
               Math.min(
                   TimeUnit.NANOSECONDS.convert(limits.timeout()),
@@ -188,7 +212,7 @@ final class CallRunner {
           job.runsUntilDeadline = millisLeft < limits.timeout().toMillis();
           job.interruption = Objects.requireNonNull(interruption);
           job.cancellation = null;
-          wakeAt(job.until);
+          nextEnd = Math.min(nextEnd, job.until);
         } else if (isClosed) {
           woken.complete(false);
         } else {
@@ -226,21 +250,20 @@ final class CallRunner {
       job.interruption = null;
       job.cancellation = () -> cancel(returned);
       isLate = job.hasTimedOut;
+      abandonedThreads -= job.isAbandoned ? 1 : 0;
     }
     Thread.interrupted(); // It was meant for this attempt, and none can follow now.
     span.leave();
     try {
-      var unused = stage.whenComplete((command, failure) -> end(job, span, command, failure));
+      var unused =
+          stage.whenComplete(
+              (command, failure) ->
+                  environment.runAsApplication(() -> end(job, span, command, failure)));
     } catch (Throwable e) {
       end(job, span, null, e);
     }
     if (isLate) {
-      change(
-          any -> {
-            if (schedule.places.running.contains(job)) {
-              abandon(job);
-            }
-          });
+      cancel(stage);
     }
   }
 
@@ -248,7 +271,7 @@ final class CallRunner {
     try {
       (stage instanceof Future<?> future ? future : stage.toCompletableFuture()).cancel(true);
     } catch (UnsupportedOperationException cannotBeCancelled) {
-      // It has lost its place, and its outcome still counts.
+      // It keeps its place, and its outcome still counts.
     }
   }
 
@@ -268,12 +291,24 @@ final class CallRunner {
       return;
     }
     span.end(null);
-    synchronized (this) {
-      succeeded += job.hasTimedOut ? 0 : 1;
-      schedule.succeeded(job, outcome);
-      proceed();
+    if (accept(job, outcome)) {
+      job.queue.sweep.outcomes.add(outcome, () -> change(any -> schedule.hasArrived(job, outcome)));
     }
-    job.queue.sweep.outcomes.add(outcome, () -> change(any -> schedule.hasArrived(job, outcome)));
+  }
+
+  /** Returns false after a stop, whose interruption may have caused the outcome. */
+  private synchronized boolean accept(Job job, Letter outcome) {
+    if (isClosed || job.queue.sweep.hasStopped()) {
+      schedule.failed(job);
+      return false;
+    } else if (job.hasTimedOut) {
+      CallLog.hasLateOutcome(job);
+    } else {
+      succeeded++;
+    }
+    schedule.succeeded(job, outcome);
+    proceed();
+    return true;
   }
 
   private void fail(Job job, Throwable failure, BiConsumer<Job, Throwable> log) {
@@ -312,7 +347,7 @@ final class CallRunner {
         succeeded,
         failed,
         timedOut,
-        schedule.places.running.size(),
+        schedule.places.running().size(),
         attempts.isPaused(limits.kind()),
         schedule.failures.onlyFails(environment.nanos()),
         schedule.waiting());

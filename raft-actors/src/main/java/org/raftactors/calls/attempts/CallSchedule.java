@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -21,6 +22,10 @@ import org.raftactors.core.step.StepBound;
  * Decides which call of one kind is attempted next on a node. It has neither threads nor timers,
  * and belongs to the holder of its {@link CallRunner}'s lock.
  *
+ * <p>The first attempts of healthy keys wait in the line {@code fresh}. All others are retries: the
+ * young calls that have failed or whose keys are marked wait in {@code repeated}, and the calls
+ * from disk in {@code old}. Those two lines take turns.
+ *
  * <p>A young call that fails pauses on the heap. An old call that fails is postponed on disk, for
  * up to a minute. So that a provider's return is noticed sooner, some postponed call is tried every
  * few seconds, and the success of a call that has waited ends all postponements.
@@ -28,6 +33,8 @@ import org.raftactors.core.step.StepBound;
 final class CallSchedule {
 
   private static final StepBound MOST_AHEAD = new StepBound("old calls read ahead", 256, 1);
+
+  static final int MOST_AHEAD_OF_A_KEY = 64;
 
   private static final long FIRST_PAUSE = Duration.ofMillis(200).toNanos();
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(4);
@@ -39,16 +46,20 @@ final class CallSchedule {
   /** The command of a deadline has usually ended its call long before this time has passed. */
   private static final long OVERDUE_MILLIS = 5_000;
 
+  /** Retries get at least one of so many starts. */
+  private static final int STARTS_FOR_A_RETRY = 4;
+
   final Places places;
   final Failures failures = new Failures();
 
   private final Pace pace;
   private final CallEnvironment environment;
+  private final Obstacles obstacles = new Obstacles();
   private final Set<CallQueue> queues = new LinkedHashSet<>();
   private final Map<String, Job> jobs = new LinkedHashMap<>();
-  private final Line fresh = new Line();
-  private final Line repeated = new Line();
-  private final Line old = new Line();
+  private final Line fresh;
+  private final Line repeated;
+  private final Line old;
   private final TreeSet<Job> paused =
       new TreeSet<>(
           Comparator.<Job>comparingLong(job -> job.until).thenComparingLong(job -> job.number));
@@ -57,11 +68,17 @@ final class CallSchedule {
   private long nextReview = NEVER;
   private long repeatedAt;
   private long hurriedAt;
+  private long freshInARow;
+  private boolean lastRetryWasOld;
+  private boolean hasLeak;
 
-  CallSchedule(int places, Pace pace, CallEnvironment environment) {
-    this.pace = pace;
-    this.places = new Places(places);
-    this.environment = environment;
+  CallSchedule(CallRunner.Limits limits, Attempts attempts) {
+    this.environment = attempts.environment;
+    this.places = new Places(limits.places(), environment.maxHeapBytes());
+    this.pace = new Pace(limits.spacingNanos(), attempts);
+    this.fresh = new Line(places);
+    this.repeated = new Line(places);
+    this.old = new Line(places);
     this.repeatedAt = environment.nanos();
     this.hurriedAt = repeatedAt;
   }
@@ -81,29 +98,24 @@ final class CallSchedule {
     return jobs.values().stream().filter(which).toList();
   }
 
-  private long ageOf(PendingCall call) {
-    return environment.wallClockMillis() - call.madeAtMillis();
-  }
-
-  /** This is not judged by log time, which stands still in a leader whose machine is suspended. */
-  private boolean hasExpired(StoredCall call) {
-    return call.deadlineMillis() <= environment.wallClockMillis();
-  }
-
   /** Tells whether a call has expired, and notes it as trouble if that was a while ago. */
   private boolean checkExpired(CallQueue queue, StoredCall stored) {
-    if (stored.deadlineMillis() <= environment.wallClockMillis() - OVERDUE_MILLIS) {
-      queue.trouble = new CallQueue.Trouble(stored.call(), Cause.PAST_DEADLINE, "");
-      failures.failed(stored.call().key(), environment.nanos());
+    long now = queue.sweep.nowMillis();
+    if (stored.deadlineMillis() <= now - OVERDUE_MILLIS) {
+      queue.noteTrouble(stored.call(), Cause.PAST_DEADLINE, "");
+      if (stored.deadlineMillis() > queue.sweep.logMillis()) {
+        failures.failed(stored.call(), environment.nanos()); // Another leader might attempt it.
+      }
     }
-    return hasExpired(stored);
+    return stored.deadlineMillis() <= now;
   }
 
   /** Takes a call that was just committed. Returns false if it is left on disk. */
   boolean add(CallQueue queue, StoredCall stored) {
     PendingCall call = stored.call();
-    if (fresh.hasRoomFor(queue) && !queue.isClosed && !jobs.containsKey(call.id())) {
-      enter(fresh, queue, stored);
+    Line line = failures.marks(call) ? repeated : fresh;
+    if (line.hasRoomFor(queue, call.key()) && !queue.isClosed && !jobs.containsKey(call.id())) {
+      enter(line, queue, stored);
       return true;
     }
     leaveOnDisk(queue, call, true);
@@ -121,9 +133,9 @@ final class CallSchedule {
 
   void leaveOnDisk(CallQueue queue, PendingCall call, boolean isDue) {
     if (isDue) {
-      queue.old.makeDue(call.position(), ageOf(call));
+      queue.old.makeDue(call.position(), queue.ageOf(call));
     } else {
-      queue.old.postpone(call.position(), ageOf(call));
+      queue.old.postpone(call.position(), queue.ageOf(call));
     }
     queue.sawOnDisk(call);
     reviewLater();
@@ -131,7 +143,7 @@ final class CallSchedule {
 
   /** Takes a call whose key is stalled or suspended. */
   void holdBack(CallQueue queue, PendingCall call) {
-    queue.trouble = new CallQueue.Trouble(call, Cause.KEY_HELD_BACK, "");
+    queue.noteTrouble(call, Cause.KEY_HELD_BACK, "");
     leaveOnDisk(queue, call, false);
   }
 
@@ -148,18 +160,27 @@ final class CallSchedule {
     jobs.remove(job.call.id(), job);
   }
 
-  /** Tells whether a call that the scan of a lane has met is to be read and {@link #addOld}ed. */
-  boolean selects(CallQueue queue, OldCalls.Lane lane, PendingCall call) {
+  /**
+   * Tells whether a call that a scan has met is to be read and {@link #addOld}ed.
+   *
+   * @param lane is null in the scan of a key, which takes calls of all ages
+   */
+  boolean selects(CallQueue queue, OldCalls.@Nullable Lane lane, PendingCall call) {
+    if (lane != null && queue.old.leavesToKeyScan(lane, call, environment.random())) {
+      return false;
+    }
     Job known = jobs.get(call.id());
-    OldCalls.Lane own = queue.old.laneOf(ageOf(call));
+    OldCalls.Lane own = queue.old.laneOf(queue.ageOf(call));
     if (queue.isClosed || (known != null && known.queue == queue && !known.isOutdated)) {
       return false;
     } else if (known != null) {
       leaveOnDisk(queue, call, false); // An earlier attempt may yet fail.
-    } else if (own != lane) {
+      return false;
+    } else if (lane != null && own != lane) {
       queue.old.keep(call.position(), own);
+      return false;
     }
-    return known == null && own == lane;
+    return true;
   }
 
   /** Returns false if the call is left on disk. */
@@ -176,7 +197,17 @@ final class CallSchedule {
   /** Returns the number of old calls that are to be read for a queue. */
   int wantedOld(CallQueue queue) {
     int most = queue.isClosed ? 0 : old.hasRoom() ? queue.ahead : 1;
-    return most - old.readyOf(queue);
+    return most - old.countWithoutPlace(queue);
+  }
+
+  @Nullable KeyScan nextKeyScan(CallQueue queue) {
+    return queue.old.nextKey(key -> wantsOld(queue, key));
+  }
+
+  private boolean wantsOld(CallQueue queue, String key) {
+    int count = old.countOf(queue, key);
+    return count == 0
+        || (count < Math.min(queue.ahead, MOST_AHEAD_OF_A_KEY) && old.hasRoomFor(queue, key));
   }
 
   /** Lets a queue go on, after anything that may have held it up. */
@@ -189,10 +220,9 @@ final class CallSchedule {
 
   private void readAhead(CallQueue queue) {
     if (!queue.isReading
-        && 2 * old.readyOf(queue) <= queue.ahead
         && queue.sweep.maySweep()
-        && queue.old.isDue()
-        && wantedOld(queue) > 0
+        && queue.old.isDue(key -> wantsOld(queue, key))
+        && 2 * wantedOld(queue) >= (old.hasRoom() ? queue.ahead : 1)
         && queue.mayStart()) {
       queue.isReading = true;
       queue.sweep.readSoon(queue);
@@ -222,44 +252,72 @@ final class CallSchedule {
     queue.old.hurry(position);
   }
 
-  /** May also be true if {@link #start} then finds that the waiting jobs are held up. */
   boolean hasWork() {
-    return wantsToStart() && pace.nextStart() <= environment.nanos();
+    return pace.nextStart() <= environment.nanos() && next() != null;
   }
 
-  private boolean wantsToStart() {
-    return places.hasFree()
-        && (fresh.hasTurns() || repeated.hasTurns() || (old.hasTurns() && places.admitsOld()));
+  private @Nullable Job next() {
+    if (!places.hasFree()) {
+      return null;
+    }
+    Job first = fresh.peek();
+    if (!places.admitsRetry() || (first != null && freshInARow < STARTS_FOR_A_RETRY - 1)) {
+      return first;
+    }
+    Job retry = (lastRetryWasOld ? repeated : old).peek();
+    retry = retry == null ? (lastRetryWasOld ? old : repeated).peek() : retry;
+    return retry == null ? first : retry;
   }
 
   /** Gives a place to the next job, or returns null. */
   @Nullable Job start() {
-    while (hasWork()) {
-      Job job = places.owesOld() && places.admitsOld() ? old.poll() : null;
-      job = job == null ? fresh.poll() : job;
-      job = job == null ? repeated.poll() : job;
-      job = job == null && places.admitsOld() ? old.poll() : job;
-      if (job == null) {
-        break;
-      } else if (job.isOld) {
+    long now = environment.nanos();
+    for (Job job = pace.nextStart() <= now ? next() : null; job != null; job = next()) {
+      Line line = Objects.requireNonNull(job.line);
+      line.remove(job);
+      boolean hasExpired = checkExpired(job.queue, job.stored);
+      if (hasExpired) {
+        moveToDisk(job, false); // Its deadline's command deletes it, unless this clock is wrong.
+      } else {
+        take(job, line != fresh, now);
+      }
+      if (job.isOld) {
         readAhead(job.queue);
       }
-      if (!checkExpired(job.queue, job.stored)) {
-        repeatedAt = job.isOld || job.failures > 0 ? environment.nanos() : repeatedAt;
-        pace.started(environment.nanos());
-        places.take(job);
+      if (!hasExpired) {
         return job;
       }
-      moveToDisk(job, false); // The command of its deadline deletes it, unless this clock is wrong.
     }
     return null;
+  }
+
+  private void take(Job job, boolean isRetry, long now) {
+    if (hasLeak && job.queue.outcomesWait()) {
+      hasLeak = false;
+      moveToEnd(job.queue);
+    }
+    repeatedAt = job.isOld || job.failures > 0 ? now : repeatedAt;
+    freshInARow = isRetry ? 0 : freshInARow + 1;
+    lastRetryWasOld = isRetry ? job.isOld : lastRetryWasOld;
+    pace.started(now);
+    places.take(job, isRetry);
+  }
+
+  /** Tells whether one attempt may start although its partition has too many refused outcomes. */
+  boolean hasLeak() {
+    return hasLeak;
+  }
+
+  private void moveToEnd(CallQueue queue) {
+    queues.remove(queue);
+    queues.add(queue);
   }
 
   /** The job stays known until its outcome {@link #hasArrived}. */
   void succeeded(Job job, Letter outcome) {
     long now = environment.nanos();
     places.leave(job, false, now);
-    failures.succeeded();
+    failures.succeeded(job.call);
     job.queue.outcomeSent();
     bytesOnTheWay += job.bytes() + outcome.weight();
     if (job.isOld) {
@@ -267,7 +325,7 @@ final class CallSchedule {
     }
     if ((job.isOld || job.failures > 0)
         && now - hurriedAt >= LONGEST_PAUSE.toNanos()
-        && ageOf(job.call) >= LONGEST_PAUSE.toMillis()) {
+        && job.queue.ageOf(job.call) >= LONGEST_PAUSE.toMillis()) {
       hurryAll(now);
     }
   }
@@ -285,14 +343,24 @@ final class CallSchedule {
     return bytesOnTheWay >= HEAVIEST_ON_THE_WAY;
   }
 
+  /** Notes a failed attempt, which makes retries of the other calls of its key. */
   void noteTrouble(Job job, Cause cause, String exception) {
-    failures.failed(job.call.key(), environment.nanos());
+    failures.failed(job.call, environment.nanos());
     if (!job.isOutdated) {
-      job.queue.trouble = new CallQueue.Trouble(job.call, cause, exception);
+      job.queue.noteTrouble(job.call, cause, exception);
+    }
+    for (Job other : fresh.readyOf(job.queue, job.call.key())) {
+      fresh.remove(other);
+      if (repeated.hasRoomFor(job.queue, job.call.key())) {
+        repeated.admit(other);
+        repeated.isReady(other);
+      } else {
+        moveToDisk(other, true);
+      }
     }
   }
 
-  /** A call that has timed out counts as old, so that it cannot take the places of new calls. */
+  /** A call that has timed out is postponed, because its next attempt may take as long. */
   void failed(Job job) {
     long now = environment.nanos();
     if (!places.leave(job, true, now)) {
@@ -303,11 +371,11 @@ final class CallSchedule {
     }
     if (job.isOutdated || job.queue.isClosed) {
       forget(job);
-      job.queue.old.postpone(job.call.position(), ageOf(job.call));
+      job.queue.old.postpone(job.call.position(), job.queue.ageOf(job.call));
       reviewLater();
     } else if (job.hasTimedOut
-        || ageOf(job.call) >= CallQueue.YOUNG_MILLIS
-        || !repeated.hasRoom()) {
+        || job.queue.ageOf(job.call) >= CallQueue.YOUNG_MILLIS
+        || !repeated.hasRoomFor(job.queue, job.call.key())) {
       moveToDisk(job, false);
     } else {
       long pause = Math.min(LONGEST_PAUSE.toNanos(), FIRST_PAUSE << Math.min(job.failures, 10));
@@ -337,14 +405,18 @@ final class CallSchedule {
       review(now);
     }
     long next = Math.min(nextReview, places.endRests(now));
-    next = wantsToStart() && pace.nextStart() > now ? Math.min(next, pace.nextStart()) : next;
+    next = pace.nextStart() > now && next() != null ? Math.min(next, pace.nextStart()) : next;
     return paused.isEmpty() ? next : Math.min(next, paused.first().until);
   }
 
   /** Also notices what no event announces: a lost leadership, and the end of a node's hold. */
   private void review(long now) {
     queues.stream().filter(queue -> !queue.sweep.leads()).toList().forEach(this::close);
-    select(job -> job.line != null && !job.isOld && ageOf(job.call) >= CallQueue.YOUNG_MILLIS)
+    select(
+            job ->
+                job.line != null
+                    && !job.isOld
+                    && job.queue.ageOf(job.call) >= CallQueue.YOUNG_MILLIS)
         .forEach(job -> moveToDisk(job, true));
     if (now - hurriedAt >= POSTPONEMENT) {
       hurryAll(now);
@@ -353,7 +425,9 @@ final class CallSchedule {
     }
     boolean waits = !jobs.isEmpty() || queues.stream().anyMatch(CallQueue::hasCallsOnDisk);
     queues.forEach(queue -> queue.review(waits));
+    hasLeak = true;
     queues.forEach(this::resume);
+    obstacles.review(waits ? queues : Set.of(), this::obstacleOf);
     nextReview = waits ? now + REVIEW_EVERY : NEVER;
   }
 
@@ -370,11 +444,26 @@ final class CallSchedule {
     for (CallQueue queue : queues) {
       if (queue.old.hasPostponed() && queue.mayStart()) {
         queue.old.hurryOne();
-        queues.remove(queue);
-        queues.add(queue);
+        moveToEnd(queue);
         return;
       }
     }
+  }
+
+  /** Says why jobs wait in a line: for the rate, or else for places. */
+  private Cause causeOfLine() {
+    return pace.hasRate() && next() != null ? Cause.RATE_LIMITED : Cause.NONE;
+  }
+
+  /** Returns null if nothing holds calls back, or if a failure does, which is logged anyway. */
+  private @Nullable Cause obstacleOf(CallQueue queue) {
+    Cause last = queue.trouble == null ? null : queue.trouble.cause();
+    if (queue.obstacle() != Cause.NONE) {
+      return queue.obstacle();
+    } else if (last != null) {
+      return last == Cause.KEY_HELD_BACK || last == Cause.PAST_DEADLINE ? last : null;
+    }
+    return fresh.hasReady(queue) || old.hasReady(queue) ? causeOfLine() : null;
   }
 
   List<KindStatus.Waiting> waiting() {
@@ -382,14 +471,11 @@ final class CallSchedule {
     for (Job job : select(each -> !each.isOutdated)) {
       onHeap.computeIfAbsent(job.queue, any -> new ArrayList<>()).add(job);
     }
-    long now = environment.wallClockMillis();
-    boolean threadHangs = places.running.stream().anyMatch(Job::isHanging);
-    Cause otherwise = wantsToStart() && pace.hasRate() ? Cause.RATE_LIMITED : Cause.NONE;
+    boolean threadHangs = places.running().stream().anyMatch(Job::isHanging);
+    Cause otherwise = causeOfLine();
     return queues.stream()
         .filter(queue -> queue.count > 0 && queue.sweep.leads())
-        .map(
-            queue ->
-                queue.status(onHeap.getOrDefault(queue, List.of()), threadHangs, otherwise, now))
+        .map(queue -> queue.status(onHeap.getOrDefault(queue, List.of()), threadHangs, otherwise))
         .toList();
   }
 }

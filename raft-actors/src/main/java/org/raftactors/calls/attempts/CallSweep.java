@@ -20,6 +20,7 @@ import org.raftactors.calls.StoredCalls;
 import org.raftactors.calls.attempts.KindStatus.Cause;
 import org.raftactors.codec.CodecException;
 import org.raftactors.codec.ValueCheck;
+import org.raftactors.core.ClockReport;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.step.StepBound;
 import org.raftactors.post.Carrier;
@@ -63,11 +64,8 @@ public final class CallSweep implements StoredCalls.Listener {
 
   private static final StepBound PAGE = new StepBound("calls in a page of a sweep", 1_000, 2);
 
-  /** Opening a scan costs as much as reading so many calls. */
-  private static final int COST_OF_SCAN = 8;
-
-  /** The attempts of the previous leader have so long to end. */
-  private static final Duration GRACE = Duration.ofSeconds(2);
+  /** The attempts of the previous leader have so long to end, and to store their outcomes. */
+  private static final Duration GRACE = Attempts.TIME_TO_END.plusSeconds(1);
 
   private static final Duration AFTER_EMPTY_PAGE = Duration.ofMillis(10);
   private static final Duration BETWEEN_REVIEWS = Duration.ofSeconds(5);
@@ -86,6 +84,7 @@ public final class CallSweep implements StoredCalls.Listener {
   private List<PendingCall> made = new ArrayList<>(0);
   private volatile boolean isClosed;
   private volatile boolean maySweep;
+  private volatile long logMillisAtZero = Long.MIN_VALUE / 2;
   private boolean isReviewing;
 
   public CallSweep(Attempts attempts, Host host, Leader leader, StoredCalls stored) {
@@ -152,9 +151,6 @@ public final class CallSweep implements StoredCalls.Listener {
       return known;
     }
     CallKind handled = kindOf(kind);
-    if (handled == null) {
-      CallLog.hasNoHandler(leader.partition(), kind);
-    }
     CallRunner runner =
         attempts.runnerOf(
             handled == null
@@ -266,7 +262,7 @@ public final class CallSweep implements StoredCalls.Listener {
     if (!made.isEmpty()) {
       List<PendingCall> calls = made;
       made = new ArrayList<>(0);
-      calls.forEach(call -> read(queueOf(call.kind()), call, false));
+      calls.forEach(call -> new CallReader(stored, queueOf(call.kind())).read(call, false));
     }
     resumeAll();
     reviewIfNeeded();
@@ -277,27 +273,16 @@ public final class CallSweep implements StoredCalls.Listener {
     for (CallQueue queue : queues.values()) {
       queue.count = counts.getOrDefault(queue.kind, 0L);
       int unsettled = stored.unsettled(queue.kind);
+      int refused = stored.refused(queue.kind);
       long setAside = stored.setAside(queue.kind);
       queue.runner.change(
           schedule -> {
             queue.unsettled = unsettled;
+            queue.refused = refused;
             queue.setAside = setAside;
             schedule.resume(queue);
           });
     }
-  }
-
-  /** Returns false if the call may not be attempted. From now on, the listener keeps it current. */
-  private boolean read(CallQueue queue, PendingCall call, boolean isOld) {
-    StoredCall found = stored.find(call.key(), call.id());
-    if (found == null) {
-      return false;
-    } else if (stored.isBlocked(call.key())) {
-      queue.runner.note(schedule -> schedule.holdBack(queue, call));
-      return false;
-    }
-    return queue.runner.ask(
-        schedule -> isOld ? schedule.addOld(queue, found) : schedule.add(queue, found));
   }
 
   void readSoon(CallQueue queue) {
@@ -305,62 +290,38 @@ public final class CallSweep implements StoredCalls.Listener {
   }
 
   private void readOld(CallQueue queue) {
-    int wanted = queue.runner.ask(schedule -> schedule.wantedOld(queue));
-    int taken = 0;
-    int work = 0;
-    for (int passed = 0; taken < wanted && work < PAGE.get(); ) {
-      OldCalls.Lane lane = queue.runner.<OldCalls.@Nullable Lane>ask(schedule -> queue.old.next());
-      if (lane == null) {
-        break;
-      }
-      // Pages grow while they hold nothing but calls of other kinds or ages.
-      int limit = Math.min(PAGE.get(), Math.max(wanted - taken, passed));
-      StoredCalls.Page page =
-          stored.scan(lane.firstPosition(), lane.lastPosition(), lane.resume, limit);
-      int before = taken;
-      for (PendingCall call : page.calls()) {
-        boolean isTaken =
-            call.kind().equals(queue.kind)
-                && queue.runner.ask(schedule -> schedule.selects(queue, lane, call))
-                && read(queue, call, true);
-        taken += isTaken ? 1 : 0;
-        passed = isTaken ? 0 : passed + 1;
-      }
-      int given = taken - before;
-      byte[] next = skipBlockedKey(queue, lane, page);
-      int rows = COST_OF_SCAN + page.calls().size();
-      queue.runner.note(schedule -> lane.scanned(rows, given, next));
-      work += rows;
-      // Large requests fill the line before their number is reached.
-      wanted = Math.min(wanted, taken + queue.runner.ask(schedule -> schedule.wantedOld(queue)));
-    }
-    if (taken == 0 && work >= PAGE.get()) {
-      after(AFTER_EMPTY_PAGE, () -> readOld(queue));
-    } else {
+    if (new CallReader(stored, queue).readOld(PAGE.get())) {
       queue.runner.change(
           schedule -> {
             queue.isReading = false;
             schedule.resume(queue);
           });
+    } else {
+      after(AFTER_EMPTY_PAGE, () -> readOld(queue));
     }
   }
 
-  /** Returns the place at which a scan goes on. It leaves the rest of a blocked key for later. */
-  private byte @Nullable [] skipBlockedKey(
-      CallQueue queue, OldCalls.Lane lane, StoredCalls.Page page) {
-    if (page.next() == null || page.calls().isEmpty()) {
-      return page.next();
-    }
-    PendingCall last = page.calls().get(page.calls().size() - 1);
-    if (!last.kind().equals(queue.kind) || !stored.isBlocked(last.key())) {
-      return page.next();
-    }
-    queue.runner.note(
-        schedule -> {
-          schedule.holdBack(queue, last);
-          queue.old.postpone(last.position(), lane); // The other calls may have other ages.
-        });
-    return stored.placeAfter(last.key());
+  /** Notes the log time of an applied entry. */
+  public void sawLogTime(long millis) {
+    logMillisAtZero = Math.max(logMillisAtZero, millis - slowMillis());
+  }
+
+  private long slowMillis() {
+    long nanos = attempts.environment.nanos();
+    return (nanos - nanos / ClockReport.SLOWER) / 1_000_000;
+  }
+
+  /** Returns a time that the log has reached, even if it runs slower to let its clocks catch up. */
+  long logMillis() {
+    return logMillisAtZero + slowMillis();
+  }
+
+  /**
+   * Reads the clock of calls. Log time alone would not do, because it stands still in a leader
+   * whose machine is suspended.
+   */
+  long nowMillis() {
+    return Math.max(attempts.environment.wallClockMillis(), logMillis());
   }
 
   long partition() {
@@ -377,6 +338,10 @@ public final class CallSweep implements StoredCalls.Listener {
 
   boolean isStopping() {
     return leader.isOfNode() && attempts.nodeStops();
+  }
+
+  boolean hasStopped() {
+    return leader.isOfNode() && attempts.nodeHasStopped();
   }
 
   Cause obstacle(String kind) {

@@ -17,12 +17,12 @@ final class Job {
   /** Orders the jobs of a runner by their arrival. */
   final long number;
 
-  /** It was found on disk, and takes one of the places for old calls. */
+  /** It was found on disk. */
   boolean isOld;
 
   int failures;
 
-  /** The monotonic time at which its pause or its attempt ends. */
+  /** The monotonic time at which its pause or its attempt ends, or at which it is abandoned. */
   long until;
 
   /** Its attempt ends at the deadline of its call, which comes before the timeout. */
@@ -35,6 +35,9 @@ final class Job {
   boolean isOutdated;
 
   boolean hasTimedOut;
+
+  /** Its thread has lost its place, and is still in the handler. */
+  boolean isAbandoned;
 
   /** Interrupts the thread while that is in the handler. */
   @Nullable Runnable interruption;

@@ -36,7 +36,7 @@ public record KindStatus(
     /** A handler has ignored its interruption, and keeps its place. */
     HANGING_THREAD,
     NO_HANDLER,
-    /** Too many outcomes are uncommitted or unsettled. */
+    /** Too many outcomes are uncommitted, unsettled or refused. */
     OUTCOMES_WAIT,
     /** The key is stalled or suspended. */
     KEY_HELD_BACK,

@@ -2,9 +2,14 @@ package org.raftactors.calls.attempts;
 
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.calls.PendingCall;
 
 /**
  * Knows where a partition has calls of one kind that wait only on disk. Positions are divided into
@@ -14,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Calls are also divided into lanes by their age, which doubles from one lane to the next. The
  * lanes take turns. So a call waits only behind calls of about its age, and not behind all those
- * that have kept failing for days. Belongs to a {@link CallQueue}.
+ * that have kept failing for days.
+ *
+ * <p>A lane passes only two calls of a key, and leaves the others to a {@link KeyScan}. Those scans
+ * take turns, and together count as one more lane. Belongs to a {@link CallQueue}.
  */
 final class OldCalls {
 
@@ -28,6 +36,11 @@ final class OldCalls {
   /** Due slots that lie side by side within a group of this size share one scan. */
   private static final int GROUP = 64;
 
+  private static final int CALLS_OF_A_KEY = 2;
+
+  /** The lanes wait while so many keys have scans of their own. */
+  private static final int MOST_KEY_SCANS = 1_000;
+
   /** The calls of one range of ages. */
   final class Lane {
     private final BitSet due = new BitSet(0);
@@ -40,6 +53,8 @@ final class OldCalls {
     byte @Nullable [] resume;
 
     private long turn;
+    private @Nullable String lastKey;
+    private int callsOfLastKey;
 
     /**
      * The more a lane has read and given, the longer it waits for its next turn. So a lane that a
@@ -73,7 +88,9 @@ final class OldCalls {
   private final long firstSlot;
   private final @Nullable Lane[] byAge = new Lane[LANES];
   private final List<Lane> lanes = new ArrayList<>(0);
+  private final Map<String, KeyScan> keyScans = new LinkedHashMap<>(0);
   private long turn;
+  private long turnOfKeys;
   private int probedLane;
 
   OldCalls(long firstPosition) {
@@ -115,8 +132,59 @@ final class OldCalls {
     }
   }
 
-  boolean isDue() {
-    return lanes.stream().anyMatch(Lane::isDue);
+  /** Tells whether a lane is due, or the scan of a key that has room. */
+  boolean isDue(Predicate<String> hasRoom) {
+    return dueLane() != null || dueKey(hasRoom) != null;
+  }
+
+  private @Nullable Lane dueLane() {
+    Lane first = null;
+    for (Lane lane : lanes) {
+      first = lane.isDue() && (first == null || lane.turn < first.turn) ? lane : first;
+    }
+    return keyScans.size() < MOST_KEY_SCANS ? first : null;
+  }
+
+  private @Nullable KeyScan dueKey(Predicate<String> hasRoom) {
+    for (KeyScan scan : keyScans.values()) {
+      if (hasRoom.test(scan.key)) {
+        return scan;
+      }
+    }
+    return null;
+  }
+
+  /** Tells whether a call that a lane has met is left to the scan of its key. */
+  boolean leavesToKeyScan(Lane lane, PendingCall call, RandomGenerator random) {
+    lane.callsOfLastKey = call.key().equals(lane.lastKey) ? lane.callsOfLastKey + 1 : 1;
+    lane.lastKey = call.key();
+    KeyScan scan = keyScans.get(call.key());
+    if (scan == null && lane.callsOfLastKey > CALLS_OF_A_KEY) {
+      scan = new KeyScan(call, HexFormat.of().toHexDigits(random.nextInt()));
+      keyScans.put(call.key(), scan);
+    } else if (scan != null && lane.callsOfLastKey == 1) {
+      scan.repeat();
+    }
+    return scan != null;
+  }
+
+  boolean hasKeyScan(String key) {
+    return keyScans.containsKey(key);
+  }
+
+  /** Returns the scan of a key that has room, unless it is the turn of a lane. */
+  @Nullable KeyScan nextKey(Predicate<String> hasRoom) {
+    Lane lane = dueLane();
+    return lane != null && lane.turn <= turnOfKeys ? null : dueKey(hasRoom);
+  }
+
+  void scanned(KeyScan scan, int rows, int given, boolean goesOn) {
+    turn = Math.max(turn, turnOfKeys);
+    turnOfKeys = turn + rows + given * ROWS_FOR_A_CALL;
+    keyScans.remove(scan.key);
+    if (goesOn) {
+      keyScans.put(scan.key, scan);
+    }
   }
 
   boolean hasPostponed() {
@@ -125,17 +193,14 @@ final class OldCalls {
 
   /** Returns the lane whose slots are to be scanned next, or null if nothing is due. */
   @Nullable Lane next() {
-    Lane lane =
-        lanes.stream()
-            .filter(Lane::isDue)
-            .min(Comparator.comparingLong(it -> it.turn))
-            .orElse(null);
+    Lane lane = dueLane();
     if (lane == null) {
       return null;
     }
     turn = Math.max(turn, lane.turn); // A lane saves no turns while nothing is due in it.
     lane.turn = turn;
     if (lane.resume == null) {
+      lane.lastKey = null;
       lane.from = following(lane.due, lane.to);
       int endOfGroup = lane.from + GROUP - (int) ((firstSlot + lane.from) % GROUP);
       lane.to = Math.min(endOfGroup, lane.due.nextClearBit(lane.from)) - 1;

@@ -2,76 +2,111 @@ package org.raftactors.calls.attempts;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
 
 /**
- * The places of one kind of call on a node. A failed attempt keeps its place for another second,
- * which bounds the attempts that a dead provider gets. Each success frees one such place early, so
- * that occasional failures do not slow a provider that works. Belongs to a {@link CallSchedule}.
+ * The places of one kind of call on a node. A key gets one only while it holds fewer than are free,
+ * and retries leave a quarter to the first attempts of healthy keys.
+ *
+ * <p>A failed attempt keeps its place for another second, which bounds the attempts that a dead
+ * provider gets. Each success frees one such place early, so that occasional failures do not slow a
+ * provider that works. Belongs to a {@link CallSchedule}.
  */
 final class Places {
 
   private static final long REST_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** Old calls get at least one of so many places, and leave as many to young calls. */
-  private static final int PARTS = 4;
+  /** The requests of a kind's running attempts take one of so many parts of the heap. */
+  private static final int PARTS_OF_HEAP = 32;
 
-  final Set<Job> running = new LinkedHashSet<>();
+  /** The places of one attempt. A large request takes several. */
+  private record Share(String key, int places, boolean isRetry) {}
+
+  private record Rest(Share share, long until) {}
 
   private final int size;
-  private final ArrayDeque<Long> restsOfYoung = new ArrayDeque<>(0);
-  private final ArrayDeque<Long> restsOfOld = new ArrayDeque<>(0);
-  private int runningOld;
-  private long youngInARow;
+  private final long bytesOfPlace;
+  private final Map<Job, Share> running = new LinkedHashMap<>();
+  private final Map<String, Integer> byKey = new HashMap<>();
+  private final ArrayDeque<Rest> restsOfFirsts = new ArrayDeque<>(0);
+  private final ArrayDeque<Rest> restsOfRetries = new ArrayDeque<>(0);
+  private int taken;
+  private int takenByRetries;
 
-  Places(int size) {
+  Places(int size, long heapBytes) {
     this.size = size;
+    this.bytesOfPlace = Math.max(1, heapBytes / PARTS_OF_HEAP / Math.max(1, size));
+  }
+
+  Set<Job> running() {
+    return running.keySet();
+  }
+
+  int heldBy(String key) {
+    return byKey.getOrDefault(key, 0);
   }
 
   boolean hasFree() {
-    return running.size() + restsOfYoung.size() + restsOfOld.size() < size;
+    return taken < size;
   }
 
-  boolean admitsOld() {
-    return runningOld + restsOfOld.size() < Math.max(1, (PARTS - 1L) * size / PARTS);
+  boolean admits(String key) {
+    return heldBy(key) < size - taken;
   }
 
-  /** With fewer than four places, old calls get every fourth start instead of a place. */
-  boolean owesOld() {
-    return size < PARTS ? youngInARow >= PARTS - 1 : runningOld + restsOfOld.size() < size / PARTS;
+  boolean admitsRetry() {
+    return takenByRetries < Math.max(1, 3 * size / 4);
   }
 
-  void take(Job job) {
-    running.add(job);
-    runningOld += job.isOld ? 1 : 0;
-    youngInARow = job.isOld ? 0 : youngInARow + 1;
+  /** A large request may take more places than are free, so that small ones cannot pass it. */
+  void take(Job job, boolean isRetry) {
+    Share share = new Share(job.call.key(), 1 + (int) (job.bytes() / bytesOfPlace), isRetry);
+    running.put(job, share);
+    job.queue.running++;
+    add(share, share.places());
+  }
+
+  private void add(Share share, int places) {
+    taken += places;
+    takenByRetries += share.isRetry() ? places : 0;
+    byKey.merge(share.key(), places, (held, more) -> held + more == 0 ? null : held + more);
+  }
+
+  private void free(Share share) {
+    add(share, -share.places());
   }
 
   /** Returns false if the job has left its place before. */
   boolean leave(Job job, boolean hasFailed, long now) {
-    if (!running.remove(job)) {
+    Share share = running.remove(job);
+    if (share == null) {
       return false;
     }
-    runningOld -= job.isOld ? 1 : 0;
-    ArrayDeque<Long> rests = job.isOld ? restsOfOld : restsOfYoung;
+    job.queue.running--;
+    ArrayDeque<Rest> rests = share.isRetry() ? restsOfRetries : restsOfFirsts;
     if (hasFailed) {
-      rests.add(now + REST_NANOS);
+      rests.add(new Rest(share, now + REST_NANOS));
     } else {
-      rests.poll();
+      free(share);
+      if (!rests.isEmpty()) {
+        free(rests.remove().share());
+      }
     }
     return true;
   }
 
   /** Ends the rests that are over, and returns the time at which the next one ends. */
   long endRests(long now) {
-    return Math.min(endRests(restsOfYoung, now), endRests(restsOfOld, now));
+    return Math.min(endRests(restsOfFirsts, now), endRests(restsOfRetries, now));
   }
 
-  private static long endRests(ArrayDeque<Long> rests, long now) {
-    while (!rests.isEmpty() && rests.element() <= now) {
-      rests.remove();
+  private long endRests(ArrayDeque<Rest> rests, long now) {
+    while (!rests.isEmpty() && rests.element().until() <= now) {
+      free(rests.remove().share());
     }
-    return rests.isEmpty() ? Long.MAX_VALUE : rests.element();
+    return rests.isEmpty() ? Long.MAX_VALUE : rests.element().until();
   }
 }

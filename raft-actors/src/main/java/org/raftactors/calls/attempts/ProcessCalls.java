@@ -4,11 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.raftactors.process.ProcessEnvironment;
+import org.slf4j.MDC;
 
 /**
  * The environment of the calls in an actor system.
  *
- * @param classes the context class loader of the handlers, whichever thread has started theirs
+ * @param classes the context class loader of the handlers and of their codecs
  */
 record ProcessCalls(ProcessEnvironment process, ClassLoader classes) implements CallEnvironment {
 
@@ -30,6 +31,29 @@ record ProcessCalls(ProcessEnvironment process, ClassLoader classes) implements 
   }
 
   @Override
+  public long maxHeapBytes() {
+    return process.maxHeapBytes();
+  }
+
+  @Override
+  public void resetThread() {
+    Thread.currentThread().setContextClassLoader(classes);
+    MDC.clear();
+  }
+
+  @Override
+  public void runAsApplication(Runnable code) {
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    thread.setContextClassLoader(classes);
+    try {
+      code.run();
+    } finally {
+      thread.setContextClassLoader(before);
+    }
+  }
+
+  @Override
   public Runnable after(long nanos, Runnable task) {
     CompletableFuture<Void> timer = process.timer(nanos);
     var unused = timer.thenRunAsync(task, process.executor());
@@ -46,7 +70,7 @@ record ProcessCalls(ProcessEnvironment process, ClassLoader classes) implements 
     return process.startThread(
         name,
         () -> {
-          Thread.currentThread().setContextClassLoader(classes);
+          resetThread();
           work.run();
         });
   }

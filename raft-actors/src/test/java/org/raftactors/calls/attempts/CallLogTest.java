@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -81,6 +82,46 @@ class CallLogTest {
         .singleElement()
         .asString()
         .contains("p7", "no handler", "Calls");
+  }
+
+  @Test
+  void lastingHold_isLoggedOnceWithTheWayOut_andABriefOneIsNot() {
+    var partition = leader("fax", (call, request) -> completedFuture(request));
+    partition.isOfNode = true;
+    partition.lead().call("fax", "a");
+    time.pass(3);
+    attempts.holdNodeWhile(() -> false);
+    time.pass(10);
+    assertThat(linesAbout("fax")).isEmpty();
+
+    attempts.holdNodeWhile(() -> true);
+    partition.call("fax", "b");
+    time.pass(100);
+    attempts.holdNodeWhile(() -> false);
+    attempts.followCluster(kind -> true, () -> 1);
+    time.pass(100);
+    partition.block("b", true);
+    attempts.followCluster(kind -> false, () -> 1);
+    time.pass(100);
+
+    assertThat(linesAbout("fax"))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("p7", "`resume-calls`"),
+            line -> assertThat(line).contains("`unpause-calls"),
+            line -> assertThat(line).contains("suspended", "`explain`"));
+  }
+
+  @Test
+  void outcomeAfterATimeout_isLogged_evenWithoutACommand() {
+    var answer = new CompletableFuture<@Nullable String>();
+    var partition = leader("late", (call, request) -> answer.minimalCompletionStage());
+    partition.call("late", "k");
+    time.pass(31);
+    answer.complete(null);
+    time.pass(1);
+
+    assertThat(partition.pending()).isZero();
+    assertThat(linesAbout("late")).last().asString().contains("after its interruption", "counts");
   }
 
   @Test
@@ -166,6 +207,7 @@ class CallLogTest {
     assertThat(linesAbout("slow"))
         .satisfiesExactly(
             line -> assertThat(line).contains("deadline").doesNotContain("timeout", "stops"),
+            line -> assertThat(line).contains("past their deadlines"),
             line -> assertThat(line).contains("30000 ms", "Calls.limit").doesNotContain("deadline"),
             line -> assertThat(line).contains("stops").doesNotContain("timeout", "deadline"));
   }

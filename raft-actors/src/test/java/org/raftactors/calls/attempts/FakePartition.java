@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -15,9 +16,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.Codec;
 import org.raftactors.KeyRange;
 import org.raftactors.KeySpace;
 import org.raftactors.PlainCodecs;
@@ -43,10 +45,13 @@ final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
   private static final KeyRange ALL = new KeyRange(KEYS, 0, -1);
 
   /** The commands that have ended calls. */
-  final List<String> outcomes = new CopyOnWriteArrayList<>();
+  final List<String> outcomes = Collections.synchronizedList(new ArrayList<>());
 
+  Codec<String> commands = PlainCodecs.TEXT;
   Duration commitTime = Duration.ofMillis(2);
   Runnable beforeBatchEnds = () -> {};
+  Predicate<String> refuses = key -> false;
+  long logAheadMillis;
   long rowsRead;
   int requestsRead;
   int leastRequestBytes;
@@ -69,6 +74,7 @@ final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
   private @Nullable Listener listener;
   private @Nullable CallSweep sweep;
   private int made;
+  private int refused;
   private long setAside;
 
   FakePartition(Attempts attempts, long number, CallKind... kinds) {
@@ -93,9 +99,10 @@ final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
             isOfNode,
             isSwitchedOff,
             1 << 14,
-            PlainCodecs.TEXT,
+            commands,
             ValueCheck.REFUSE);
     sweep = new CallSweep(attempts, this, leader, this);
+    sweep.sawLogTime(logMillis());
     sweep.start();
     return this;
   }
@@ -109,8 +116,13 @@ final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
   synchronized void commit(Runnable change) {
     change.run();
     if (sweep != null && sweep.leads()) {
+      sweep.sawLogTime(logMillis());
       sweep.batchEnded();
     }
+  }
+
+  long logMillis() {
+    return environment.wallClockMillis() + logAheadMillis;
   }
 
   /** Makes a call whose request is its key. */
@@ -119,18 +131,28 @@ final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
   }
 
   synchronized PendingCall call(String kind, String key, long deadline) {
-    long now = environment.wallClockMillis();
     byte[] request = (key + " ".repeat(leastRequestBytes)).getBytes(UTF_8);
-    PendingCall call = new PendingCall(key, number + "-" + made++, kind, KEYS.position(key), now);
+    PendingCall call = new PendingCall(key, newId(), kind, KEYS.position(key), logMillis());
     commit(
         () -> {
-          rows.put(placeOf(key, call.id()), new StoredCall(call, deadline, request, null));
+          rows.put(addressOf(key, call.id()), new StoredCall(call, deadline, request, null));
           counts.merge(kind, 1L, Long::sum);
           if (listener != null) {
             listener.made(call);
           }
         });
     return call;
+  }
+
+  /** Like real ids, these are spread evenly, and have nothing to do with the order of the calls. */
+  private String newId() {
+    return HexFormat.of().toHexDigits(made++ * 0x9e3779b9) + "-" + number;
+  }
+
+  void callsOfOneKey(String kind, String key, int count) {
+    for (int i = 0; i < count; i++) {
+      call(kind, key);
+    }
   }
 
   void calls(String kind, String prefix, int count) {
@@ -144,7 +166,7 @@ final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
   }
 
   private @Nullable String end(String key, String id) {
-    StoredCall row = rows.remove(placeOf(key, id));
+    StoredCall row = rows.remove(addressOf(key, id));
     if (row == null) {
       return null;
     }
@@ -181,7 +203,7 @@ final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
     return rows.size();
   }
 
-  private static String placeOf(String key, String id) {
+  private static String addressOf(String key, String id) {
     return HexFormat.of().toHexDigits(KEYS.position(key)) + id;
   }
 
@@ -228,16 +250,17 @@ final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
 
   private void apply(List<Letter> letters) {
     entries++;
-    List<String> commands = new ArrayList<>();
     for (Letter letter : letters) {
       String kind = end(letter.from(), letter.to());
       byte[] command = CallOutcome.commandOf(letter);
       if (kind != null && command != null) {
-        commands.add(new String(command, UTF_8));
+        outcomes.add(new String(command, UTF_8));
         unsettled.merge(kind, settles ? 0 : 1, Integer::sum);
+        boolean isRefused = refuses.test(letter.from());
+        refused = isRefused ? Math.min(MOST_REFUSED, refused + 1) : Math.max(0, refused - 1);
+        setAside += isRefused ? 1 : 0;
       }
     }
-    outcomes.addAll(commands);
   }
 
   @Override
@@ -264,7 +287,7 @@ final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
   public @Nullable StoredCall find(String key, String id) {
     rowsRead++;
     requestsRead++;
-    return rows.get(placeOf(key, id));
+    return rows.get(addressOf(key, id));
   }
 
   @Override
@@ -283,8 +306,8 @@ final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
   }
 
   @Override
-  public byte[] placeAfter(String key) {
-    return placeOf(key, "~").getBytes(UTF_8);
+  public byte[] placeOf(String key, String id) {
+    return addressOf(key, id).getBytes(UTF_8);
   }
 
   @Override
@@ -305,6 +328,11 @@ final class FakePartition implements StoredCalls, Carrier, CallSweep.Host {
   @Override
   public int unsettled(String kind) {
     return unsettled.getOrDefault(kind, 0);
+  }
+
+  @Override
+  public int refused(String kind) {
+    return refused;
   }
 
   @Override

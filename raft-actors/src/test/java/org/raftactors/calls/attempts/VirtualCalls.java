@@ -6,13 +6,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.raftactors.testkit.simulation.time.EventQueue;
 
-/** Virtual time, in which everything runs on the test's thread. So no handler may block. */
+/**
+ * Virtual time, in which everything runs on the test's thread. A handler blocks by letting time
+ * pass.
+ */
 final class VirtualCalls implements CallEnvironment {
 
   private final EventQueue<Runnable> events = new EventQueue<>();
   private final RandomGenerator random = new SplittableRandom(1);
   private long now;
   long tasks;
+  long heapBytes = 1L << 30;
 
   void pass(Duration time) {
     long end = now + time.toNanos();
@@ -21,7 +25,7 @@ final class VirtualCalls implements CallEnvironment {
       tasks++;
       due.event().run();
     }
-    now = end;
+    now = Math.max(now, end);
   }
 
   void pass(int seconds) {
@@ -43,6 +47,11 @@ final class VirtualCalls implements CallEnvironment {
   @Override
   public long wallClockMillis() {
     return 1_800_000_000_000L + now / 1_000_000;
+  }
+
+  @Override
+  public long maxHeapBytes() {
+    return heapBytes;
   }
 
   @Override

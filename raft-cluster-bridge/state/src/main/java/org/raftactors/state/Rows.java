@@ -226,7 +226,8 @@ public interface Rows {
    * itself. So it arrives exactly once, never early, and possibly late. The due commands of a key
    * are sent in the order of their times, and then of their names.
    *
-   * @param name replaces this key's scheduled command of that name; at most 1,024 bytes in UTF-8
+   * @param name replaces this key's scheduled command of that name; at most 1,024 bytes in UTF-8,
+   *     and not the id of a call to which this command has given a deadline
    * @param time may be in the past, but not after the year 9999
    * @param command a command for this key, which weighs at most 64 KiB as a message
    * @throws IllegalArgumentException if an argument breaks its rule. Nothing is changed then
@@ -281,9 +282,10 @@ public interface Rows {
    * effect, or may still have it, although none starts after the deadline. So choose a deadline
    * within the time for which the other system remembers idempotency keys, which is often a day.
    *
-   * <p>The deadline is a {@linkplain #schedule scheduled command} whose name is the call's id. Do
-   * not schedule under that name to move the deadline. The call may have ended while its outcome is
-   * still on its way, and this key would then get both commands.
+   * <p>The deadline is a {@linkplain #schedule scheduled command} whose name is the call's id. So
+   * {@code schedule} refuses that name in this command. Do not use it in a later one either. Its
+   * command would replace the deadline and end the call, or arrive beside an outcome that is
+   * already on its way.
    *
    * @param request all that the handler needs, in at most 64 KiB
    * @param deadline not after the year 9999. If {@link org.raftactors.ApplyContext#timestamp()} has

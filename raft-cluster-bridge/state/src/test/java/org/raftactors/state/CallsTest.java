@@ -38,6 +38,17 @@ class CallsTest {
   }
 
   @Test
+  void rate_isRoundedDownKeptByLimitAndChecked() {
+    assertThat(MAIL.rate(3, SECOND).limit(5, SECOND).kinds())
+        .map(CallKind::spacingNanos, CallKind::places)
+        .containsExactly(tuple(333_333_334L, 5));
+    assertThatThrownBy(() -> MAIL.rate(0, SECOND)).hasMessage("attempts = 0: must be at least 1");
+    assertThatThrownBy(() -> MAIL.rate(1, Duration.ZERO))
+        .hasMessage("period = PT0S: must be from 1 ms to a day");
+    assertThatThrownBy(() -> NONE.rate(1, SECOND)).hasMessageStartingWith("rate applies to");
+  }
+
+  @Test
   @SuppressWarnings("NullAway")
   void badInput_isNamedWithItsRule() {
     assertThatThrownBy(() -> MAIL.on("mail", String.class, (call, it) -> it))

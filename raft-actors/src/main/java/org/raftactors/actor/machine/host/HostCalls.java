@@ -55,9 +55,10 @@ final class HostCalls implements CallSweep.Host {
    *
    * @param term that of the last applied entry. Before an entry of its own term, a leader may have
    *     calls that have ended long ago
+   * @param logMillis the log time of that entry
    * @param held true if the replica is sealed, or its state is in doubt
    */
-  void batchEnded(@Nullable Post post, long term, boolean held) {
+  void batchEnded(@Nullable Post post, long term, long logMillis, boolean held) {
     StoredCalls stored = post == null ? null : post.calls();
     if (stored == null || (stored.kinds().isEmpty() && !stored.mayExist())) {
       return;
@@ -69,9 +70,11 @@ final class HostCalls implements CallSweep.Host {
       stop();
     }
     if (sweep != null) {
+      sweep.sawLogTime(logMillis);
       sweep.batchEnded();
     } else if (!held && ledTerm.getAsLong() == term) {
       sweep = new CallSweep(attempts, this, leaderOf(term), stored);
+      sweep.sawLogTime(logMillis);
       sweep.start();
     }
   }

@@ -603,7 +603,7 @@ public final class StateMachineHost<C, Q, R> {
     if (stateMachine != null) {
       boolean held = source.fence().sealed() || disputed || isUnchecked();
       post.batchEnded(held);
-      attempts.batchEnded(tenancy.post(), position.term(), held);
+      attempts.batchEnded(tenancy.post(), position.term(), source.timestampMillis(), held);
     }
   }
 

@@ -178,13 +178,13 @@ class AttemptScenariosTest {
   }
 
   @Test
-  void deploymentThatRefusesOutcomes_stopsCharging_untilItIsMended() {
+  void deploymentThatRefusesOutcomes_chargesOnceASecond_untilItIsMended() {
     start(1);
     List<String> keys = keysBeside("a", 300);
     refusesOutcomes = true;
     chargeAll(keys);
     cluster.pass(20);
-    assertThat(tried).hasSize(256);
+    assertThat(tried).hasSizeBetween(257, 256 + 20);
     assertThat(causes()).containsExactly(Cause.OUTCOMES_WAIT);
 
     refusesOutcomes = false;
@@ -238,6 +238,27 @@ class AttemptScenariosTest {
     answered.complete(true);
     cluster.pass(3);
     assertThat(causes()).isEmpty();
+  }
+
+  @Test
+  void attemptOfThreeSeconds_isNotRepeatedBesideItself_whenItsLeaderHandsOverOrStops() {
+    start(3);
+    for (Runnable handOver : List.<Runnable>of(() -> lead("a", 2), () -> cluster.node(3).stop())) {
+      lead("a", 3);
+      CompletableFuture<String> answer = new CompletableFuture<>();
+      provider = key -> answer;
+      tried.clear();
+      charge("a");
+      cluster.world.runFor(Duration.ofMillis(100));
+
+      handOver.run();
+      cluster.world.runFor(Duration.ofMillis(2_800));
+      answer.complete("a paid");
+      cluster.pass(10);
+
+      assertThat(tried).containsExactly("a");
+    }
+    assertThat(paid("a")).isEqualTo(2);
   }
 
   @Test

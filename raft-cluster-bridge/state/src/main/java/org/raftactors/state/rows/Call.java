@@ -260,6 +260,10 @@ final class Call implements DiskState {
     newCalls = calls;
   }
 
+  @Nullable NewCalls newCallsIfAllowed() {
+    return newCalls;
+  }
+
   /** Throws unless this command may call other systems. */
   NewCalls newCalls() {
     writes();

@@ -122,6 +122,10 @@ final class KeyRows implements Rows {
     byte[] timed =
         new ScheduledRows(call, key).encode(Objects.requireNonNull(time, "time"), command);
     checkSize("name of a scheduled command", named.length, 1024);
+    NewCalls made = call.newCallsIfAllowed();
+    if (made != null) {
+      made.checkScheduled(key, name);
+    }
     call.post.schedule(call, key, named, timed);
   }
 
@@ -142,6 +146,10 @@ final class KeyRows implements Rows {
   public void cancel(String name) {
     call.earliestSchedule();
     call.post.schedule(call, key, Text.encode(Objects.requireNonNull(name, "name")), new byte[0]);
+    NewCalls made = call.newCallsIfAllowed();
+    if (made != null) {
+      made.cancelled(key, name);
+    }
   }
 
   @Override

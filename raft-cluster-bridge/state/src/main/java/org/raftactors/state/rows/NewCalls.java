@@ -1,7 +1,9 @@
 package org.raftactors.state.rows;
 
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.ApplyContext;
@@ -42,6 +44,9 @@ final class NewCalls {
   /** The test tools begin the same numbers with each generator, so a command has only one. */
   private @Nullable RandomGenerator random;
 
+  /** The keys and ids of the calls to which this command has given deadlines. */
+  private final Set<List<String>> deadlines = new HashSet<>(0);
+
   NewCalls(Call call, ApplyContext context, boolean hasCaller) {
     this.call = call;
     this.context = context;
@@ -77,8 +82,23 @@ final class NewCalls {
     }
     if (timed != null) {
       call.note(Changes.Kind.SCHEDULE, key, Text.encode(id), timed);
+      deadlines.add(List.of(key, id));
     }
     return id;
+  }
+
+  /** Throws if a scheduled command would replace a deadline, and so end its call unnoticed. */
+  void checkScheduled(String key, String name) {
+    if (!deadlines.isEmpty() && deadlines.contains(List.of(key, name))) {
+      throw new IllegalArgumentException(
+          ("name = %s: is the id of a call, whose deadline it would replace. Give the scheduled"
+                  + " command another name, such as \"remind-\" + id")
+              .formatted(name));
+    }
+  }
+
+  void cancelled(String key, String name) {
+    deadlines.remove(List.of(key, name));
   }
 
   private CallKind kindOf(Object request) {

@@ -114,6 +114,11 @@ final class RowsCalls implements StoredCalls {
   }
 
   @Override
+  public int refused(String kind) {
+    return outcomes.refused(kind);
+  }
+
+  @Override
   public long setAside(String kind) {
     return outcomes.setAside(kind);
   }
@@ -194,9 +199,8 @@ final class RowsCalls implements StoredCalls {
   }
 
   @Override
-  public byte[] placeAfter(String key) {
-    return reads.read(
-        call -> CallRows.placeOf(Layout.afterKey(new CallRows(call).address(key, new byte[0]))));
+  public byte[] placeOf(String key, String id) {
+    return reads.read(call -> CallRows.placeOf(new CallRows(call).address(key, Text.encode(id))));
   }
 
   @Override

@@ -270,6 +270,8 @@ final class RowsPost implements Post {
         Letter last = rows.mark(SENT, Letter.none(key, key));
         sendAfter(rows, context, last, command, false, CallOutcome.traceOf(outcome));
         calls.outcomes.sent(kind, last.unsent(), isStalled(rows.call(), last));
+      } else {
+        calls.outcomes.accepted(kind);
       }
     }
   }

@@ -2,14 +2,16 @@ package org.raftactors.state.rows;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.raftactors.calls.StoredCalls;
 import org.raftactors.core.post.Letter;
 
 /**
- * Counts the stored outcomes of each kind whose letters still wait. Leaders stop a kind that has
- * many, so that a bad deployment cannot go on calling while its keys refuse the results. Belongs to
- * the {@link RowsCalls}; nothing is durable.
+ * Counts the stored outcomes of each kind whose letters still wait, and those that keys have
+ * refused. Leaders slow a kind that has many, so that a bad deployment cannot go on calling while
+ * its keys refuse the results. Belongs to the {@link RowsCalls}; nothing is durable.
  */
 final class UnsettledOutcomes {
 
@@ -24,36 +26,37 @@ final class UnsettledOutcomes {
 
   private final Map<String, ArrayDeque<Watched>> byKey = new HashMap<>(0);
   private final Map<String, Integer> counts = new HashMap<>(0);
+  private final Map<String, Integer> refused = new HashMap<>(0);
   private final Map<String, Long> setAside = new HashMap<>(0);
 
   /** Notes the letter that an outcome has become. */
   void sent(String kind, Letter letter, boolean isStalled) {
-    if (count(kind) < MOST_WATCHED) {
+    if (isStalled) {
+      setAside.merge(kind, 1L, Long::sum);
+    } else if (count(kind) < MOST_WATCHED) {
       byKey
           .computeIfAbsent(letter.from(), any -> new ArrayDeque<>(1))
           .add(new Watched(letter.number(), kind));
       counts.merge(kind, 1, Integer::sum);
     }
-    if (isStalled) {
-      stalled(letter.from());
+  }
+
+  /** Sets aside the outcomes of a key, and counts a few of each kind as refused. */
+  void stalled(String key) {
+    Map<String, Integer> seen = new HashMap<>();
+    for (Watched each : Objects.requireNonNullElse(byKey.remove(key), List.<Watched>of())) {
+      String kind = each.kind();
+      counts.merge(kind, -1, Integer::sum);
+      setAside.merge(kind, 1L, Long::sum);
+      if (seen.merge(kind, 1, Integer::sum) <= MOST_OF_A_STALLED_KEY) {
+        refused.put(kind, Math.min(StoredCalls.MOST_REFUSED, refused(kind) + 1));
+      }
     }
   }
 
-  /** Sets aside all but the last outcomes of each kind that a key has. */
-  void stalled(String key) {
-    ArrayDeque<Watched> ofKey = byKey.get(key);
-    if (ofKey == null) {
-      return;
-    }
-    Map<String, Integer> seen = new HashMap<>();
-    for (Iterator<Watched> each = ofKey.descendingIterator(); each.hasNext(); ) {
-      String kind = each.next().kind();
-      if (seen.merge(kind, 1, Integer::sum) > MOST_OF_A_STALLED_KEY) {
-        each.remove();
-        counts.merge(kind, -1, Integer::sum);
-        setAside.merge(kind, 1L, Long::sum);
-      }
-    }
+  /** Notes an outcome that has reached its key or has no command, and writes off one refusal. */
+  void accepted(String kind) {
+    refused.computeIfPresent(kind, (any, count) -> count == 1 ? null : count - 1);
   }
 
   /** Notes that any letter has stopped waiting, and so have the earlier letters of its pair. */
@@ -61,7 +64,9 @@ final class UnsettledOutcomes {
     ArrayDeque<Watched> ofKey =
         byKey.isEmpty() || !letter.from().equals(letter.to()) ? null : byKey.get(letter.from());
     while (ofKey != null && !ofKey.isEmpty() && ofKey.element().number() <= letter.number()) {
-      counts.merge(ofKey.remove().kind(), -1, Integer::sum);
+      String kind = ofKey.remove().kind();
+      counts.merge(kind, -1, Integer::sum);
+      accepted(kind);
     }
     if (ofKey != null && ofKey.isEmpty()) {
       byKey.remove(letter.from());
@@ -72,6 +77,10 @@ final class UnsettledOutcomes {
     return counts.getOrDefault(kind, 0);
   }
 
+  int refused(String kind) {
+    return refused.getOrDefault(kind, 0);
+  }
+
   long setAside(String kind) {
     return setAside.getOrDefault(kind, 0L);
   }
@@ -79,6 +88,7 @@ final class UnsettledOutcomes {
   void clear() {
     byKey.clear();
     counts.clear();
+    refused.clear();
     setAside.clear();
   }
 }

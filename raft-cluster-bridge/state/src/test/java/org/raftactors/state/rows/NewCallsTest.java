@@ -7,6 +7,7 @@ import static org.raftactors.PlainCodecs.TEXT;
 import static org.raftactors.state.rows.CallingReplica.kind;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -83,6 +84,32 @@ class NewCallsTest {
   private Throwable failure(Object request) {
     return catchThrowable(
         () -> leader.run(state -> "" + catchThrowable(() -> state.of("k").call(request))));
+  }
+
+  @Test
+  void schedule_refusesToReplaceADeadline_onlyInTheCommandThatHasSetIt() {
+    leader.replica.millis = 1_000;
+    List<String> ids = new ArrayList<>();
+    leader.run(
+        state -> {
+          Rows rows = state.of("k");
+          ids.add(rows.call("a", LATER, "k"));
+          assertThat(catchThrowable(() -> rows.schedule(ids.get(0), LATER, "k")))
+              .isInstanceOf(IllegalArgumentException.class)
+              .hasMessageContainingAll(ids.get(0), "deadline", "another name");
+          String cancelled = rows.call("b", LATER, "k");
+          rows.cancel(cancelled);
+          rows.schedule(cancelled, LATER, "k");
+          rows.schedule(rows.call("c"), LATER, "k");
+          return "";
+        });
+    leader.run(
+        state -> {
+          state.of("k").schedule(ids.get(0), LATER.plusSeconds(1), "k");
+          return "";
+        });
+
+    assertThat(leader.pending()).hasSize(2);
   }
 
   @Test

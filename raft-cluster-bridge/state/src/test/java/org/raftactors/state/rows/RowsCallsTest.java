@@ -210,11 +210,26 @@ class RowsCallsTest {
         .map(leader.calls::isBlocked)
         .containsExactly(true, true, false);
     assertThat(leader.pending()).isEmpty();
-    assertThat(leader.calls.unsettled("charge")).isEqualTo(2);
+    assertThat(leader.calls.refused("charge")).isEqualTo(1);
     leader.take(Kind.RESUME, List.of(refused.before()));
     assertThat(leader.arrivedAt(0)).containsExactly("one", "two");
     assertThat(leader.calls.unsettled("charge")).isZero();
     assertThat(leader.calls.isBlocked("k")).isFalse();
+  }
+
+  @Test
+  void refusals_areBoundedAndEachAcceptedOutcomeWritesOffOne() {
+    for (int i = 0; i < 300; i++) {
+      leader.answer("k" + i, leader.call("k" + i, 1L), "refused");
+    }
+    leader.waiting().forEach(each -> leader.take(Kind.STALL, List.of(each.mark())));
+    assertThat(leader.calls.refused("charge")).isEqualTo(256);
+
+    leader.answer("good", leader.call("good", 1L), "accepted");
+    assertThat(leader.arrivedAt(0)).containsExactly("accepted");
+    leader.take(Kind.OUTCOME, List.of(CallOutcome.letter("good", leader.call("good", 1L), null)));
+
+    assertThat(leader.calls.refused("charge")).isEqualTo(254);
   }
 
   @Test
@@ -227,15 +242,17 @@ class RowsCallsTest {
     assertThat(leader.calls.unsettled("charge")).isEqualTo(100);
 
     leader.take(Kind.STALL, List.of(refused.mark()));
-    assertThat(leader.calls.unsettled("charge")).isEqualTo(16);
+    assertThat(leader.calls.unsettled("charge")).isZero();
     leader.answer("k", leader.call("k", 1L), "after");
     leader.answer("other", leader.call("other", 1L), "other");
 
-    assertThat(List.of("mail", "charge")).map(leader.calls::unsettled).containsExactly(1, 17);
-    assertThat(leader.calls.setAside("charge")).isEqualTo(85);
+    assertThat(List.of("mail", "charge")).map(leader.calls::unsettled).containsExactly(0, 1);
+    assertThat(List.of("mail", "charge")).map(leader.calls::refused).containsExactly(1, 16);
+    assertThat(leader.calls.setAside("charge")).isEqualTo(101);
     leader.take(Kind.RESUME, List.of(refused.before()));
     assertThat(leader.arrivedAt(0)).hasSize(103);
     assertThat(List.of("mail", "charge")).map(leader.calls::unsettled).containsOnly(0);
+    assertThat(List.of("mail", "charge")).map(leader.calls::refused).containsExactly(1, 15);
   }
 
   @Test
@@ -365,7 +382,7 @@ class RowsCallsTest {
     List<PendingCall> all = leader.pending();
 
     for (int i = 0; i < all.size(); i += 3) {
-      assertThat(leader.calls.scan(0, -1, leader.calls.placeAfter(all.get(i).key()), 99).calls())
+      assertThat(leader.calls.scan(0, -1, leader.calls.placeOf(all.get(i).key(), "~"), 99).calls())
           .isEqualTo(all.subList(i + 3, all.size()));
     }
   }
