@@ -14,6 +14,7 @@ import org.raftactors.cluster.bootstrap.NodeRecord;
 import org.raftactors.cluster.settings.ClusterKind;
 import org.raftactors.cluster.settings.RosterNode;
 import org.raftactors.cluster.state.IgnoredNodes;
+import org.raftactors.cluster.state.LevelGate;
 import org.raftactors.cluster.state.NodeCommand;
 import org.raftactors.cluster.state.NodeCommand.JoinAnswer;
 import org.raftactors.cluster.state.NodeCommand.JoinRequest;
@@ -105,7 +106,7 @@ final class Admissions {
       keepOut(request, null, present);
     } else if (underWay.add(request.node())) {
       context.pipeToSelf(
-          setup.changes().change(map -> next(map, request), PATIENCE),
+          setup.changes().change(map -> step(map, request), PATIENCE),
           (answer, failure) -> new NodeCommand.Decided(request, cluster, answer, failure));
     }
   }
@@ -195,6 +196,13 @@ final class Admissions {
     ignored().accepted(request.node(), address(request));
     answer(request, cluster, null, "");
     return true;
+  }
+
+  /** A node that is down cannot write the level which a join needs, so it is written for it. */
+  private Optional<SystemCommand> step(ClusterMap map, JoinRequest request) {
+    LevelGate gate = setup.state().releases().gate();
+    return gate.introductionOfUnheard(map, Feature.MEMBER_CHANGES.level())
+        .or(() -> next(map, request));
   }
 
   /** The next command on the way of a node into the map; empty if it is there. */

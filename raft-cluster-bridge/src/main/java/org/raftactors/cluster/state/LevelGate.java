@@ -225,9 +225,16 @@ public final class LevelGate implements HostedGate {
     return members(map)
         .filter(each -> each.level() < level)
         .findFirst()
-        .map(each -> each.at(each.host(), each.port(), levelOf(each, level)))
+        .map(each -> each.at(each.host(), each.port(), levelOf(map, each)))
         .<SystemCommand>map(each -> new SystemCommand.PutNode(map.version(), each))
         .or(() -> Optional.of(new SystemCommand.RaiseLevel(map.version(), level)));
+  }
+
+  /** The step of {@link #next} if it writes the level of a node that this process has not heard. */
+  public Optional<SystemCommand> introductionOfUnheard(ClusterMap map, int level) {
+    return next(map, level)
+        .filter(
+            it -> it instanceof SystemCommand.PutNode put && !releases.wasHeard(put.node().id()));
   }
 
   /**
@@ -271,19 +278,21 @@ public final class LevelGate implements HostedGate {
   }
 
   private Stream<MappedNode> older(ClusterMap map, int level) {
-    return members(map).filter(each -> levelOf(each, level) < level);
+    return members(map).filter(each -> levelOf(map, each) < level);
   }
 
   /**
    * A hello from before this process may be outdated, and a level never falls. So such a hello
-   * counts only for a level that this node's data or settings need, and only once its sender has
-   * had time to say hello again.
+   * counts only once its sender has had time to say hello again. A level that the sender has
+   * written into the map wins, because the sender may have gone back to an earlier release. But the
+   * first map of a restored cluster gives each node the level of the backup, which says nothing
+   * about its release.
    */
-  private int levelOf(MappedNode member, int wanted) {
+  private int levelOf(ClusterMap map, MappedNode member) {
     Node started = node;
     boolean hasWaited = started != null && nanos.getAsLong() - started.since() > PATIENCE.toNanos();
-    return hasWaited && wanted <= neededByData.get()
-        ? releases.lastKnownLevel(member)
+    return hasWaited
+        ? releases.lastKnownLevel(member, restored.isEmpty() ? 0 : map.level())
         : releases.level(member);
   }
 

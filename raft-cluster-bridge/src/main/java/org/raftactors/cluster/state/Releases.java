@@ -117,11 +117,15 @@ public final class Releases {
     return heard.getOrDefault(node.id(), node.level());
   }
 
-  /** The same, but what an earlier process has heard counts if nothing else is known. */
-  int lastKnownLevel(MappedNode node) {
-    return node.level() > 0 || wasHeard(node.id())
+  /**
+   * The same, but what an earlier process has heard counts if nothing else is known.
+   *
+   * @param assumed the level that the map gives to a node which has never written its own
+   */
+  int lastKnownLevel(MappedNode node, int assumed) {
+    return node.level() > assumed || wasHeard(node.id())
         ? level(node)
-        : upgradedEarlier.getOrDefault(node.id().value(), 0);
+        : Math.max(node.level(), upgradedEarlier.getOrDefault(node.id().value(), 0));
   }
 
   /** Tells whether a node is known to run a release that has a feature. */
@@ -205,7 +209,7 @@ public final class Releases {
     return map.level() > 0
         ? Optional.empty()
         : map.nodes().stream()
-            .filter(node -> node.standing() != NodeStanding.GONE && level(node) == 0)
+            .filter(node -> node.standing() != NodeStanding.GONE && lastKnownLevel(node, 0) == 0)
             .findFirst();
   }
 

@@ -65,16 +65,15 @@ class LevelGateTest {
   }
 
   @Test
-  void levelFromAnEarlierProcess_countsOnlyForNeededData_untilItsNodeIsHeard() {
+  void levelFromAnEarlierProcess_counts_untilItsNodeIsHeard() {
     int level = Feature.RECORDING.level();
     releases.wereHeard(Map.of("n2", level));
     nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-    assertThat(gate.next(map, level)).isEmpty();
-
-    gate.dataNeeds(Feature.RECORDING);
     assertThat(gate.next(map, level)).isPresent();
+    assertThat(releases.withoutParts(map)).isEmpty();
 
     helloOfTheFirstRelease();
+    assertThat(releases.withoutParts(map)).isPresent();
     assertThat(gate.next(map, level)).isEmpty();
   }
 
@@ -94,6 +93,23 @@ class LevelGateTest {
     gate.dataNeeds(Feature.RECORDING);
 
     assertThat(gate.next(map, Feature.RECORDING.level())).isEmpty();
+  }
+
+  @Test
+  void levelOfABackup_givesWayToThatFromAnEarlierProcess_unlikeALevelThatTheNodeHasWritten() {
+    int level = Feature.RECORDING.level();
+    introduce(Feature.HOSTED_ENTRIES.level());
+    raise();
+    nanos.addAndGet(Duration.ofMinutes(1).toNanos());
+    releases.wereHeard(Map.of("n2", level));
+    gate.dataNeeds(Feature.RECORDING);
+    assertThat(gate.next(map, level)).as("without a restore").isEmpty();
+
+    gate.restored(Map.of(1L, new RestoredAt(7, 2)));
+    assertThat(gate.next(map, level)).isPresent();
+
+    introduce(Feature.ID_RENEWAL.level());
+    assertThat(gate.next(map, level)).isEmpty();
   }
 
   private void introduce() {

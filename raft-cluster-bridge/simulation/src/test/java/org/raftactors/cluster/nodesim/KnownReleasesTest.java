@@ -14,6 +14,7 @@ import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.bootstrap.Greeting;
 import org.raftactors.cluster.formation.ClusterView;
 import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.state.Recording;
 import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.cluster.state.NodeCommand;
@@ -73,6 +74,28 @@ class KnownReleasesTest {
       loseAFounderAndRestartTheOthers(cluster);
 
       assertThat(cluster.answer(cluster.clients.write(cluster.node(1).process(), "k1"))).isTrue();
+    }
+  }
+
+  @Test
+  void session_takesWrites_withoutAFounderThatIsLostAtOnce() {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of())) {
+      loseAFounderAndRestartTheOthers(cluster);
+
+      var write = cluster.clients.writeInSession(cluster.node(1).process(), "k1");
+
+      assertThat(cluster.answer(write)).isTrue();
+    }
+  }
+
+  @Test
+  void newNode_joins_withoutAFounderThatIsLostAtOnce() {
+    try (SteeredCluster cluster = new SteeredCluster(3, Map.of())) {
+      loseAFounderAndRestartTheOthers(cluster);
+
+      Machine joiner = NodeCall.join(cluster.site, null);
+
+      await(cluster, () -> cluster.site.serving().contains(joiner));
     }
   }
 

@@ -13,14 +13,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.cluster.ClusterChange;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.nodesim.judges.Quorums;
+import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.operator.NodeCall;
 import org.raftactors.cluster.nodesim.operator.Restoring;
 import org.raftactors.cluster.nodesim.process.World;
 import org.raftactors.cluster.nodesim.schedule.Site;
+import org.raftactors.cluster.nodesim.state.Recording;
+import org.raftactors.cluster.nodesim.state.StateDisk;
 import org.raftactors.cluster.system.NodeStanding;
+import org.raftactors.format.Feature;
 
-/** The first map of a cluster that is restored from a reshaped cluster has no addresses. */
+/** The first map of a restored cluster has no addresses, and gives each node the same level. */
 @Tag("long")
 class RestoredNodesTest {
 
@@ -94,10 +98,37 @@ class RestoredNodesTest {
     }
   }
 
+  @Test
+  void restoreThatSwitchesToRecording_takesWrites_withoutANodeThatIsLostAtOnce()
+      throws IOException {
+    byte[] backup = SampleBackups.backup(true, Map.of(StateDisk.SETTING, true));
+    try (World world = new World(1)) {
+      Site site = restored(world, backup, Map.of(StateDisk.SETTING, true, Recording.SETTING, true));
+      site.machines().get(2).retire();
+      assertThat(site.machines().get(0).process().state().map().nodes().get(2).level())
+          .isBetween(1, Feature.RECORDING.level() - 1);
+      for (Machine each : site.machines().subList(0, 2)) {
+        each.kill();
+        each.start();
+      }
+      world.runFor(PATIENCE);
+
+      var write = site.part(Clusters.class).clients().write(site.serving().get(0).process(), "k1");
+
+      world.runUntil(write::isDone, PATIENCE);
+      assertThat(write).isCompletedWithValue(true);
+    }
+  }
+
   private static Site restored(World world) throws IOException {
-    Site site = SampleBackups.siteOf(world, 3, Map.of());
+    return restored(world, SampleBackups.AFTER_A_SPLIT, Map.of());
+  }
+
+  private static Site restored(World world, byte[] backup, Map<String, Object> settings)
+      throws IOException {
+    Site site = SampleBackups.siteOf(world, 3, settings);
     for (Machine machine : site.machines()) {
-      Restoring.atOnce(machine, SampleBackups.AFTER_A_SPLIT);
+      Restoring.atOnce(machine, backup);
       machine.start();
     }
     world.runUntil(() -> site.serving().size() == 3, PATIENCE);

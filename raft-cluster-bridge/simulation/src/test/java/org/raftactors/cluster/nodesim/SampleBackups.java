@@ -17,16 +17,17 @@ import org.raftactors.cluster.nodesim.schedule.Site;
 final class SampleBackups {
 
   /** A node takes this backup over by writing snapshots. */
-  static final byte[] PLAIN = backup(false);
+  static final byte[] PLAIN = backup(false, Map.of());
 
   /** A node takes this backup over by writing snapshots and journals. */
-  static final byte[] AFTER_A_SPLIT = backup(true);
+  static final byte[] AFTER_A_SPLIT = backup(true, Map.of());
 
   private SampleBackups() {}
 
-  private static byte[] backup(boolean splits) {
+  /** Makes a backup of a cluster with some settings. */
+  static byte[] backup(boolean splits, Map<String, Object> settings) {
     try (World world = new World(1)) {
-      Site site = siteOf(world, 1, Map.of());
+      Site site = siteOf(world, 1, settings);
       Machine only = site.machines().get(0);
       only.start();
       world.runUntil(() -> site.serving().equals(List.of(only)), Duration.ofSeconds(30));

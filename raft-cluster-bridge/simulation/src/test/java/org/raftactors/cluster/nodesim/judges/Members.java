@@ -140,12 +140,15 @@ final class Members {
     return excuse != null;
   }
 
-  /** known-limits.md: no running node has heard the founder. */
+  /** known-limits.md: no running node hears the founder, and one of them has never heard it. */
   private static boolean isUnknown(MappedNode founder, Machine joiner, List<Machine> serving) {
     return founder.level() == 0
         && !founder.id().value().equals(joiner.settings().get(REPLACES))
         && serving.stream()
-            .noneMatch(each -> each.process().state().releases().wasHeard(founder.id()));
+            .noneMatch(each -> each.process().state().releases().wasHeard(founder.id()))
+        && serving.stream()
+            .map(each -> each.process().state())
+            .anyMatch(at -> at.releases().objectionToLeave(at.map(), founder.id()).isPresent());
   }
 
   /** known-limits.md: a joiner does not wait for a new voter that makes no progress. */

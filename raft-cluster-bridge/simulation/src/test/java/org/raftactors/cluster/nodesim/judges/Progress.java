@@ -285,8 +285,6 @@ public final class Progress {
       // known-limits.md, "Lost snapshots, or no room for them". The others may have compacted their
       // logs only after the demand.
       excuse = "a voter has no room for a snapshot";
-    } else if (RestoredLevel.holdsUp(site, machine)) {
-      excuse = RestoredLevel.EXCUSE; // known-limits.md, "A restore that switches to recording"
     }
     if (excuse != null) {
       world.count("excused: " + excuse);

@@ -70,12 +70,7 @@ public final class Promptness {
         return;
       }
     }
-    if (slow.isEmpty()) {
-      return;
-    }
-    if (site.serving().stream().anyMatch(each -> RestoredLevel.holdsUp(site, each))) {
-      world.count("excused: " + RestoredLevel.EXCUSE);
-    } else {
+    if (!slow.isEmpty()) {
       world.fail("promptness", "too few prompt answers for " + key + ": " + slow);
     }
   }

@@ -15,7 +15,6 @@
  *       partition, or has left the cluster.
  *   <li>A voter was taken away in the seconds before the nodes could report a slow network, or that
  *       a disk has room again.
- *   <li>A restored cluster must raise its level to record, and a node went down before that.
  * </ul>
  *
  * <h2>What the judges demand</h2>
