@@ -207,7 +207,8 @@ public abstract class RaftRequest<C, Q, R> {
   /**
    * {@return a read that waits until its answer meets a condition} It works as {@link
    * RaftClient#readWhen(String, Object, Predicate, Duration)} does. If the condition throws, the
-   * answer is the rejection {@code condition-failed}.
+   * answer is the rejection {@code condition-failed}. The wait ends when {@code replyTo} stops, if
+   * that actor runs in this process.
    *
    * @param query the query
    * @param condition runs outside the sending actor, so it must not use that actor's state

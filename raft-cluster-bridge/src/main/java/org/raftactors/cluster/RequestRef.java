@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -35,6 +36,7 @@ final class RequestRef<C, Q, R> {
   private static final ThrottledLog LOG =
       new ThrottledLog(LoggerFactory.getLogger(RequestRef.class));
 
+  private final ActorSystem<?> system;
   private final RaftClient<C, Q, R> client;
   private final ClientCounters counters;
 
@@ -42,6 +44,7 @@ final class RequestRef<C, Q, R> {
   private final @Nullable Duration within;
 
   private RequestRef(ActorSystem<?> system, RaftClient<C, Q, R> client, @Nullable Duration within) {
+    this.system = system;
     this.client = client;
     this.counters = ClientCounters.get(system);
     this.within = within;
@@ -121,7 +124,8 @@ final class RequestRef<C, Q, R> {
             (result, failure) -> {
               if (failure == null) {
                 read.replyTo().tell(result);
-              } else {
+              } else if (read.condition().isEmpty()
+                  || !(failure instanceof CancellationException)) {
                 read.replyTo().tell(unanswered(read, failure));
               }
             });
@@ -131,8 +135,11 @@ final class RequestRef<C, Q, R> {
     String key = read.key().orElseGet(() -> client.keys().ofQuery(read.query()));
     Predicate<? super R> condition = read.condition().orElse(null);
     if (condition != null) {
-      return client.readWhen(
-          key, read.query(), result -> meets(condition, result), read.within().orElseThrow());
+      CompletionStage<ReadResult<R>> wait =
+          client.readWhen(
+              key, read.query(), result -> meets(condition, result), read.within().orElseThrow());
+      Internals.cancelWith(system, read.replyTo(), wait.toCompletableFuture());
+      return wait;
     }
     return within == null
         ? client.read(key, read.query(), read.level())

@@ -1,5 +1,6 @@
 package org.raftactors.cluster.pekko;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
@@ -12,6 +13,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.RecipientRef;
 import org.apache.pekko.actor.typed.internal.InternalRecipientRef;
+import org.apache.pekko.actor.typed.internal.adapter.ActorRefAdapter;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.dispatch.Mailbox;
 import org.apache.pekko.dispatch.TaskInvocation;
@@ -75,6 +77,22 @@ public final class Internals {
               }
               return BoxedUnit.UNIT;
             }));
+  }
+
+  /**
+   * Cancels a future when an actor of this actor system stops, or at once if it has stopped. An
+   * actor of another process is not watched, because Pekko quarantines a watched process that it
+   * takes for dead.
+   */
+  public static void cancelWith(
+      ActorSystem<?> system, ActorRef<?> actor, CompletableFuture<?> work) {
+    if (actor instanceof ActorRefAdapter<?> typed && typed.classicRef().isLocal()) {
+      // A watcher gets no message other than the notice of the end.
+      Predicate<Object> ended = notice -> work.cancel(false) || work.isDone();
+      var watcher = (FunctionRef) Adapter.toClassic(functionRef(system, "raft-wait", ended));
+      watcher.watch(typed.classicRef());
+      var unused = work.whenComplete((result, failure) -> watcher.unwatch(typed.classicRef()));
+    }
   }
 
   /**

@@ -5,6 +5,7 @@ import static org.raftactors.cluster.nodesim.WaitingCluster.PAID;
 import static org.raftactors.cluster.nodesim.WaitingCluster.invoice;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -12,13 +13,20 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadLevel;
 import org.raftactors.ReadResult;
 import org.raftactors.RejectCause;
 import org.raftactors.Rejection;
+import org.raftactors.cluster.RaftRequest;
 import org.raftactors.cluster.nodesim.WaitingCluster.Caller;
 import org.raftactors.cluster.nodesim.clients.Waits;
 import org.raftactors.cluster.nodesim.faults.ProcessFault;
@@ -358,6 +366,53 @@ class WaitingReadsTest {
       cluster.nodes.pass(36);
       assertThat(cluster.bytesOnAllNodes()).isZero();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"later", "at once", "through an adapter"})
+  void wait_endsWithItsActor_whileThatOfAnotherActorGoesOn(String stops) {
+    try (var cluster = new WaitingCluster(Map.of())) {
+      List<ReadResult<?>> answers = new ArrayList<>();
+      var leaving = spawnWaiter(cluster, invoice(0), stops, answers);
+      cluster.nodes.pass(2);
+      assertThat(cluster.bytesOnAllNodes() == 0).isEqualTo(stops.equals("at once"));
+
+      cluster.on(1).process().execute(() -> leaving.join().tell("stop"));
+      cluster.nodes.pass(2);
+      assertThat(cluster.bytesOnAllNodes()).isZero();
+
+      var unused = spawnWaiter(cluster, invoice(1), "later", answers);
+      cluster.nodes.pass(2);
+      cluster.pay(2, 2);
+      cluster.nodes.pass(2);
+      assertThat(answers).singleElement().isInstanceOf(ReadResult.Answered.class);
+      assertThat(cluster.nodes.warnings("cannot decode")).isZero();
+    }
+  }
+
+  /** Starts an actor that waits for a payment, and stops at any message that is not an answer. */
+  private static CompletableFuture<ActorRef<Object>> spawnWaiter(
+      WaitingCluster cluster, String key, String stops, List<ReadResult<?>> answers) {
+    Behavior<Object> waiter =
+        Behaviors.setup(
+            context -> {
+              ActorRef<Object> replyTo =
+                  stops.equals("through an adapter")
+                      ? context.messageAdapter(Object.class, answer -> answer)
+                      : context.getSelf();
+              var requests = cluster.on(1).client().ref();
+              requests.tell(RaftRequest.readWhen(key, PAID::equals, Duration.ofHours(1), replyTo));
+              return stops.equals("at once")
+                  ? Behaviors.stopped()
+                  : Behaviors.receiveMessage(
+                      message ->
+                          message instanceof ReadResult<?> answer && answers.add(answer)
+                              ? Behaviors.same()
+                              : Behaviors.stopped());
+            });
+    var system = cluster.nodes.node(1).process().system();
+    return CompletableFuture.supplyAsync(
+        () -> system.systemActorOf(waiter, key, Props.empty()), cluster.on(1).process());
   }
 
   private static List<RejectCause> causes(WaitingCluster cluster) {
