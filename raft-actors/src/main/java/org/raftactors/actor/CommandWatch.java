@@ -12,13 +12,11 @@ import org.raftactors.core.RaftCore;
 import org.raftactors.core.hosted.HostedEntry;
 import org.raftactors.core.log.Payload;
 import org.raftactors.format.Feature;
-import org.raftactors.pekko.Children;
 import org.raftactors.post.Declined;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.recording.RunningCommand;
 import org.raftactors.recording.Suspension;
 import org.raftactors.settings.SettingsReader;
-import org.raftactors.snapshot.TimerLimit;
 
 /**
  * Aborts a recorded command that runs for too long, and suspends its key, so that no retry can hold
@@ -114,35 +112,13 @@ final class CommandWatch {
     }
   }
 
-  /**
-   * Aborts the command of a replica that has ended. If the actor system shuts down, and any call of
-   * the state machine does not return, the shutdown goes on without the host. Its tenancy still
-   * keeps a successor in this process away from the state machine.
-   */
+  /** Aborts the command of a replica that has ended, and looks after its host. */
   void close(long now) {
     RunningCommand command = host.progress().running();
     if (command != null) {
       command.abort(new Declined(RejectCause.COMMAND_FAILED), null);
     }
     boolean hangs = command != null || core.machineCondition(now) == MachineCondition.STALLED;
-    if (hangs || Children.areAllStopping(system)) {
-      lookAfter(hangs ? 2 * GRACE : stallTimeout, host.progress().returnedCalls());
-    }
-  }
-
-  private void lookAfter(long nanos, long calls) {
-    Duration delay = TimerLimit.cut(Duration.ofNanos(nanos));
-    system.scheduler().scheduleOnce(delay, () -> look(calls), system.executionContext());
-  }
-
-  private void look(long calls) {
-    boolean hangs = host.progress().returnedCalls() == calls && incarnation.tenancy().isRunning();
-    if (hangs && Children.areAllStopping(system)) {
-      String text = "{} stops without closing its state machine, which hangs in a call";
-      incarnation.monitor().failures().warn(text, incarnation.blueprint().label());
-      Children.disown(incarnation.parent(), incarnation.host());
-    } else if (hangs) {
-      lookAfter(2 * GRACE, calls);
-    }
+    new EndingHost(system, incarnation, host.progress(), hangs ? 2 * GRACE : stallTimeout).watch();
   }
 }

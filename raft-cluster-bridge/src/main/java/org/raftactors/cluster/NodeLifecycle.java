@@ -23,6 +23,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
+import org.raftactors.PartitionId;
 import org.raftactors.PartitionSettings;
 import org.raftactors.RaftPartition;
 import org.raftactors.ReplicaLookup;
@@ -233,8 +234,24 @@ final class NodeLifecycle {
     return handOver()
         .thenCompose(done -> closeServers())
         .thenCompose(
-            done ->
-                finishStop(LAST_STEPS, Duration.ZERO).applyToEither(state.stopped(), any -> done));
+            done -> {
+              var finished = Stages.plain(finishStop(LAST_STEPS, Duration.ZERO));
+              var stopped = finished.applyToEither(state.stopped(), any -> done);
+              return Stops.bounded(process, stopped, this::unstopped)
+                  .exceptionallyCompose(this::withoutClients);
+            });
+  }
+
+  private String unstopped() {
+    List<PartitionId> left =
+        Monitor.get(system).replicas().stream().map(each -> each.status().partition()).toList();
+    return "node %s, with its replicas of the partitions %s,".formatted(settings.self(), left);
+  }
+
+  /** The callers of a node whose stop has failed get their answers all the same. */
+  private CompletionStage<Done> withoutClients(Throwable failure) {
+    closeClients();
+    return CompletableFuture.failedStage(failure);
   }
 
   CompletionStage<Done> serve(ApplicationServer server) {

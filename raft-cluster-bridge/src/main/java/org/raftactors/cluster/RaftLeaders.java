@@ -44,7 +44,8 @@ public final class RaftLeaders {
     /**
      * Stops the work on this node. May be repeated.
      *
-     * @return completes when all its actors have terminated, and its name is free
+     * @return completes when all its actors have terminated, and its name is free; fails with a
+     *     {@link java.util.concurrent.TimeoutException} if that takes more than 30 s
      */
     CompletionStage<Done> stop();
   }
@@ -189,7 +190,7 @@ public final class RaftLeaders {
             Props.empty());
     return () -> {
       owner.tell(Done.getInstance());
-      return stopped.copy();
+      return Stops.bounded(ProcessEnvironment.of(system), stopped, () -> "the work '" + name + "'");
     };
   }
 

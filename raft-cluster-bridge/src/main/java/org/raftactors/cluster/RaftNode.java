@@ -302,7 +302,13 @@ public final class RaftNode implements Extension {
    * Hands over leadership of all partitions, within {@code raft-actors.node.hand-over-timeout},
    * then stops them. May be called in any state and more than once.
    *
-   * @return completes when everything has stopped
+   * <p>A replica cannot stop while its state machine hangs in a call. The stage then fails after
+   * about 30 s, and the node's clients are closed. That replica keeps its state machine and its
+   * files until the call returns. You can terminate the actor system meanwhile, or call this method
+   * again to wait longer.
+   *
+   * @return completes when everything has stopped; fails with a {@link
+   *     java.util.concurrent.TimeoutException} that names the partitions which have not
    */
   public CompletionStage<Done> stop() {
     return lifecycle.stop();

@@ -210,14 +210,20 @@ public final class RaftProjection<C, Q, R, T> {
 
   /** A runner that was started. Thread-safe. */
   public static final class Running {
+    private final ProcessEnvironment process;
+    private final String name;
     private final ActorRef<Runnable> runner;
     private final CompletableFuture<Done> ended;
     private final AtomicReference<@Nullable Throwable> trouble;
 
     private Running(
+        ProcessEnvironment process,
+        String name,
         ActorRef<Runnable> runner,
         CompletableFuture<Done> ended,
         AtomicReference<@Nullable Throwable> trouble) {
+      this.process = process;
+      this.name = name;
       this.runner = runner;
       this.ended = ended;
       this.trouble = trouble;
@@ -226,13 +232,14 @@ public final class RaftProjection<C, Q, R, T> {
     /**
      * Stops the runner after its present call of the handler or the store. May be repeated.
      *
-     * @return the stage of {@link #whenEnded}
+     * @return ends like the stage of {@link #whenEnded}, but fails with a {@link
+     *     java.util.concurrent.TimeoutException} if that call has not returned within 30 s
      */
     public CompletionStage<Done> stop() {
       if (!ended.isDone()) {
         runner.tell(Runner.STOP);
       }
-      return whenEnded();
+      return Stops.bounded(process, ended, () -> "the projection '" + name + "'");
     }
 
     /**
@@ -491,16 +498,18 @@ public final class RaftProjection<C, Q, R, T> {
             (reached, cause) -> new ProjectionGapException(name, reached, cause),
             trouble::set,
             ended);
-    String actor = "raft-projection-" + name + "-" + ProcessEnvironment.of(system).nextNumber();
-    return new Running(
-        system.systemActorOf(Runner.create(setup), actor, Props.empty()), ended, trouble);
+    ProcessEnvironment process = ProcessEnvironment.of(system);
+    String actor = "raft-projection-" + name + "-" + process.nextNumber();
+    ActorRef<Runnable> runner = system.systemActorOf(Runner.create(setup), actor, Props.empty());
+    return new Running(process, name, runner, ended, trouble);
   }
 
   /**
    * Wraps a runner in an actor, for a cluster singleton or for {@linkplain RaftLeaders#run leader
    * work}. The runner stops with the actor, and the actor fails if the runner fails.
    *
-   * @return a behavior that stops its runner, and then itself, when it receives {@code Done}
+   * @return a behavior that stops its runner, and then itself, when it receives {@code Done}. It
+   *     waits for the runner as long as {@link Running#stop} does
    */
   public Behavior<Done> behavior() {
     return behavior(false);
@@ -513,7 +522,11 @@ public final class RaftProjection<C, Q, R, T> {
               context.pipeToSelf(running.ended, (done, failure) -> running);
               return Behaviors.receive(Object.class)
                   .onMessage(Running.class, any -> afterEnd(running))
-                  .onAnyMessage(any -> stopping(running))
+                  .onAnyMessage(
+                      any -> {
+                        context.pipeToSelf(running.stop(), (done, failure) -> running);
+                        return Behaviors.same();
+                      })
                   .onSignal(PostStop.class, any -> stopping(running))
                   .build();
             })

@@ -34,6 +34,9 @@ final class RecordingNode implements AutoCloseable {
   final Machine machine;
   Code code = (context, key, verb, state) -> {};
 
+  /** The application's code, which runs before every query. */
+  Runnable beforeQuery = () -> {};
+
   private @Nullable RaftClient<String, String, String> client;
 
   RecordingNode() {
@@ -72,7 +75,7 @@ final class RecordingNode implements AutoCloseable {
       String[] words = command.split(" ", 2);
       node.orElseThrow().code.run(context, words[0], words[1], state);
       if (words[1].equals("add")) {
-        String count = "" + (Integer.parseInt(query(words[0], state)) + 1);
+        String count = "" + (Integer.parseInt(count(words[0], state)) + 1);
         state.of(words[0]).put("count", Ledger.CODECS.result(), count);
       }
       return "done";
@@ -80,12 +83,22 @@ final class RecordingNode implements AutoCloseable {
 
     @Override
     public String query(String key, DiskState state) {
+      node.orElseThrow().beforeQuery.run();
+      return count(key, state);
+    }
+
+    private static String count(String key, DiskState state) {
       return state.of(key).get("count", Ledger.CODECS.result()).orElse("0");
     }
   }
 
+  /** Returns the client, which must be called in the node's process. */
+  RaftClient<String, String, String> client() {
+    return Objects.requireNonNull(client);
+  }
+
   <T> T ask(Function<RaftClient<String, String, String>, CompletionStage<T>> request) {
-    return cluster.ask(machine, node -> request.apply(Objects.requireNonNull(client)));
+    return cluster.ask(machine, node -> request.apply(client()));
   }
 
   /** Proposes a command with its verb as the request id. */

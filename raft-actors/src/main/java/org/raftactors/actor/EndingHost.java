@@ -1,0 +1,42 @@
+package org.raftactors.actor;
+
+import java.time.Duration;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.raftactors.actor.machine.answering.UnansweredRequests;
+import org.raftactors.actor.machine.host.Incarnation;
+import org.raftactors.pekko.Children;
+import org.raftactors.snapshot.TimerLimit;
+
+/**
+ * Watches the host of a replica that has ended, until that host has stopped too. If the actor
+ * system shuts down, now or later, and a call of the state machine does not return, the shutdown
+ * goes on without the host. Its tenancy still keeps a successor in this process away from the state
+ * machine.
+ *
+ * @param patience the nanoseconds after which a call counts as hanging
+ */
+record EndingHost(
+    ActorSystem<?> system,
+    Incarnation<?, ?, ?> incarnation,
+    UnansweredRequests.Progress progress,
+    long patience) {
+
+  void watch() {
+    long calls = progress.returnedCalls();
+    Duration delay = TimerLimit.cut(Duration.ofNanos(patience));
+    system.scheduler().scheduleOnce(delay, () -> look(calls), system.executionContext());
+  }
+
+  private void look(long calls) {
+    if (!incarnation.tenancy().isRunning()) {
+      return;
+    }
+    if (progress.returnedCalls() == calls && Children.areAllStopping(system)) {
+      String text = "{} stops without closing its state machine, which hangs in a call";
+      incarnation.monitor().failures().warn(text, incarnation.blueprint().label());
+      Children.disown(incarnation.parent(), incarnation.host());
+    } else {
+      watch();
+    }
+  }
+}
