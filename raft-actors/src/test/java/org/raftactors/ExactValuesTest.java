@@ -11,8 +11,10 @@ import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -178,24 +180,131 @@ class ExactValuesTest {
       }
     }
     byte[] newer = Codec.of(Newer.class).encode(new Newer("a", List.of("secret")));
+    Runnable harmless =
+        () -> {
+          assertThat(stored(new Older("a")).name()).isEqualTo("a");
+          assertThat(read(Codecs.of(Long.class, Long.class, Older.class).result(), newer))
+              .isNotNull();
+        };
+    Runnable twice =
+        () ->
+            assertThat(read(Codec.of(Older.class), newer))
+                .isEqualTo(read(Codec.of(Older.class), newer));
+
+    assertThat(logOf(Older.class, harmless)).isEmpty();
+    assertThat(logOf(Older.class, twice)).singleElement().asString().contains("ignoreUnknown");
+  }
+
+  /** Returns the codecs' warnings about one class. */
+  private static List<String> logOf(Class<?> type, Runnable work) {
     Logger logger = (Logger) LoggerFactory.getLogger(CborCodec.class);
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
     logger.addAppender(lines);
     try {
-      assertThat(stored(new Older("a")).name()).isEqualTo("a");
-      assertThat(read(Codecs.of(Long.class, Long.class, Older.class).result(), newer)).isNotNull();
-      assertThat(lines.list).noneMatch(it -> it.getFormattedMessage().contains("Older"));
-      assertThat(read(Codec.of(Older.class), newer)).isEqualTo(read(Codec.of(Older.class), newer));
+      work.run();
     } finally {
       logger.detachAppender(lines);
     }
-    assertThat(lines.list)
+    return lines.list.stream()
         .map(ILoggingEvent::getFormattedMessage)
-        .filteredOn(text -> text.contains("Older"))
-        .singleElement()
-        .asString()
-        .contains("ignoreUnknown");
+        .filter(text -> text.contains(type.getName()))
+        .toList();
+  }
+
+  static final class HiddenBySetters {
+    public long cents;
+    private String reference = "";
+
+    @JsonIgnore
+    public String getReference() {
+      return reference;
+    }
+
+    public void setReference(String text) {
+      reference = text;
+    }
+  }
+
+  sealed interface Payment {
+    @JsonTypeName("Paid")
+    record Hidden(@JsonIgnore String reference, long cents) implements Payment {}
+  }
+
+  @Test
+  void storedField_warnsBeforeItIsErased_whenItHasBecomeIgnored() {
+    record Stored(@Nullable String reference, long cents) {}
+    record Ignored(@JsonIgnore String reference, long cents) {}
+    @JsonIgnoreProperties("reference")
+    record Listed(String reference, long cents) {}
+    @JsonIncludeProperties("cents")
+    record NotIncluded(String reference, long cents) {}
+    @JsonIgnoreProperties("reference")
+    record Retired(long cents) {}
+    byte[] empty = Codec.of(Stored.class).encode(new Stored(null, 5));
+    byte[] row = Codec.of(Stored.class).encode(new Stored("secret", 5));
+
+    for (Class<?> type :
+        List.of(Ignored.class, Listed.class, NotIncluded.class, HiddenBySetters.class)) {
+      assertThat(logOf(type, () -> read(Codec.of(type), empty))).isEmpty();
+      assertThat(logOf(type, () -> read(Codec.of(type), row)))
+          .as(type.getName())
+          .singleElement()
+          .asString()
+          .contains("@JsonIgnore", "erases", "another class for the web")
+          .doesNotContain("secret");
+    }
+    assertThat(logOf(Retired.class, () -> read(Codec.of(Retired.class), row))).isEmpty();
+  }
+
+  @Test
+  void storedField_warns_whenItsClassIsOneOfASealedType() {
+    byte[] row =
+        Codec.of(Map.class)
+            .encode(new TreeMap<>(Map.of("@type", "Paid", "cents", 5, "reference", List.of("a"))));
+
+    assertThat(logOf(Payment.Hidden.class, () -> read(Codec.of(Payment.class), row))).hasSize(1);
+  }
+
+  static final class Card {
+    public @Nullable Optional<String> memo;
+    public Optional<String> colour = Optional.of("red");
+
+    public boolean isDerived() {
+      return true;
+    }
+  }
+
+  static final class Envelope {
+    @JsonUnwrapped public Card card = new Card();
+  }
+
+  @Test
+  void missingOptional_isEmpty_unlessItHasAnInitialValue() {
+    byte[] row = Codec.of(Map.class).encode(Map.of());
+
+    for (Codec<Card> codec : List.of(Codec.of(Card.class), CborCodec.evolving(Card.class))) {
+      assertThat(read(codec, row).memo).isEmpty();
+      assertThat(read(codec, codec.encode(read(codec, row))).colour).contains("red");
+    }
+    assertThat(stored(new Envelope()).card.memo).isEmpty();
+  }
+
+  /** Replicas of an earlier release apply the same entry. */
+  @Test
+  void missingOptional_staysNullWithAWarning_whenACommittedEntryIsApplied() {
+    byte[] command = Codec.of(Map.class).encode(Map.of());
+    Codec<Card> codec = CborCodec.forJava(Card.class);
+
+    Replaying.begin();
+    try {
+      assertThat(logOf(Card.class, () -> assertThat(read(codec, command).memo).isNull()))
+          .singleElement()
+          .asString()
+          .contains("memo", "initial value");
+    } finally {
+      Replaying.end();
+    }
   }
 
   static final class Credentials {

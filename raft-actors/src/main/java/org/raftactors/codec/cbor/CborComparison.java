@@ -78,6 +78,8 @@ public final class CborComparison {
   private static final String IGNORED =
       "holds a value that is not stored, because an annotation of Jackson leaves it out. If the"
           + " value is needed, remove the annotation, and use another class for the web";
+  private static final String LOST_OPTION =
+      "is empty, and would come back as null. Give it the initial value Optional.empty()";
   private static final String OTHER_ZONE =
       "would come back in another time zone. Use a ZonedDateTime without @JsonFormat, or an"
           + " Instant";
@@ -154,7 +156,10 @@ public final class CborComparison {
     }
     Object written = content(one);
     Object read = content(copy);
-    if (written == null || read == null) {
+    if (written == null && copy == null && one instanceof Optional && rigor != Rigor.LENIENT) {
+      doubts.accept(new Change(at, LOST_OPTION).text());
+      return null;
+    } else if (written == null || read == null) {
       return unless(written == null && (read == null || EMPTY.contains(read)), at);
     } else if (one != written && rigor != Rigor.LENIENT && losesZone(one, copy)) {
       return new Change(at, OTHER_ZONE);

@@ -23,8 +23,9 @@ import com.fasterxml.jackson.databind.type.MapType;
 import com.fasterxml.jackson.databind.type.ReferenceType;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.io.IOException;
-import java.lang.reflect.Modifier;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.codec.CodecException;
 
@@ -37,9 +38,11 @@ final class CborConversions extends BeanDeserializerModifier {
   private static final long serialVersionUID = 1L;
 
   private final transient ObjectMapper writing;
+  private final transient CborSkipGuard.Shared skips;
 
-  CborConversions(ObjectMapper writing) {
+  CborConversions(ObjectMapper writing, Consumer<String> warnings) {
     this.writing = writing;
+    this.skips = new CborSkipGuard.Shared(writing, warnings, new ConcurrentHashMap<>());
   }
 
   @Override
@@ -48,8 +51,10 @@ final class CborConversions extends BeanDeserializerModifier {
     Class<?> type = bean.getBeanClass();
     if (reader instanceof BeanDeserializerBase ofClass) {
       // Jackson gives an inner class its outer object only if it finds its own reader.
-      boolean isInner = type.isMemberClass() && !Modifier.isStatic(type.getModifiers());
-      JsonDeserializer<?> guarded = isInner ? reader : CborSetterGuard.ifNeeded(ofClass, writing);
+      JsonDeserializer<?> guarded =
+          ClassUtil.isNonStaticInnerClass(type)
+              ? reader
+              : CborSkipGuard.ifNeeded(CborSetterGuard.ifNeeded(ofClass, writing), bean, skips);
       return CborClassGuard.ifNeeded(guarded, ofClass.getValueInstantiator(), bean);
     }
     // Jackson describes a Long as a long, so only the reader knows which of them is declared.

@@ -114,8 +114,7 @@ public final class CborExactReader {
     CBORMapper copy = mapper.copy();
     copy.registerModule(
         new SimpleModule(CborConversions.class.getName())
-            .setDeserializerModifier(new CborConversions(mapper)));
-    CborUnknownFields.addTo(copy, mapper, this::warn);
+            .setDeserializerModifier(new CborConversions(mapper, this::warn)));
     if (annotations != null) {
       copy.setConfig(
           copy.getDeserializationConfig().withInsertedAnnotationIntrospector(annotations));

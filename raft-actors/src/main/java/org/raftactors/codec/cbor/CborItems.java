@@ -47,7 +47,7 @@ final class CborItems {
   }
 
   /** Jackson writes a {@code Duration}, and an instant of {@code CborCodec.of}, with this scale. */
-  private static final int SCALE_OF_SECONDS = 9;
+  static final int SCALE_OF_SECONDS = 9;
 
   /** A time in September 2001, or 31 years. Fewer seconds are more likely a {@code Duration}. */
   private static final BigDecimal EARLIEST_OLD_INSTANT = BigDecimal.valueOf(1_000_000_000);

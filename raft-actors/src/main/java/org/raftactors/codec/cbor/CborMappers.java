@@ -94,7 +94,8 @@ public final class CborMappers {
   }
 
   private static CBORMapper.Builder forJava(AnnotationIntrospector annotations) {
-    return common(annotations).addModule(CborMissingFields.module());
+    return common(annotations)
+        .addModule(CborMissingFields.module().setDeserializerModifier(new CborOptionals()));
   }
 
   private static CBORMapper.Builder common(AnnotationIntrospector annotations) {
@@ -108,6 +109,7 @@ public final class CborMappers {
     return CBORMapper.builder(CBORFactory.builder().streamReadConstraints(limits).build())
         .annotationIntrospector(annotations)
         .addModules(new ParameterNamesModule(), new Jdk8Module(), new JavaTimeModule())
+        .addModule(CborSeconds.module())
         .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
         .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
   }

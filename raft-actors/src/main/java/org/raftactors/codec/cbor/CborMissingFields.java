@@ -67,6 +67,7 @@ public final class CborMissingFields extends StdValueInstantiator {
 
       @Override
       public void setupModule(SetupContext context) {
+        super.setupModule(context);
         context.addValueInstantiators(instantiators);
       }
     };

@@ -1,6 +1,7 @@
 package org.raftactors.codec.cbor;
 
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -101,7 +102,7 @@ final class CborProperties extends BeanSerializerModifier {
           context
               .createDummyInstance(mapper.getDeserializationConfig())
               .findContextualValueDeserializer(bean.getType(), null);
-      return reader instanceof BeanDeserializerBase properties
+      return unwrapped(reader) instanceof BeanDeserializerBase properties
               && !properties.getValueInstantiator().canCreateUsingDelegate()
               && !properties.getValueInstantiator().canCreateUsingArrayDelegate()
           ? new CborReading(
@@ -110,6 +111,13 @@ final class CborProperties extends BeanSerializerModifier {
     } catch (JsonMappingException e) {
       return null; // reading says so, too, and better
     }
+  }
+
+  /** Returns Jackson's own reader within all guards and corrections. */
+  static JsonDeserializer<?> unwrapped(JsonDeserializer<?> reader) {
+    return reader instanceof CborGuard || reader instanceof CborCorrection
+        ? unwrapped(reader.getDelegatee())
+        : reader;
   }
 
   private static String text(BeanDescription bean, String lost) {
