@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * and that differs from run to run, so that a simulation can run real nodes from a seed.
  *
  * <p>A simulation implements the abstract methods, and passes {@link #asSetup()} to each actor
- * system of the simulated process. Every other actor system uses {@link #real()}. Keep the
- * environment in a final field instead of looking it up for each request. All methods are
- * thread-safe.
+ * system of the simulated process. Every other actor system uses {@link #real()} with its own class
+ * loader. Keep the environment in a final field instead of looking it up for each request. All
+ * methods are thread-safe.
  */
 public abstract class ProcessEnvironment implements Extension {
 
@@ -63,7 +63,7 @@ public abstract class ProcessEnvironment implements Extension {
           .setup()
           .get(Replacement.class)
           .map(replacement -> replacement.environment)
-          .orElseGet(ProcessEnvironment::real);
+          .orElseGet(() -> new RealProcess(system.dynamicAccess().classLoader()));
     }
   }
 
@@ -76,11 +76,20 @@ public abstract class ProcessEnvironment implements Extension {
   private static final CompletionException RELEASED =
       new CompletionException("the timer is no longer needed", null);
 
-  private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
-  private final AtomicLong numbers = new AtomicLong();
+  private final Map<Class<?>, Object> shared;
+  private final AtomicLong numbers;
 
   /** Creates the environment of a process that has just started. */
-  protected ProcessEnvironment() {}
+  protected ProcessEnvironment() {
+    shared = new ConcurrentHashMap<>();
+    numbers = new AtomicLong();
+  }
+
+  /** Creates another view of a process. */
+  ProcessEnvironment(ProcessEnvironment process) {
+    shared = process.shared;
+    numbers = process.numbers;
+  }
 
   /** Returns the environment of a typed or classic actor system. */
   public static ProcessEnvironment of(ClassicActorSystemProvider system) {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.WeakHashMap;
@@ -24,6 +25,7 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 
 /** The environment of this JVM, and the only implementation outside of simulations. */
 final class RealProcess extends ProcessEnvironment {
@@ -36,7 +38,7 @@ final class RealProcess extends ProcessEnvironment {
   /**
    * The application may block the common pool, which can have a single thread. Idle threads end.
    */
-  private final Executor executor =
+  private static final Executor POOL =
       new ForkJoinPool(
           Math.max(8, Runtime.getRuntime().availableProcessors()),
           ForkJoinPool.defaultForkJoinWorkerThreadFactory,
@@ -60,7 +62,23 @@ final class RealProcess extends ProcessEnvironment {
     }
   }
 
-  private RealProcess() {}
+  /** The context of all tasks, or null without an actor system. */
+  private final @Nullable ThreadContext context;
+
+  private RealProcess() {
+    context = null;
+  }
+
+  /** Makes the view of an actor system, whose tasks and timers get its class loader. */
+  RealProcess(ClassLoader classes) {
+    super(INSTANCE);
+    context = new ThreadContext(classes, Map.of(), ThreadContext.SAME_TRACE);
+  }
+
+  private Runnable inContext(Runnable task) {
+    ThreadContext known = context;
+    return known == null ? task : () -> known.run(task);
+  }
 
   @Override
   public long nanoTime() {
@@ -95,12 +113,17 @@ final class RealProcess extends ProcessEnvironment {
   @Override
   @SuppressWarnings("NullAway") // null is the only value of Void
   public CompletableFuture<Void> timer(long delayNanos) {
-    return new CompletableFuture<Void>().completeOnTimeout(null, delayNanos, TimeUnit.NANOSECONDS);
+    CompletableFuture<Void> ofJdk = new CompletableFuture<>();
+    CompletableFuture<Void> timer = new CompletableFuture<>();
+    var unusedEnd = ofJdk.thenRun(inContext(() -> timer.complete(null)));
+    var unusedRelease = timer.whenComplete((none, failure) -> ofJdk.complete(null));
+    var unused = ofJdk.completeOnTimeout(null, delayNanos, TimeUnit.NANOSECONDS);
+    return timer;
   }
 
   @Override
   public Runnable startThread(String name, Runnable work) {
-    Thread thread = new Thread(work, name);
+    Thread thread = new Thread(inContext(work), name);
     thread.setDaemon(true);
     thread.start();
     return thread::interrupt;
@@ -108,7 +131,7 @@ final class RealProcess extends ProcessEnvironment {
 
   @Override
   public Executor executor() {
-    return executor;
+    return task -> POOL.execute(inContext(task));
   }
 
   @Override

@@ -9,6 +9,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 import org.raftactors.settings.SettingsReader;
+import org.raftactors.tracing.Tracing;
 
 /**
  * Resources that the snapshots of all partitions of an actor system share: threads that may block,
@@ -24,7 +25,8 @@ public final class SnapshotLimits implements Extension {
     public SnapshotLimits createExtension(ActorSystem<?> system) {
       Config config = system.settings().config();
       String dispatcher = config.getString(PATH + ".dispatcher");
-      return of(config, system.dispatchers().lookup(DispatcherSelector.fromConfig(dispatcher)));
+      Executor threads = system.dispatchers().lookup(DispatcherSelector.fromConfig(dispatcher));
+      return of(config, Tracing.get(system).outsideRequests(threads));
     }
   }
 

@@ -1,8 +1,10 @@
 package org.raftactors.tracing;
 
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.post.Trace;
+import org.raftactors.process.ThreadContext;
 
 /** A tracing library. Any thread may call it, and any of its methods may throw. */
 public interface Tracer {
@@ -19,9 +21,32 @@ public interface Tracer {
     void end(@Nullable String failure);
   }
 
+  /** The part that a span plays, as OpenTelemetry's specification names it. */
+  enum Kind {
+    /** A caller's request. */
+    CLIENT,
+    /** Work for which a caller waits. */
+    SERVER,
+    /** Deferred work, such as a message or a call. */
+    CONSUMER
+  }
+
+  /**
+   * Returns the step that makes the thread's present trace current later, for a {@link
+   * ThreadContext}.
+   */
+  default Supplier<Runnable> ofThread() {
+    return ThreadContext.SAME_TRACE;
+  }
+
+  /** Takes the thread out of any trace, and returns the step that undoes that. */
+  default Runnable enterRoot() {
+    return ThreadContext.SAME_TRACE.get();
+  }
+
   /** Tells whether the thread's current span is sampled. */
   boolean isSampling();
 
   /** Begins a span. Without a parent, it is a caller's request below the thread's current span. */
-  Open begin(String name, @Nullable Trace parent, Map<String, String> attributes);
+  Open begin(String name, Kind kind, @Nullable Trace parent, Map<String, String> attributes);
 }

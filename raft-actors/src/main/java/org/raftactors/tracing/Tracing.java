@@ -3,6 +3,7 @@ package org.raftactors.tracing;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -19,29 +20,39 @@ import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.post.Declined;
 import org.raftactors.process.ProcessEnvironment;
 import org.raftactors.process.Stages;
+import org.raftactors.process.ThreadContext;
+import org.raftactors.tracing.Tracer.Kind;
 import org.slf4j.LoggerFactory;
 
 /**
  * Begins the spans of an actor system, and keeps the failures and delays of its {@link Tracer} from
- * the requests. Without a working tracer, a step passes its parent's trace on. Thread-safe.
+ * the requests. Without a working tracer, a step passes its parent's trace on. It also chooses the
+ * {@link ThreadContext} of the application's code, with or without a tracer. Thread-safe.
  */
 public final class Tracing implements Extension {
 
   private static final ThrottledLog LOG = new ThrottledLog(LoggerFactory.getLogger(Tracing.class));
-  private static final Span UNTRACED = new Span(null);
+  private static final Span UNTRACED = new Span(null, null);
   private static final ExtensionId<Tracing> ID =
       new ExtensionId<>() {
         @Override
         public Tracing createExtension(ActorSystem<?> system) {
-          return new Tracing(ProcessEnvironment.of(system)::nanoTime);
+          return new Tracing(
+              ProcessEnvironment.of(system)::nanoTime, system.dynamicAccess().classLoader());
         }
       };
 
   private final TracerPace pace;
   private volatile @Nullable Tracer tracer;
+  private volatile ThreadContext ofNoRequest;
 
   public Tracing(LongSupplier nanos) {
+    this(nanos, Objects.requireNonNull(Tracing.class.getClassLoader()));
+  }
+
+  private Tracing(LongSupplier nanos, ClassLoader classes) {
     pace = new TracerPace(nanos);
+    ofNoRequest = new ThreadContext(classes, Map.of(), ThreadContext.SAME_TRACE);
   }
 
   public static Tracing get(ActorSystem<?> system) {
@@ -50,6 +61,52 @@ public final class Tracing implements Extension {
 
   public void install(Tracer next) {
     tracer = next;
+    ofNoRequest =
+        new ThreadContext(ofNoRequest.classes(), Map.of(), () -> entered(next::enterRoot));
+  }
+
+  /** Returns the context for code that serves no single caller, or a caller in another process. */
+  public ThreadContext ofNoRequest() {
+    return ofNoRequest;
+  }
+
+  /** Returns an executor that runs its tasks in that context. */
+  public Executor outsideRequests(Executor executor) {
+    return task -> executor.execute(() -> ofNoRequest.run(task));
+  }
+
+  /** Returns the context of the calling thread, in which the answer to its request is handled. */
+  public ThreadContext ofCaller() {
+    Tracer present = tracer;
+    Supplier<Runnable> trace = ofNoRequest.trace();
+    try {
+      if (present != null) {
+        Supplier<Runnable> ofThread = present.ofThread();
+        trace = () -> entered(ofThread);
+      }
+    } catch (Throwable e) {
+      report(e);
+    }
+    return new ThreadContext(
+        ThreadContext.classesOfThread(ofNoRequest.classes()), ThreadContext.mdcOfThread(), trace);
+  }
+
+  /** Runs a codec for its caller, whose thread may belong to a pool of the JDK. */
+  public <T> T withClassLoader(Supplier<T> work) {
+    ClassLoader classes = ThreadContext.classesOfThread(ofNoRequest.classes());
+    return classes.equals(Thread.currentThread().getContextClassLoader())
+        ? work.get()
+        : ofCaller().call(work);
+  }
+
+  private static Runnable entered(Supplier<Runnable> trace) {
+    try {
+      Runnable leave = trace.get();
+      return () -> guarded(leave);
+    } catch (Throwable e) {
+      report(e);
+      return () -> {};
+    }
   }
 
   /** Begins a caller's request if the thread's span is sampled. The library begins no trace. */
@@ -63,30 +120,40 @@ public final class Tracing implements Extension {
       report(e);
       return UNTRACED;
     }
-    return new Span(null)
-        .begin(pace, () -> present.begin("request " + nameOf(command), null, Map.of()));
+    return new Span(null, null)
+        .begin(
+            pace, () -> present.begin("request " + nameOf(command), Kind.CLIENT, null, Map.of()));
   }
 
-  /** Begins the run of a command, as the thread's current span. */
-  public Span apply(@Nullable Trace parent, @Nullable Object command, long partition) {
+  /**
+   * Begins the run of a command, as the thread's current span. Until it is left, even an untraced
+   * command has no trace and no MDC of another request.
+   *
+   * @param isDeferred true for a message or an outcome
+   */
+  public Span apply(
+      @Nullable Trace parent, @Nullable Object command, long partition, boolean isDeferred) {
+    Span span = new Span(parent, ofNoRequest.enter());
+    Kind kind = isDeferred ? Kind.CONSUMER : Kind.SERVER;
     return parent == null
-        ? UNTRACED
-        : enter(parent, () -> "apply " + nameOf(command), "raft.partition", "" + partition);
+        ? span
+        : enter(span, () -> "apply " + nameOf(command), kind, "raft.partition", "" + partition);
   }
 
-  /** Begins an attempt of a call, as the thread's current span. */
+  /** Begins an attempt of a call in the same way. */
   public Span attempt(@Nullable Trace parent, PendingCall call) {
+    Span span = new Span(parent, ofNoRequest.enter());
     return parent == null
-        ? UNTRACED
-        : enter(parent, () -> "call " + call.kind(), "raft.call.id", call.id());
+        ? span
+        : enter(span, () -> "call " + call.kind(), Kind.CONSUMER, "raft.call.id", call.id());
   }
 
-  private Span enter(Trace parent, Supplier<String> name, String attribute, String value) {
+  private Span enter(Span span, Supplier<String> name, Kind kind, String attribute, String value) {
     Tracer present = tracer;
-    Span span = new Span(parent);
     return present == null || pace.isPaused()
         ? span
-        : span.begin(pace, () -> present.begin(name.get(), parent, Map.of(attribute, value)))
+        : span.begin(
+                pace, () -> present.begin(name.get(), kind, span.trace, Map.of(attribute, value)))
             .enter();
   }
 
@@ -112,9 +179,11 @@ public final class Tracing implements Extension {
     private @Nullable Trace trace;
     private Tracer.@Nullable Open open;
     private @Nullable Runnable exit;
+    private @Nullable Runnable leaveContext;
 
-    private Span(@Nullable Trace parent) {
-      trace = parent;
+    private Span(@Nullable Trace parent, @Nullable Runnable leaveContext) {
+      this.trace = parent;
+      this.leaveContext = leaveContext;
     }
 
     private Span begin(TracerPace pace, Supplier<Tracer.Open> tracer) {
@@ -139,11 +208,15 @@ public final class Tracing implements Extension {
       return trace;
     }
 
-    /** Gives the thread its earlier span back. */
+    /** Gives the thread its earlier context back. */
     public void leave() {
       if (exit != null) {
         guarded(exit);
         exit = null;
+      }
+      if (leaveContext != null) {
+        leaveContext.run();
+        leaveContext = null;
       }
     }
 

@@ -18,7 +18,9 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -42,6 +44,50 @@ class ProcessEnvironmentTest {
       assertThat(ProcessEnvironment.of(system.classicSystem())).isSameAs(process);
     } finally {
       system.terminate();
+    }
+  }
+
+  @Test
+  void tasksOfASystem_haveItsClassLoader_whicheverThreadStartsThem() {
+    ClassLoader own = new ClassLoader(getClass().getClassLoader()) {};
+    ActorSystem<Void> system =
+        ActorSystem.create(Behaviors.empty(), "own", BootstrapSetup.create().withClassloader(own));
+    try {
+      ProcessEnvironment real = ProcessEnvironment.of(system);
+      List<Consumer<Runnable>> ways =
+          List.of(
+              real.executor()::execute,
+              real.delayed(Duration.ofMillis(1))::execute,
+              task -> real.startThread("own", task),
+              task -> runOnThreadOfTimer(real, task));
+
+      for (Consumer<Runnable> way : ways) {
+        CompletableFuture<ClassLoader> seen = new CompletableFuture<>();
+        way.accept(() -> seen.complete(Thread.currentThread().getContextClassLoader()));
+        assertThat(seen.join()).isSameAs(own);
+      }
+      assertThat(real.nextNumber()).isLessThan(ProcessEnvironment.real().nextNumber());
+    } finally {
+      system.terminate();
+    }
+  }
+
+  /** A timer that has already ended runs its dependent on this thread, so another one is tried. */
+  private static void runOnThreadOfTimer(ProcessEnvironment real, Runnable task) {
+    Thread caller = Thread.currentThread();
+    boolean hasRun = false;
+    while (!hasRun) {
+      hasRun =
+          real.timer(1_000_000)
+              .thenApply(
+                  none -> {
+                    boolean isOfTimer = !caller.equals(Thread.currentThread());
+                    if (isOfTimer) {
+                      task.run();
+                    }
+                    return isOfTimer;
+                  })
+              .join();
     }
   }
 

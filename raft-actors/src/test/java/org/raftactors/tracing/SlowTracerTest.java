@@ -29,7 +29,8 @@ class SlowTracerTest {
     }
 
     @Override
-    public Open begin(String name, @Nullable Trace parent, Map<String, String> attributes) {
+    public Open begin(
+        String name, Kind kind, @Nullable Trace parent, Map<String, String> attributes) {
       now += delay;
       inTracer += delay;
       spans++;
@@ -107,7 +108,7 @@ class SlowTracerTest {
   /** Runs commands that take a millisecond each, and pass their trace on with or without a span. */
   private void run(Tracing tracing, int commands) {
     for (int i = 0; i < commands; i++) {
-      Tracing.Span span = tracing.apply(PARENT, "command", 1);
+      Tracing.Span span = tracing.apply(PARENT, "command", 1, false);
       now += MILLISECONDS.toNanos(1);
       span.end(null);
       assertThat(span.trace()).isEqualTo(PARENT);

@@ -438,6 +438,10 @@ final class HostedRequests<C, R> {
   }
 
   private Command encoded(String key, C command, int bytesBefore) {
+    return tracing.withClassLoader(() -> encode(key, command, bytesBefore));
+  }
+
+  private Command encode(String key, C command, int bytesBefore) {
     RequestKeys.checkCommand(codecs, command, Objects.requireNonNull(key, "key"), scope.keys());
     ValueCheck values = check.get();
     RequestLimits.checkKey(values, key);

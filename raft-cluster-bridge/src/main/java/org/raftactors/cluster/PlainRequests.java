@@ -133,21 +133,25 @@ final class PlainRequests<C, Q, R> {
     }
     byte[] bytes;
     try {
-      ValueCheck values = check.get();
-      RequestLimits.checkKey(values, key);
-      bytes =
-          RequestLimits.encodeCommand(
-              values, codecs.command(), command, 0, engine.maxRequestBytes());
+      bytes = tracing.withClassLoader(() -> encoded(key, command));
     } catch (RequestLimits.Exceeded e) {
       return counting.rejectWrite(named == null ? null : named.id(), key, e);
     }
-    host.check(command, bytes);
     Duration deadline = RaftClient.checked(within);
     Tracing.Span span = tracing.request(command);
     return span.endWith(
         named != null
             ? counting.propose(named.id(), bytes, span.trace(), deadline, outcomes)
             : counting.propose(space, position, bytes, span.trace(), deadline, outcomes));
+  }
+
+  private byte[] encoded(String key, C command) {
+    ValueCheck values = check.get();
+    RequestLimits.checkKey(values, key);
+    byte[] bytes =
+        RequestLimits.encodeCommand(values, codecs.command(), command, 0, engine.maxRequestBytes());
+    host.check(command, bytes);
+    return bytes;
   }
 
   private ClientEngine engineFor(@Nullable Object request) {
@@ -207,15 +211,21 @@ final class PlainRequests<C, Q, R> {
     host.checkApplication();
     try {
       Question question = new Question(key, named, ByteBuffer.wrap(encoded(query).clone()));
-      return engine.waits().await(question, results::decoded, condition, within);
+      return engine
+          .waits()
+          .await(question, results::decoded, condition, tracing.ofCaller(), within);
     } catch (RequestLimits.Exceeded e) {
       PartitionId owner = named != null ? named.id() : engine.ownerOf(host.keys().position(key));
       return engine.rejectRead(owner, e, results::decoded);
     }
   }
 
-  /** A service that passes on its callers' bytes must not let them read the messages of keys. */
   private byte[] encoded(Q query) {
+    return tracing.withClassLoader(() -> encodeQuery(query));
+  }
+
+  /** A service that passes on its callers' bytes must not let them read the messages of keys. */
+  private byte[] encodeQuery(Q query) {
     byte[] bytes =
         RequestLimits.encodeQuery(check.get(), codecs.query(), query, engine.maxRequestBytes());
     if (Packet.isQuery(bytes, 0, bytes.length)) {

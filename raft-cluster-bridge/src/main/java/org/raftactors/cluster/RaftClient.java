@@ -98,7 +98,8 @@ import org.raftactors.recording.Recorder;
  * ({@code RESULT_LOST}), and a query is rejected as too large. Only {@code max-in-flight} bounds
  * the results that have reached this process and not yet their callers.
  *
- * <p>Callbacks on the stages run on the actor system's default dispatcher and must not block.
+ * <p>Callbacks on the stages run on the actor system's default dispatcher and must not block. They
+ * get the MDC of the calling thread, and with {@link RaftTracing} also its trace.
  *
  * @param <C> commands
  * @param <Q> queries

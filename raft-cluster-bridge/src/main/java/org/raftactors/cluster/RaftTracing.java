@@ -14,6 +14,7 @@ import io.opentelemetry.context.Context;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.core.post.Trace;
@@ -30,6 +31,9 @@ import org.raftactors.tracing.Tracing;
  * <p>A write is traced if the calling thread's current span is sampled. Spans name the classes of
  * commands and exceptions, but no key, value or exception message. To add those, use {@code
  * Span.current()} in {@code apply} or in the handler of a call.
+ *
+ * <p>Install it whenever OpenTelemetry's Java agent runs. The agent passes a trace on with each
+ * message of an actor, but one such message serves many requests.
  */
 public final class RaftTracing {
 
@@ -59,11 +63,26 @@ public final class RaftTracing {
     }
 
     @Override
-    public Open begin(String name, @Nullable Trace parent, Map<String, String> attributes) {
+    @SuppressWarnings("MustBeClosedChecker") // The caller runs the result.
+    public Supplier<Runnable> ofThread() {
+      Context context = Context.current();
+      return () -> context.makeCurrent()::close;
+    }
+
+    @Override
+    @SuppressWarnings("MustBeClosedChecker") // The caller runs the result.
+    public Runnable enterRoot() {
+      return Context.root().makeCurrent()::close;
+    }
+
+    @Override
+    public Open begin(
+        String name, Kind kind, @Nullable Trace parent, Map<String, String> attributes) {
       SpanBuilder builder = tracer.spanBuilder(name).setStartTimestamp(process.now());
       attributes.forEach(builder::setAttribute);
+      builder.setSpanKind(SpanKind.valueOf(kind.name()));
       if (parent == null) {
-        return new OpenSpan(builder.setSpanKind(SpanKind.CLIENT).startSpan(), this);
+        return new OpenSpan(builder.startSpan(), this);
       }
       SpanContext remote =
           SpanContext.createFromRemoteParent(
@@ -72,7 +91,7 @@ public final class RaftTracing {
               TraceFlags.fromByte(parent.flags()),
               TraceState.getDefault());
       builder.setParent(Context.root().with(Span.wrap(remote)));
-      return new OpenSpan(builder.setSpanKind(SpanKind.SERVER).startSpan(), this);
+      return new OpenSpan(builder.startSpan(), this);
     }
   }
 

@@ -9,6 +9,7 @@ import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.common.Attributes;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.TraceFlags;
 import io.opentelemetry.api.trace.TraceState;
@@ -229,6 +230,8 @@ class TracingTest {
       assertThat(named("apply Count").get(0).getAttributes().toString()).contains("asked");
       assertThat(named("call charge").get(0).getAttributes().toString()).contains("asked");
 
+      checkKinds();
+
       var token = ((ProposalResult.Committed<Long>) first).token();
       var commands =
           group.streams().withOutcomes(CODECS.result()).after(token).mapConcat(it -> it.commands());
@@ -243,6 +246,15 @@ class TracingTest {
     } finally {
       stop(system);
     }
+  }
+
+  /** Nobody waits for a message, a call or its outcome. */
+  private void checkKinds() {
+    assertThat(named("request Order")).map(SpanData::getKind).containsOnly(SpanKind.CLIENT);
+    assertThat(named("apply Order")).map(SpanData::getKind).containsOnly(SpanKind.SERVER);
+    assertThat(named("apply Bill")).map(SpanData::getKind).containsOnly(SpanKind.CONSUMER);
+    assertThat(named("call charge")).map(SpanData::getKind).containsOnly(SpanKind.CONSUMER);
+    assertThat(named("apply Count")).map(SpanData::getKind).contains(SpanKind.CONSUMER);
   }
 
   private void checkRetriesAndFailures(RaftClient<Command, String, Long> client) {

@@ -69,7 +69,7 @@ final class HostedIntake {
     this.plain = plain;
     this.commits = commits;
     this.admission = admission;
-    this.check = new CommandCheck(blueprint, monitor.failures());
+    this.check = plain.commandCheck;
   }
 
   void takeBatches(boolean takes) {

@@ -54,7 +54,7 @@ public final class HostedWork {
     this.answers = answers;
     this.monitor = incarnation.monitor();
     this.host = unanswered.progress();
-    this.commits = new TicketCommits(incarnation, core);
+    this.commits = new TicketCommits(incarnation, core, plain.commandCheck);
     this.admission =
         new TableAdmission(incarnation, core, peers, TableBudget.get(context.getSystem()), host);
     this.plain = plain;

@@ -34,6 +34,7 @@ import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.monitoring.ReplicaMonitor;
 import org.raftactors.remoting.BatchFences;
 import org.raftactors.remoting.LargeMessages;
+import org.raftactors.tracing.Tracing;
 
 /**
  * Takes proposals in: a leader looks at each command first, see {@link CommandCheck}. While its
@@ -47,7 +48,7 @@ public final class ProposalIntake {
   private final CoreAnswers answers;
   private final ReplicaMonitor monitor;
   private final FullDiskTransfer fullDisk;
-  private final CommandCheck commandCheck;
+  final CommandCheck commandCheck;
   private final LargeMessages large;
   private final BatchFences fences;
   private final Peers peers;
@@ -66,7 +67,7 @@ public final class ProposalIntake {
     this.fences = BatchFences.get(system);
     this.peers = peers;
     this.fullDisk = new FullDiskTransfer(blueprint.settings().core().electionTimeoutMax());
-    this.commandCheck = new CommandCheck(blueprint, monitor.failures());
+    this.commandCheck = new CommandCheck(blueprint, monitor.failures(), Tracing.get(system));
   }
 
   private boolean hasRoom() {

@@ -35,11 +35,11 @@ final class TicketCommits {
   private final Map<Long, HostedRequest> waiting = new LinkedHashMap<>();
   private long lastNumber;
 
-  TicketCommits(Incarnation<?, ?, ?> incarnation, RaftCore core) {
+  TicketCommits(Incarnation<?, ?, ?> incarnation, RaftCore core, CommandCheck check) {
     this.core = core;
     this.host = incarnation.host();
     this.monitor = incarnation.monitor();
-    this.check = new CommandCheck(incarnation.blueprint(), monitor.failures());
+    this.check = check;
   }
 
   /** Asks the host for the command; false if too many wait for it. */

@@ -59,13 +59,16 @@ import org.raftactors.memory.HeapUse;
 import org.raftactors.memory.MemoryPlan;
 import org.raftactors.monitoring.KeyTraffic;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.ThreadContext;
 import org.raftactors.remoting.LargeMessages;
+import org.raftactors.tracing.Tracing;
 
 /** A client in terms of bytes. Used by many threads; each stage that it returns completes. */
 public final class ClientEngine {
 
   private final ActorSystem<?> system;
   private final ClientEnvironment environment;
+  private final Tracing tracing;
   private final Routing routing;
   private final PendingRead.Client reading;
 
@@ -104,6 +107,7 @@ public final class ClientEngine {
     this.origin = this;
     this.writeWatcher = new ThreadLocal<>();
     this.system = system;
+    this.tracing = Tracing.get(system);
     this.mapListeners = new CopyOnWriteArrayList<>();
     this.rejections = new Rejections();
     this.environment =
@@ -155,6 +159,7 @@ public final class ClientEngine {
     this.origin = origin;
     this.writeWatcher = origin.writeWatcher;
     this.system = origin.system;
+    this.tracing = origin.tracing;
     this.environment = origin.environment;
     this.routing = origin.routing;
     this.reading = origin.reading;
@@ -173,6 +178,11 @@ public final class ClientEngine {
   /** Returns a view for the library's own requests, which differs only in how they are counted. */
   public ClientEngine internal() {
     return new ClientEngine(origin);
+  }
+
+  /** Returns the context in which a new request is decoded and its stage completes. */
+  private ThreadContext ofAnswer() {
+    return origin == this ? tracing.ofCaller() : tracing.ofNoRequest();
   }
 
   /** Proposes a command to the owner of a key. The stage never fails. */
@@ -277,6 +287,7 @@ public final class ClientEngine {
     private final long began;
     private final PartitionId owner;
     private final Function<ProposalResult<byte[]>, T> decoder;
+    private final ThreadContext context = ofAnswer();
 
     /** Null after the delivery, because a batch keeps its proposals until its last answer. */
     private @Nullable CompletableFuture<T> stage;
@@ -302,6 +313,7 @@ public final class ClientEngine {
     protected void deliver(ProposalResult<byte[]> result) {
       CompletableFuture<T> waiting = Objects.requireNonNull(stage);
       stage = null;
+      Runnable leave = context.enter();
       try {
         if (rounds != null) {
           rounds.answered(this);
@@ -311,6 +323,8 @@ public final class ClientEngine {
       } catch (Throwable e) { // The stage fails as it would in thenApply.
         waiting.completeExceptionally(
             e instanceof CompletionException ? e : new CompletionException(e));
+      } finally {
+        leave.run();
       }
     }
   }
@@ -393,6 +407,7 @@ public final class ClientEngine {
           .thenApply(decoder);
     }
     long began = environment.now();
+    ThreadContext context = ofAnswer();
     CompletableFuture<HostedEnd> answer = new CompletableFuture<>();
     CompletionStage<T> stage =
         answer.thenApply(
@@ -405,7 +420,7 @@ public final class ClientEngine {
             scope,
             keys -> keys.equals(present) ? made : entry.apply(keys),
             began + deadline.toNanos(),
-            answer::complete));
+            end -> context.run(() -> answer.complete(end))));
     // A caller's cancel must not skip the release.
     return watched(stage).thenApply(Function.identity());
   }
@@ -458,17 +473,22 @@ public final class ClientEngine {
     }
     long began = environment.now();
     return start(
-        read, result -> decoded(owner, result, release(owner, bytes, result) - began, decoder));
+        read,
+        ofAnswer(),
+        result -> decoded(owner, result, release(owner, bytes, result) - began, decoder));
   }
 
-  private <T> CompletionStage<T> start(PendingRead read, Function<ReadResult<byte[]>, T> end) {
+  private <T> CompletionStage<T> start(
+      PendingRead read, ThreadContext context, Function<ReadResult<byte[]>, T> end) {
     reads.add(read);
-    CompletionStage<T> answer =
-        read.answer.thenApply(
+    CompletableFuture<ReadResult<byte[]>> ended = new CompletableFuture<>();
+    CompletionStage<T> answer = ended.thenApply(end);
+    var unused =
+        read.answer.thenAccept(
             result -> {
               reads.remove(read);
               read.ended();
-              return end.apply(result);
+              context.run(() -> ended.complete(result));
             });
     read.follow().run();
     if (origin.closed) {
@@ -499,6 +519,7 @@ public final class ClientEngine {
     long began = environment.now();
     return start(
         read,
+        tracing.ofNoRequest(),
         result -> {
           if (result instanceof Rejection rejection) {
             log(owner, rejection);

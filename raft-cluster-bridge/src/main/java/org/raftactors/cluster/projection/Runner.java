@@ -44,6 +44,7 @@ import org.raftactors.settings.BackgroundWork;
 import org.raftactors.stream.FollowedCommand;
 import org.raftactors.stream.FollowedPage;
 import org.raftactors.stream.LogFeed;
+import org.raftactors.tracing.Tracing;
 import org.raftactors.util.BackOff;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,7 +134,8 @@ public final class Runner {
     this.setup = setup;
     this.timers = timers;
     this.actor = self::tell;
-    this.blocking = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    Executor threads = context.getSystem().dispatchers().lookup(DispatcherSelector.blocking());
+    this.blocking = Tracing.get(context.getSystem()).outsideRequests(threads);
     this.delay = new Delay(setup.name(), context.getSystem());
     this.feedback = new Feedback(ProcessEnvironment.of(context.getSystem())::nanoTime);
     this.rows = setup.target().rows();

@@ -17,6 +17,7 @@ import org.raftactors.core.post.Packet;
 import org.raftactors.monitoring.ApplicationFailures;
 import org.raftactors.monitoring.LogText;
 import org.raftactors.monitoring.ThrottledLog;
+import org.raftactors.tracing.Tracing;
 
 /**
  * A leader's look at a command before it enters the log: one whose bytes are damaged, or that this
@@ -28,10 +29,12 @@ public final class CommandCheck {
   private final ThrottledLog log;
   private final Codec<?> codec;
   private final Codecs<?, ?, ?> codecs;
+  private final Tracing tracing;
   private final String label;
   private final int maxBytes;
 
-  public CommandCheck(ReplicaBlueprint<?, ?, ?> blueprint, ThrottledLog log) {
+  public CommandCheck(ReplicaBlueprint<?, ?, ?> blueprint, ThrottledLog log, Tracing tracing) {
+    this.tracing = tracing;
     this.log = log;
     this.codecs = blueprint.codecs();
     this.codec = blueprint.codecs().command();
@@ -159,7 +162,8 @@ public final class CommandCheck {
 
   private @Nullable Object decode(byte[] bytes, int offset, int length, Object from) {
     try {
-      Object decoded = CodecCalls.decodeNew(codec, bytes, offset, length);
+      Object decoded =
+          tracing.ofNoRequest().call(() -> CodecCalls.decodeNew(codec, bytes, offset, length));
       if (decoded != null) {
         return decoded;
       }

@@ -99,7 +99,7 @@ public final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     this.tenancy = start.tenancy();
     this.alarms = WriteAlarms.get(system);
     this.secureRandom = ProcessEnvironment.of(system).secureRandom();
-    this.check = new CommandCheck(start.blueprint(), repeated);
+    this.check = new CommandCheck(start.blueprint(), repeated, tracing);
     this.values = ValueCheck.of(system);
     this.pace = DeliveryPace.ID.apply(system);
     this.codecs = start.blueprint().codecs();
@@ -115,9 +115,9 @@ public final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
     return lookup.allows(feature);
   }
 
-  /** Begins the span of a command, if it has a parent. */
-  public Tracing.Span span(Traces ofRequest, int place, C command) {
-    return tracing.apply(ofRequest.at(place), command, partition);
+  /** Begins the span of a command, as {@link Tracing#apply} does. */
+  public Tracing.Span span(Traces ofRequest, int place, C command, boolean isDeferred) {
+    return tracing.apply(ofRequest.at(place), command, partition, isDeferred);
   }
 
   /** Traces the bare commands of the next entry. Only its leader has a waiter, and so a span. */
@@ -236,7 +236,7 @@ public final class HostedApplier<C, R> extends EntryApplier<C, R, Undecodable> {
               + " --finish-switch' has succeeded",
           label);
     }
-    Tracing.Span span = span(traces, context.placeInEntry(), command);
+    Tracing.Span span = span(traces, context.placeInEntry(), command, false);
     R result;
     try {
       result = calls.apply(machine, context, entry, command);

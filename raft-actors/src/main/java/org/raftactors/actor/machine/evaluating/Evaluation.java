@@ -338,7 +338,11 @@ public final class Evaluation<C, R> {
     C command = command(request, place);
     running = command;
     Tracing.Span span =
-        applier.span(WaitingCommand.tracesOf(round.waiters().get(request.place)), place, command);
+        applier.span(
+            WaitingCommand.tracesOf(round.waiters().get(request.place)),
+            place,
+            command,
+            request.body().packet() != null);
     byte[] result;
     try {
       result = resultOf(request, place, command, changes);

@@ -11,6 +11,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.raftactors.actor.machine.starting.RecoveredStateMachine;
 import org.raftactors.snapshot.TimerLimit;
+import org.raftactors.tracing.Tracing;
 
 /**
  * Work of the {@link StateMachineHost} that ends on other threads. During a pause its messages wait
@@ -19,6 +20,7 @@ import org.raftactors.snapshot.TimerLimit;
 final class HostTasks {
 
   private final ActorContext<HostMessage> actor;
+  private final Tracing tracing;
   private final String label;
   private final Consumer<HostMessage> handler;
   private final ArrayDeque<HostMessage> waiting = new ArrayDeque<>(0);
@@ -26,19 +28,21 @@ final class HostTasks {
 
   HostTasks(ActorContext<HostMessage> actor, String label, Consumer<HostMessage> handler) {
     this.actor = actor;
+    this.tracing = Tracing.get(actor.getSystem());
     this.label = label;
     this.handler = handler;
   }
 
   /**
-   * Runs the host's first step, and returns the behavior that receives its messages.
+   * Runs the host's first step, and returns the behavior that receives its messages. A message may
+   * bring the trace of one request along, so each step runs outside of all requests.
    *
    * @param last runs when the host stops. It also runs if the first step throws, since Pekko sends
    *     no signal to an actor that has no behavior yet.
    */
   Behavior<HostMessage> behavior(Runnable first, Runnable last) {
     try {
-      first.run();
+      tracing.ofNoRequest().run(first);
     } catch (Throwable e) {
       last.run();
       throw e;
@@ -46,7 +50,7 @@ final class HostTasks {
     return Behaviors.receive(HostMessage.class)
         .onAnyMessage(
             message -> {
-              receive(message);
+              tracing.ofNoRequest().run(() -> receive(message));
               return Behaviors.same();
             })
         .onSignal(

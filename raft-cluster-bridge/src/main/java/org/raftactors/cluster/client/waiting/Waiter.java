@@ -6,15 +6,24 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.raftactors.ReadResult;
 import org.raftactors.Rejection;
+import org.raftactors.process.ThreadContext;
 
-/** One call of {@code readWhen}. Its methods run code of the application, so call them last. */
+/**
+ * One call of {@code readWhen}. Its methods run code of the application, in the context of that
+ * call, so call them last.
+ */
 final class Waiter<R> {
   final CompletableFuture<ReadResult<R>> outcome = new CompletableFuture<>();
 
   private final Function<ReadResult<byte[]>, ReadResult<R>> decoder;
   private final Predicate<? super R> condition;
+  private final ThreadContext context;
 
-  Waiter(Function<ReadResult<byte[]>, ReadResult<R>> decoder, Predicate<? super R> condition) {
+  Waiter(
+      Function<ReadResult<byte[]>, ReadResult<R>> decoder,
+      Predicate<? super R> condition,
+      ThreadContext context) {
+    this.context = context;
     this.decoder = decoder;
     this.condition = condition;
   }
@@ -24,6 +33,7 @@ final class Waiter<R> {
     if (outcome.isDone()) {
       return;
     }
+    Runnable leave = context.enter();
     try {
       ReadResult<R> decoded = decoder.apply(answer);
       if (condition.test(decoded.resultOrThrow())) {
@@ -32,10 +42,12 @@ final class Waiter<R> {
     } catch (Throwable e) { // The stage fails as it would in thenApply.
       outcome.completeExceptionally(
           e instanceof CompletionException ? e : new CompletionException(e));
+    } finally {
+      leave.run();
     }
   }
 
   void reject(Rejection rejection) {
-    outcome.complete(rejection.asReadResult());
+    context.run(() -> outcome.complete(rejection.asReadResult()));
   }
 }

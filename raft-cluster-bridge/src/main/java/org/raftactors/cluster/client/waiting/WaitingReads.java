@@ -24,6 +24,7 @@ import org.raftactors.cluster.client.routing.Rejections;
 import org.raftactors.cluster.system.ClusterMap;
 import org.raftactors.core.membership.ReplicaId;
 import org.raftactors.memory.HeapShare;
+import org.raftactors.process.ThreadContext;
 
 /**
  * The waits of one client. Its public methods are for any thread, and all else runs in tasks of its
@@ -107,9 +108,10 @@ public final class WaitingReads {
       Question question,
       Function<ReadResult<byte[]>, ReadResult<R>> decoder,
       Predicate<? super R> condition,
+      ThreadContext context,
       Duration within) {
     isUsed = true;
-    Waiter<R> waiter = new Waiter<>(decoder, condition);
+    Waiter<R> waiter = new Waiter<>(decoder, condition, context);
     long bytes = OVERHEAD + question.bytes();
     long used = heap.add(bytes);
     RejectCause closed = closedFor;

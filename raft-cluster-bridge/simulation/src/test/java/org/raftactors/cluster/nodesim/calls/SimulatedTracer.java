@@ -41,7 +41,8 @@ public final class SimulatedTracer implements Tracer {
   }
 
   @Override
-  public Open begin(String name, @Nullable Trace parent, Map<String, String> attributes) {
+  public Open begin(
+      String name, Kind kind, @Nullable Trace parent, Map<String, String> attributes) {
     if (parent != null && parent.span() == CALLED) {
       world.count(OUTCOME);
     }
