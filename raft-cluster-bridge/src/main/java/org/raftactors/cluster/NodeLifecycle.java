@@ -38,6 +38,7 @@ import org.raftactors.cluster.backup.Restoration;
 import org.raftactors.cluster.backup.ScheduledBackups;
 import org.raftactors.cluster.balance.LeaderBalancing;
 import org.raftactors.cluster.balance.TransferRequest;
+import org.raftactors.cluster.calls.NodeCalls;
 import org.raftactors.cluster.client.ClientEngine;
 import org.raftactors.cluster.client.routing.BatchReplies;
 import org.raftactors.cluster.client.routing.Routes;
@@ -159,7 +160,7 @@ final class NodeLifecycle {
     this.missedEnd =
         new MissedEnd(
             state::persistenceIds, task -> SnapshotLimits.get(system).blocking().execute(task));
-    Attempts.get(system).holdNodeWhile(state::holdsCalls);
+    NodeCalls.install(system, state);
     CertifiedNodes.install(system, addresses, state);
     RemotingGate.install(system);
   }

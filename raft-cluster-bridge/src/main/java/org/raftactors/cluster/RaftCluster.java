@@ -20,6 +20,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.PartitionId;
 import org.raftactors.ReadResult;
+import org.raftactors.cluster.calls.CallControl;
 import org.raftactors.cluster.explain.Overview;
 import org.raftactors.cluster.moves.NodePlacement;
 import org.raftactors.cluster.partitions.ChangeOutcomes;
@@ -490,6 +491,12 @@ public final class RaftCluster {
             state.awaitsResumeOfCalls(map)
                 ? Optional.of(new SystemCommand.ResumeCalls(map.version(), state.clusterId()))
                 : Optional.empty());
+  }
+
+  /** {@return the requests of operators about calls} */
+  @InternalApi
+  public CallControl calls() {
+    return new CallControl(process, state, post, reports, changes);
   }
 
   /** {@return the data that the application keeps in the system partition} */

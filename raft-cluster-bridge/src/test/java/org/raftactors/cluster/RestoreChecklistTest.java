@@ -41,6 +41,7 @@ class RestoreChecklistTest {
     assertThat(checklist())
         .contains("(feeds.md#restores", "(streams.md#streams", "(streams.md#leader-work")
         .contains("(requests.md#reads", "(lease.md", "`raft-admin resume-calls`")
+        .contains("`raft-admin calls", "`raft-admin cancel-calls", "`raft-admin pause-calls")
         .contains("(disks.md", "(without-recording.md", "(stuck.md", "(#reset-your-projections");
     for (String procedure :
         List.of(

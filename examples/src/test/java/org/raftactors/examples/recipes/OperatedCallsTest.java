@@ -33,7 +33,9 @@ import org.raftactors.state.DiskState;
 import org.raftactors.state.Rows;
 import org.raftactors.state.StateStore;
 
-/** An operator looks at failing calls, restores their cluster, and resumes them. */
+/**
+ * An operator looks at failing calls, pauses and cancels them, and resumes them after a restore.
+ */
 @Tag("release")
 @Tag("nodes")
 class OperatedCallsTest {
@@ -121,6 +123,44 @@ class OperatedCallsTest {
       assertThat(admin("resume-calls")).contains("may attempt");
       await().atMost(CEILING).until(() -> charged.size() == CALLS);
       await().atMost(CEILING).until(() -> !admin("explain").contains("calls-waiting"));
+    }
+  }
+
+  @Test
+  void operator_listsPausesAndCancelsCalls_byTheCommandLine() {
+    var builder = TestCluster.builderPerSystem(this::application);
+    try (var cluster = builder.nodes(1).settings("raft-actors.node.partitions = 2").start()) {
+      NodeId node = cluster.nodes().get(0);
+      var client = cluster.client(node, application(serve(cluster, node)));
+      assertThat(admin("calls")).contains("No such call");
+      assertThat(admin("pause-calls", "chrage")).contains("'chrage'", "['charge']");
+      assertThat(admin("pause-calls", "charge")).contains("All nodes have paused");
+      isDown = false;
+      String id =
+          cluster.await(client.proposeOnce("issue", RequestId.forCommand("a"))).resultOrThrow();
+
+      List<String> first = admin("calls", "--kind", "charge").lines().toList();
+      assertThat(first).hasSize(102).first().asString().contains("KEY", "AGE", "DEADLINE");
+      String page = first.get(101).replaceAll(".* --page ", "");
+      assertThat(admin("calls", "--page", page).lines()).hasSize(1 + CALLS - 100);
+      assertThat(admin("calls", "--all").lines()).hasSize(1 + CALLS).doesNotHaveDuplicates();
+      assertThat(admin("calls", "--older-than", "1d")).contains("No such call");
+      assertThat(admin("calls", "--page", "x")).contains("parameter page is 'x'");
+
+      assertThat(admin("cancel-calls", "ann")).contains("either KEY and ID");
+      assertThat(admin("cancel-calls", "--kind", "charge")).contains("--older-than");
+      assertThat(admin("cancel-calls", "bob", id)).contains("'bob' has no pending call");
+      assertThat(admin("cancel-calls", "--kind", "charge", "--older-than", "1d"))
+          .contains("Cancelled calls: 0.");
+      assertThat(admin("cancel-calls", "ann", id)).contains("Cancelled calls: 1.");
+      // Each command of this state machine makes its calls again, the deadline's command included.
+      await().atMost(CEILING).until(() -> admin("calls", "--all").lines().count() == 2 * CALLS);
+      assertThat(admin("cancel-calls", "--kind", "charge", "--older-than", "0s"))
+          .contains("Cancelled calls: 1.", "no deadline", "--silently");
+      assertThat(charged).isEmpty();
+
+      assertThat(admin("unpause-calls", "charge")).contains("not paused");
+      await().atMost(CEILING).until(() -> charged.size() == CALLS);
     }
   }
 

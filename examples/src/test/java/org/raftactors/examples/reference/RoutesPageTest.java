@@ -73,7 +73,7 @@ class RoutesPageTest {
       ## Looking at the cluster
 
       HEADER
-      GET /cluster/explain | | Returns the [findings](explain.md) about the whole cluster. | 200 whatever it finds; 503 if the node cannot answer
+      GET /cluster/explain | | Returns the [findings](explain.md) about the whole cluster. `calls` has the `waiting` and `running` calls of each `kind`. | 200 whatever it finds; 503 if the node cannot answer
       GET /raft/partitions/{id}/explain | | Returns the findings about one partition. | 200 whatever it finds; 404 for an unknown partition; 503 if the node cannot answer
       GET /raft/rows | `key`, [`partition`], [`page`] | Returns a page of the command [`rows`](commands.md#raft-admin), with the key's `partition` and its `items`. An item has `kind`, and may have `number`, `time` and `callKind`. For people, it has `quotedName`, its older form `name`, and `value`. For programs, it has `nameBytes`, `nameInBase64`, `valueBytes`, and `plainName` if the name is printable. A value that is not cut is in `valueInBase64`, in `valueAsJson` if it is CBOR, and in `valueAsText` if it is UTF-8. Pass `next` as `page` until it is empty. The last page has `marks` if the key has marks of messages. | 200; 409 without a `DiskMachine`, for an unknown partition, or if a node runs an earlier release; 503
       GET /raft/history | `key`, [`partition`], [`id`], [`page`] | Returns a page of the command [`history`](commands.md#raft-admin), with `partition`, `node` and `events`. An event has `index`, `time`, `source`, `outcome`, `attempts`, `effects` and `omittedEffects`. It may have `command`, `result`, `idHash`, `sender`, `number`, `callId`, `cause` and `exception`. Values and effects have the fields of `/raft/rows`. The page covers the time `from` and `until`, and its `end` is `page`, `start`, `split`, `merge` or `compacted`. With `mayLag`, it may lack the latest commands. It leaves out `keyless` commands, whose key is unknown. Pass `next` as `page` until it is empty. | 200; 409 for an unknown partition, or if all its replicas run an earlier release; 503
@@ -130,6 +130,17 @@ class RoutesPageTest {
       POST /raft/hold-pair | `partition`, `from`, `to` | Holds back the messages that the pair sends from now on. | 200; 409 if the pair has never sent a message, or a node runs an earlier release; 504
       POST /raft/redeliver | `partition`, `from`, `to`, [`reused`], [`sent`] | Lets the pair go on with its next message. If the target has received that number before, or may have forgotten the message, this needs `reused=true`, which `sent` limits to the messages up to that number. | 200; 409 if the pair is not stalled, or needs `reused`; 504
       POST /raft/drop-message | `partition`, `from`, `to`, `number` | Deletes the next message without delivering it, and lets the pair go on. | 200; 409 if `number` is not the next message of a stalled pair; 504
+
+      ## Calls to other systems
+
+      These routes [list, pause and cancel calls](stuck.md#list-pause-and-cancel-calls). A retry after a 504 is safe. A list or a cancellation of many calls
+      works for a few seconds. Unless its `next` is null, repeat the request with `next` as `page`, even if the answer has no calls.
+
+      HEADER
+      GET /raft/calls | [`kind`], [`older-than-millis`], [`page`], [`limit`] | Lists up to `limit` pending `calls` (100, at most 10,000). Each has `partition`, `key`, `id`, `kind`, the `time` at which it was made, `ageMillis`, and a `deadline` that may be null. | 200; 409 for an unknown kind, or if a node runs an earlier release; 503 if a partition does not answer
+      POST /raft/cancel-calls | [`key`], [`id`], [`partition`], [`kind`], [`older-than-millis`], [`page`], [`silently`] | Cancels the call with `key` and `id`, or the calls with `kind` and `older-than-millis`. Calls without a deadline need `silently=true`. The answer counts the calls that this request has `cancelled`, and those that it has left as `withoutDeadline`. | 200; 409 for an unknown kind or call, for a single call that needs `silently`, or if a node runs an earlier release; 504
+      POST /cluster/pause-calls | `kind` | Lets no further attempt of the kind start. | 200 once all nodes have confirmed; 409 for an unknown kind; 503; 504 if the outcome is unknown, or with the nodes that have not confirmed
+      POST /cluster/unpause-calls | `kind` | Ends the pause of the kind. | 200, 409, 503, 504
 
       ## Changing partitions
 

@@ -75,7 +75,12 @@ public record Packet(Kind kind, List<Letter> letters) {
     /** Holds pairs that their senders may have forgotten. Needs format level 8. */
     HOLD_FORGOTTEN,
     /** Ends each call that is still pending with its {@code CallOutcome}. Needs format level 8. */
-    OUTCOME;
+    OUTCOME,
+    /**
+     * Asks for a {@code CallPage}. A letter without a body asks only for the call {@code to} of the
+     * key {@code from}. Release 0.7.0 cannot read this query.
+     */
+    CALLS;
 
     /** Tells whether a command is a step in forgetting pairs. */
     public boolean forgets() {

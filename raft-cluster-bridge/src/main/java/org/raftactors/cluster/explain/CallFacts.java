@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.raftactors.PartitionId;
 import org.raftactors.calls.attempts.KindStatus;
 import org.raftactors.monitoring.ShellWord;
@@ -13,10 +14,20 @@ import org.raftactors.monitoring.ShellWord;
  *
  * @param hasHandlers true if an application of the node can make calls
  * @param awaitsResume true if a restore or a recovery holds the calls of the cluster
+ * @param kinds those that have a handler, have had calls or are paused; empty from release 0.7.0
  */
-public record CallFacts(boolean hasHandlers, boolean awaitsResume, List<Backlog> backlogs) {
+public record CallFacts(
+    boolean hasHandlers, boolean awaitsResume, List<Backlog> backlogs, Optional<List<Kind>> kinds) {
 
   private static final int LONGEST_KEY = 128;
+
+  /** The parts of a {@link KindStatus} that other nodes need. */
+  public record Kind(String name, boolean paused, boolean onlyFails, int running, long succeeded) {
+
+    public static Kind of(KindStatus it) {
+      return new Kind(it.kind(), it.isPaused(), it.onlyFails(), it.running(), it.succeeded());
+    }
+  }
 
   /**
    * The pending calls that have the same kind and wait for the same cause.
@@ -54,10 +65,14 @@ public record CallFacts(boolean hasHandlers, boolean awaitsResume, List<Backlog>
   /**
    * Sums up the state of a node's attempts.
    *
+   * @param paused the paused kinds of a map that was read before the status
    * @param only leaves out the calls of all other partitions
    */
   public static CallFacts of(
-      List<KindStatus> kinds, boolean awaitsResume, Optional<PartitionId> only) {
+      List<String> paused,
+      List<KindStatus> kinds,
+      boolean awaitsResume,
+      Optional<PartitionId> only) {
     Map<List<String>, Backlog> backlogs = new LinkedHashMap<>();
     for (KindStatus kind : kinds) {
       // A handler may take as long as its timeout allows.
@@ -81,6 +96,13 @@ public record CallFacts(boolean hasHandlers, boolean awaitsResume, List<Backlog>
       }
     }
     boolean hasHandlers = kinds.stream().anyMatch(KindStatus::hasHandler);
-    return new CallFacts(hasHandlers, awaitsResume, List.copyOf(backlogs.values()));
+    Map<String, Kind> byName = new TreeMap<>();
+    paused.forEach(name -> byName.put(name, new Kind(name, true, false, 0, 0)));
+    kinds.forEach(kind -> byName.put(kind.kind(), Kind.of(kind)));
+    return new CallFacts(
+        hasHandlers,
+        awaitsResume,
+        List.copyOf(backlogs.values()),
+        Optional.of(List.copyOf(byName.values())));
   }
 }

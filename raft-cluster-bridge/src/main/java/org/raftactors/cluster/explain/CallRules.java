@@ -1,15 +1,24 @@
 package org.raftactors.cluster.explain;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.raftactors.PartitionId;
 import org.raftactors.calls.attempts.KindStatus.Cause;
+import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.explain.CallFacts.Backlog;
+import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.codec.CodecException;
 import org.raftactors.format.Feature;
 import org.raftactors.monitoring.LogText;
+import org.raftactors.monitoring.ShellWord;
 
 /** Reports the calls that wait, with one finding for each kind and cause in the whole cluster. */
 record CallRules(Survey survey, Findings findings) {
@@ -27,20 +36,50 @@ record CallRules(Survey survey, Findings findings) {
     return factsOf(survey).anyMatch(CallFacts::hasHandlers);
   }
 
-  private static Stream<CallFacts> factsOf(Survey survey) {
+  static Stream<CallFacts> factsOf(Survey survey) {
     return survey.nodes().stream().flatMap(node -> survey.facts(node.id()).calls().stream());
   }
 
   void apply() {
     Map<List<String>, Backlog> backlogs = new LinkedHashMap<>();
-    factsOf(survey)
-        .flatMap(facts -> facts.backlogs().stream())
-        .forEach(each -> backlogs.merge(each.subject(), each, Backlog::plus));
-    backlogs.values().stream().filter(CallRules::isLate).forEach(this::report);
+    Map<PartitionId, NodeId> leaders = new HashMap<>();
+    Map<String, List<NodeId>> failing = new TreeMap<>();
+    for (MappedNode node : survey.nodes()) {
+      Optional<CallFacts> own = survey.facts(node.id()).calls();
+      for (Backlog each : own.map(CallFacts::backlogs).orElse(List.of())) {
+        backlogs.merge(each.subject(), each, Backlog::plus);
+        leaders.put(each.partition(), node.id());
+      }
+      own.flatMap(CallFacts::kinds).orElse(List.of()).stream()
+          .filter(CallFacts.Kind::onlyFails)
+          .forEach(
+              it -> failing.computeIfAbsent(it.name(), any -> new ArrayList<>()).add(node.id()));
+    }
+    backlogs.values().stream()
+        .filter(this::isLate)
+        .forEach(each -> report(each, Objects.requireNonNull(leaders.get(each.partition()))));
+    failing.values().removeIf(nodes -> 2 * nodes.size() >= survey.nodes().size());
+    failing.forEach((kind, nodes) -> nodes.forEach(node -> reportFailures(kind, node)));
     if (backlogs.values().stream().noneMatch(each -> causeOf(each) == Cause.HELD)
         && factsOf(survey).anyMatch(facts -> facts.hasHandlers() && facts.awaitsResume())) {
       findings.warning(Code.CALLS_WAITING, HELD).report(howToResume());
     }
+  }
+
+  private void reportFailures(String kind, NodeId node) {
+    String text = "The latest attempts of the kind %s have all failed on %s, but not on most nodes";
+    findings
+        .warning(Code.CALLS_FAIL_ON_NODE, text.formatted(LogText.key(kind), node))
+        .at(node)
+        .cause(kind)
+        .report(
+            "That node's log has the failures. Check its firewall, name resolution, credentials and"
+                + " clock. Leader balancing moves its leaderships away, and lets it try again ten"
+                + " minutes after its last failure. If balancing is off, drain the node.");
+  }
+
+  private boolean awaitsResume() {
+    return factsOf(survey).anyMatch(CallFacts::awaitsResume);
   }
 
   private static Cause causeOf(Backlog backlog) {
@@ -50,16 +89,17 @@ record CallRules(Survey survey, Findings findings) {
         .orElse(Cause.NONE);
   }
 
-  private static boolean isLate(Backlog backlog) {
+  private boolean isLate(Backlog backlog) {
     Cause cause = causeOf(backlog);
-    return cause == Cause.HELD
-        || backlog.ageMillis() >= (cause == Cause.NONE ? LATE : LATE_WITH_A_CAUSE).toMillis();
+    boolean isWell = cause == Cause.NONE || cause == Cause.RATE_LIMITED;
+    return (cause == Cause.HELD && awaitsResume())
+        || backlog.ageMillis() >= (isWell ? LATE : LATE_WITH_A_CAUSE).toMillis();
   }
 
-  private void report(Backlog backlog) {
+  private void report(Backlog backlog, NodeId leader) {
     Advice advice = adviceFor(backlog);
     String text =
-        "%s of the kind %s %s, the oldest for %s. One belongs to the key %s of %s. %s"
+        "%s of the kind %s %s, the oldest for %s. One belongs to the key %s of %s, which %s leads. %s"
             .formatted(
                 Words.count(backlog.count(), "call"),
                 LogText.key(backlog.kind()),
@@ -67,6 +107,7 @@ record CallRules(Survey survey, Findings findings) {
                 Words.time(backlog.ageMillis()),
                 backlog.key(),
                 backlog.partition(),
+                leader,
                 advice.cause());
     findings
         .warning(Code.CALLS_WAITING, text)
@@ -74,7 +115,7 @@ record CallRules(Survey survey, Findings findings) {
         .cause(backlog.subject())
         .figure("calls", backlog.count())
         .figure("oldestMillis", backlog.ageMillis())
-        .report(advice.remedy() + " The command `rows KEY` shows the calls of a key.");
+        .report(advice.remedy() + " The command `calls` lists them, and `cancel-calls` ends them.");
   }
 
   private Advice adviceFor(Backlog backlog) {
@@ -94,7 +135,8 @@ record CallRules(Survey survey, Findings findings) {
           new Advice(
               "A handler has ignored its interruption, so its thread hangs and keeps its place",
               "Find the threads raft-call in a thread dump of the leader, and give the handler's"
-                  + " client a timeout. A restart of that node frees the places.");
+                  + " client a timeout. A place is freed after a minute, but only for 128 such"
+                  + " threads, and then only by a restart of that node.");
       case NO_HANDLER ->
           new Advice(
               "The leader has no handler for this kind",
@@ -103,7 +145,7 @@ record CallRules(Survey survey, Findings findings) {
                   + " class.");
       case OUTCOMES_WAIT ->
           new Advice(
-              "No attempt starts, because too many outcomes have not reached their keys",
+              "Hardly any attempt starts, because too many outcomes have not reached their keys",
               "See to any findings about the partition. If the keys refuse the outcomes, the"
                   + " command `stalled-pairs` lists them, so deploy a fix.");
       case KEY_HELD_BACK ->
@@ -117,13 +159,23 @@ record CallRules(Survey survey, Findings findings) {
                   + " although the commands of these deadlines have not been sent",
               "If the finding clock-offset names the leader, set its clock right or drain it."
                   + " Otherwise see to any findings about the partition's scheduled commands.");
-      case PAUSED -> new Advice("An operator has paused this kind", "Run `unpause-calls KIND`.");
+      case PAUSED ->
+          new Advice(
+              "An operator has paused this kind",
+              "Run `unpause-calls %s`. Deadlines pass meanwhile."
+                  .formatted(ShellWord.of(backlog.kind())));
       case RATE_LIMITED ->
           new Advice(
               "The calls wait for their leader's share of the kind's rate",
               "If their number keeps growing, raise Calls.rate as far as the called system"
                   + " allows.");
-      case HELD -> new Advice(HELD, howToResume());
+      case HELD ->
+          awaitsResume()
+              ? new Advice(HELD, howToResume())
+              : new Advice(
+                  "Since its start, the leader has not caught up with the system partition, which"
+                      + " says whether calls are paused",
+                  "See to the findings about p0.");
       case SWITCHED_OFF ->
           new Advice(
               "The leader's settings switch its calls off",
@@ -139,7 +191,7 @@ record CallRules(Survey survey, Findings findings) {
             + " go back to the earlier build. The attempts go on until their deadlines."
         : "The leader's log has the stack trace. The attempts go on, so repair the called"
             + " system or the handler. A call that can never succeed ends only if its handler"
-            + " returns, its key cancels it, or its deadline passes.";
+            + " returns, it is cancelled, or its deadline passes.";
   }
 
   private String howToResume() {

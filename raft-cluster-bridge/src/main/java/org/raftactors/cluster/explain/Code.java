@@ -161,10 +161,16 @@ enum Code {
 
   /**
    * Calls to another system have waited for 10 s with a known cause, or for a minute without one.
-   * The finding gives their kind, their number, the age of the oldest, one key and the cause. After
-   * a restore or a recovery, it lasts until `resume-calls`, even if no call waits yet.
+   * The finding gives their kind, their number, the age of the oldest, one key, its leader and the
+   * cause. After a restore or a recovery, it lasts until `resume-calls`, even if no call waits yet.
    */
   CALLS_WAITING,
+  /**
+   * The attempts of a kind have only failed on this node for 20 s, for at least three keys, and
+   * fewer than half of the nodes report that. The node gives its leaderships away. The finding
+   * lasts until an attempt succeeds there, or for ten minutes after the last failure.
+   */
+  CALLS_FAIL_ON_NODE,
   /**
    * Some keys keep passing messages to each other, and hardly any come from a caller. Or a command
    * keeps scheduling itself for a time that has already come.

@@ -143,7 +143,7 @@ record NodeCarrier(
             });
   }
 
-  private List<Letter> lettersOf(byte[] answer) {
+  List<Letter> lettersOf(byte[] answer) {
     byte[] bytes = outbox == null ? answer : outbox.answer().apply(answer);
     return Packet.decode(bytes, 0, bytes.length).letters();
   }

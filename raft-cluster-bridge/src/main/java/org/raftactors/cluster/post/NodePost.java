@@ -129,7 +129,12 @@ public final class NodePost {
             () -> carriers.computeIfAbsent(Optional.empty(), this::newCarrier).with(id, null));
   }
 
-  private NodeCarrier carrierOf(MappedPartition partition) {
+  /** Returns the greatest weight of a query or an entry with several letters. */
+  long heaviest() {
+    return heaviestQuery;
+  }
+
+  NodeCarrier carrierOf(MappedPartition partition) {
     boolean byName = partition.application().isEmpty() && partition.name().isPresent();
     return carriers
         .computeIfAbsent(partition.application(), this::newCarrier)

@@ -143,7 +143,10 @@ record OwnFacts(
 
   private CallFacts calls(Optional<PartitionId> only) {
     return CallFacts.of(
-        Attempts.get(system).status(), state.awaitsResumeOfCalls(state.routingMap()), only);
+        state.routingMap().pausedCalls(),
+        Attempts.get(system).status(),
+        state.awaitsResumeOfCalls(state.routingMap()),
+        only);
   }
 
   private NodeFacts.Formation formation() {

@@ -65,6 +65,9 @@ public record ClusterMap(
   /** Beginning of the keys of all settings that are data of the application. */
   public static final String APPLICATION = SettingRules.APPLICATION;
 
+  /** The setting with this beginning and the name of a kind pauses the calls of that kind. */
+  public static final String PAUSED_CALLS = APPLICATION + "raft-actors.paused-calls.";
+
   /** The id of the system partition. */
   public static final PartitionId SYSTEM = new PartitionId(0);
 
@@ -337,6 +340,18 @@ public record ClusterMap(
   /** Tells whether an operator has resumed the calls of the cluster with this id. */
   public boolean hasResumedCalls(String cluster) {
     return cluster.equals(settings.get(SettingRules.CALLS_RESUMED));
+  }
+
+  /** Returns the kinds of calls that an operator has paused. */
+  public List<String> pausedCalls() {
+    return settings.keySet().stream()
+        .filter(key -> key.startsWith(PAUSED_CALLS))
+        .map(key -> key.substring(PAUSED_CALLS.length()))
+        .toList();
+  }
+
+  public boolean pausesCalls(String kind) {
+    return settings.containsKey(PAUSED_CALLS + kind);
   }
 
   /** Returns the number of voters that a partition is to have unless it says otherwise. */

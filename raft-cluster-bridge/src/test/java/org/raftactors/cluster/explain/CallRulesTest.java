@@ -31,6 +31,9 @@ class CallRulesTest {
     "OUTCOMES_WAIT, 10, outcomes",
     "KEY_HELD_BACK, 10, suspended",
     "PAST_DEADLINE, 10, clock",
+    "HELD, 10, system partition",
+    "PAUSED, 10, paused",
+    "RATE_LIMITED, 60, rate",
     "SWITCHED_OFF, 10, settings"
   })
   void finding_namesTheCause_onceTheCallsAreLate(Cause cause, int seconds, String words) {
@@ -42,7 +45,7 @@ class CallRulesTest {
         .singleElement()
         .extracting(Finding::text)
         .asString()
-        .contains("5 calls", "'charge'", "'invoice-2' of p2", words);
+        .contains("5 calls", "'charge'", "'invoice-2' of p2, which n1 leads", words);
   }
 
   @Test
@@ -81,7 +84,7 @@ class CallRulesTest {
   @Test
   void restore_isReportedOnce_ifTheApplicationHasCalls() {
     awaitsResume = true;
-    scene.node(1).calls = Optional.of(CallFacts.of(List.of(), true, Optional.empty()));
+    scene.node(1).calls = Optional.of(CallFacts.of(List.of(), List.of(), true, Optional.empty()));
     assertThat(findings()).isEmpty();
 
     tell(1);
@@ -101,7 +104,7 @@ class CallRulesTest {
   private void tell(int node, Waiting... waiting) {
     var kind = new KindStatus("charge", true, 0, 0, 0, running, false, false, List.of(waiting));
     scene.node(node).calls =
-        Optional.of(CallFacts.of(List.of(kind), awaitsResume, Optional.empty()));
+        Optional.of(CallFacts.of(List.of(), List.of(kind), awaitsResume, Optional.empty()));
   }
 
   private List<Finding> findings() {

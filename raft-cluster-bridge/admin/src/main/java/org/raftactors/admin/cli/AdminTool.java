@@ -37,6 +37,7 @@ public final class AdminTool {
       List.of(
           ArchiveCommand.class,
           BalanceCommand.class,
+          CallCommands.class,
           ChangeCommand.class,
           ClusterCommands.class,
           Commands.class,

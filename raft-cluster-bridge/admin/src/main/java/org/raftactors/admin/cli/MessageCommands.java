@@ -220,8 +220,7 @@ final class MessageCommands {
         .formatted(partition.value(), Conversation.encode(from), Conversation.encode(to));
   }
 
-  private static boolean post(Target.Json target, String path, String done)
-      throws InterruptedException {
+  static boolean post(Target.Json target, String path, String done) throws InterruptedException {
     Conversation cluster = new Conversation(target);
     return cluster.show(cluster.post(path), body -> List.of(done));
   }

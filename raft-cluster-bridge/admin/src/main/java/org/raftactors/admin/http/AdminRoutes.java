@@ -90,6 +90,7 @@ public final class AdminRoutes {
         of(new RunningNode(system)),
         new ReadinessRoutes(system).create(),
         new MessageRoutes(RaftNode.get(system).cluster()).create(),
+        new CallRoutes(RaftNode.get(system).cluster().calls()).create(),
         new PointRoutes(system).create(),
         new PurgeRoutes(RaftNode.get(system)).create(),
         new PartitionRoutes(RaftNode.get(system)).create());

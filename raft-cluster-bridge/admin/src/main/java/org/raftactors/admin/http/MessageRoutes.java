@@ -64,7 +64,7 @@ record MessageRoutes(RaftCluster cluster) {
     return show(cluster.history(given.text("key"), partition, id, page).thenApply(HistoryJson::of));
   }
 
-  private static CompletionStage<HttpResponse> show(CompletionStage<ObjectNode> page) {
+  static CompletionStage<HttpResponse> show(CompletionStage<ObjectNode> page) {
     return page.thenApply(json -> AdminRoutes.json(StatusCodes.OK, json))
         .exceptionally(
             e ->
@@ -76,10 +76,7 @@ record MessageRoutes(RaftCluster cluster) {
   private CompletionStage<HttpResponse> list(Parameters given) {
     String page =
         given.has("page") ? given.matching("page", "|[0-9a-f]{8}", "an answer's 'next'") : "";
-    int limit =
-        given.has("limit")
-            ? Integer.parseInt(given.matching("limit", "[1-9][0-9]{0,3}|10000", "from 1 to 10000"))
-            : StalledPairPage.MAX_PAIRS;
+    int limit = given.limit(StalledPairPage.MAX_PAIRS);
     return (given.flag("audit", false)
             ? cluster.auditPairs().thenCompose(done -> cluster.pageOfStalledPairs(page, limit))
             : cluster.pageOfStalledPairs(page, limit))
@@ -170,18 +167,22 @@ record MessageRoutes(RaftCluster cluster) {
       CompletionStage<Boolean> change, String refusal) {
     return change.handle(
         (done, failure) -> {
-          if (Stages.cause(failure) instanceof IllegalArgumentException wrong) {
-            return AdminRoutes.error(StatusCodes.CONFLICT, "refused", text(wrong));
-          } else if (failure != null) {
-            return AdminRoutes.error(
-                StatusCodes.GATEWAY_TIMEOUT,
-                "unknown",
-                "the change may have been made, and a retry finishes it (" + text(failure) + ")");
+          if (failure != null) {
+            return failedChange(failure);
           }
           return done
               ? AdminRoutes.json(StatusCodes.OK, Reports.object().put("accepted", true))
               : AdminRoutes.error(StatusCodes.CONFLICT, "refused", refusal);
         });
+  }
+
+  static HttpResponse failedChange(Throwable failure) {
+    return Stages.cause(failure) instanceof IllegalArgumentException wrong
+        ? AdminRoutes.error(StatusCodes.CONFLICT, "refused", text(wrong))
+        : AdminRoutes.error(
+            StatusCodes.GATEWAY_TIMEOUT,
+            "unknown",
+            "the change may have been made, and a retry finishes it (" + text(failure) + ")");
   }
 
   private static String text(Throwable failure) {

@@ -6,16 +6,19 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.explain.CallFacts;
 import org.raftactors.cluster.explain.Overview;
 import org.raftactors.cluster.explain.ServiceFacts;
 import org.raftactors.cluster.explain.ServiceFacts.Period;
 
-/** Adds readiness, versions, sizes and load to the JSON of an explanation. */
+/** Adds readiness, versions, sizes, load and calls to the JSON of an explanation. */
 final class OverviewJson {
 
   private OverviewJson() {}
@@ -36,12 +39,36 @@ final class OverviewJson {
           .ifPresent(bytes -> ((ObjectNode) each).put("bytes", bytes));
     }
     addLoad(json.putArray("load"), overview);
+    addCalls(json.putArray("calls"), overview.calls());
     markRepeats(json.path("findings"));
     return PartitionJson.complete(json, node);
   }
 
   private static Optional<ServiceFacts> factsOf(Overview overview, JsonNode id) {
     return Optional.ofNullable(id.textValue()).map(NodeId::new).map(overview.services()::get);
+  }
+
+  /** Sums up each kind. A node of release 0.7.0 reports only its waiting calls. */
+  private static void addCalls(ArrayNode calls, List<CallFacts> nodes) {
+    Map<String, ObjectNode> byName = new TreeMap<>();
+    Function<String, ObjectNode> empty =
+        name -> calls.objectNode().put("kind", name).put("waiting", 0).put("running", 0);
+    for (CallFacts node : nodes) {
+      for (CallFacts.Kind each : node.kinds().orElse(List.of())) {
+        ObjectNode sum = byName.computeIfAbsent(each.name(), empty);
+        sum.put("running", sum.path("running").asLong() + each.running());
+        sum.put("paused", sum.path("paused").asBoolean() || each.paused());
+      }
+      for (CallFacts.Backlog each : node.backlogs()) {
+        ObjectNode sum = byName.computeIfAbsent(each.kind(), empty);
+        sum.put("waiting", sum.path("waiting").asLong() + each.count());
+        if (each.ageMillis() >= sum.path("oldestMillis").asLong()) {
+          sum.put("oldestMillis", each.ageMillis());
+          sum.put("cause", each.cause().toLowerCase(Locale.ROOT).replace('_', '-'));
+        }
+      }
+    }
+    calls.addAll(byName.values());
   }
 
   /** Matches the nodes' periods by their age, so that their clocks need not agree. */

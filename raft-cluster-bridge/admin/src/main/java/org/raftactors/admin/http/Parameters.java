@@ -80,6 +80,11 @@ final class Parameters {
     return Long.parseLong(matching(name, "[0-9]{1,18}", "a number"));
   }
 
+  int limit(int absent) {
+    String pattern = "[1-9][0-9]{0,3}|10000";
+    return has("limit") ? Integer.parseInt(matching("limit", pattern, "from 1 to 10000")) : absent;
+  }
+
   int factor() {
     return Integer.parseInt(matching("factor", "[0-9]{1,9}", "a number of replicas"));
   }

@@ -28,6 +28,7 @@ import org.raftactors.cluster.Explanation;
 import org.raftactors.cluster.NodeHealth;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.StorageStatus;
+import org.raftactors.cluster.explain.CallFacts;
 import org.raftactors.cluster.explain.Overview;
 import org.raftactors.cluster.explain.ServiceFacts;
 import org.raftactors.core.Role;
@@ -41,6 +42,7 @@ import org.raftactors.persistence.rocksdb.StoreVerdict;
 public final class FakeNode implements OperatedNode {
 
   volatile Map<NodeId, ServiceFacts> services = Map.of();
+  volatile List<CallFacts> calls = List.of();
   volatile List<Member> members =
       List.of(new Member("pekko://kv@127.0.0.1:2551", "up", true, "0.0.0"));
 
@@ -167,7 +169,7 @@ public final class FakeNode implements OperatedNode {
 
   @Override
   public CompletionStage<Overview> explain(Optional<PartitionId> partition) {
-    return explanations.apply(partition).thenApply(each -> new Overview(each, services));
+    return explanations.apply(partition).thenApply(each -> new Overview(each, services, calls));
   }
 
   @Override

@@ -35,7 +35,8 @@ class OverviewJsonTest {
             new NodeId("n2"), new ServiceFacts(true, Map.of(), List.of(period(20_000, 0, 20, 0))));
 
     JsonNode json =
-        OverviewJson.of(new Overview(Explanations.failedAt(), services), false, new FakeNode());
+        OverviewJson.of(
+            new Overview(Explanations.failedAt(), services, List.of()), false, new FakeNode());
 
     assertThat(json.path("load"))
         .map(JsonNode::toString)
@@ -49,7 +50,9 @@ class OverviewJsonTest {
   void equalFindings_areMarkedButStayForPrograms() {
     JsonNode findings =
         OverviewJson.of(
-                new Overview(Explanations.failedAt(7, 8, 7), Map.of()), false, new FakeNode())
+                new Overview(Explanations.failedAt(7, 8, 7), Map.of(), List.of()),
+                false,
+                new FakeNode())
             .path("findings");
 
     assertThat(findings).map(each -> each.has("repeated")).containsExactly(false, false, true);

@@ -46,6 +46,7 @@ import org.raftactors.PartitionId;
 import org.raftactors.ReadResult;
 import org.raftactors.Token;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.explain.CallFacts;
 import org.raftactors.cluster.explain.ServiceFacts;
 import org.raftactors.cluster.explain.ServiceFacts.Period;
 import org.raftactors.cluster.post.KeyHistory;
@@ -238,6 +239,31 @@ class StatusPageTest {
     assertThat(browser.findElements(By.cssSelector("#findings article"))).hasSize(2);
     assertThat(browser.findElements(By.cssSelector("#nodes .ok"))).hasSize(1);
     assertThat(find("#partitions").getDomProperty("textContent")).contains("37 MiB");
+  }
+
+  @Test
+  void page_showsTheCallsOfEachKind_summedOverAllNodes() throws IOException {
+    var kinds =
+        List.of(
+            new CallFacts.Kind("charge", false, false, 8, 0),
+            new CallFacts.Kind("mail", true, false, 0, 0),
+            new CallFacts.Kind("ship", false, false, 0, 0));
+    var charges =
+        new CallFacts.Backlog("charge", "TIMING_OUT", "", 600, 95_000, new PartitionId(1), "a");
+    var mails = new CallFacts.Backlog("mail", "PAUSED", "", 7, 600_000, new PartitionId(2), "b");
+    node.calls =
+        List.of(
+            new CallFacts(true, false, List.of(charges, mails), Optional.of(kinds)),
+            new CallFacts(true, false, List.of(charges), Optional.empty()));
+    browser.get(address);
+    shows("#calls tbody tr:nth-child(1)", "1,200");
+    shows("#calls tbody tr:nth-child(1)", "timing-out");
+    shows("#calls tbody tr:nth-child(2)", "paused");
+    shows("#calls tbody tr:nth-child(2)", "10 min");
+    shows("#calls tbody tr:nth-child(3)", "ok");
+    browser.executeScript("arguments[0].scrollIntoView({block: 'center'})", find("#calls"));
+    picture("calls");
+    node.calls = List.of();
   }
 
   @AfterAll

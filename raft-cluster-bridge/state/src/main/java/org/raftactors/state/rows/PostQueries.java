@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.raftactors.KeyNotOwnedException;
+import org.raftactors.calls.CallPage;
 import org.raftactors.codec.bounded.CodecCalls;
 import org.raftactors.core.post.Letter;
 import org.raftactors.core.post.Packet;
@@ -52,8 +53,15 @@ final class PostQueries {
         Letter key = owned(call, asked.get(0).from(), asked.get(0));
         yield call.access.get(() -> KeyPage.read(call, key));
       }
+      case CALLS -> calls(call, asked.get(0)).asLetters();
       default -> throw new IllegalArgumentException(query.kind() + " is no query");
     };
+  }
+
+  private static CallPage calls(Call call, Letter query) {
+    return query.body().length == 0
+        ? CallScan.find(call, owned(call, query.from(), query).from(), query.to())
+        : new CallScan(call, CallPage.Query.of(query)).read();
   }
 
   private static Letter owned(Call call, String key, Letter letter) {

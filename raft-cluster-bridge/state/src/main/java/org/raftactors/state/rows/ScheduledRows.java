@@ -53,6 +53,12 @@ record ScheduledRows(Call call, String key) {
     return time == null ? OptionalLong.empty() : OptionalLong.of(ByteBuffer.wrap(time).getLong());
   }
 
+  byte @Nullable [] commandAt(long millis, byte[] name) {
+    byte[] time = ByteBuffer.allocate(Long.BYTES).putLong(millis).array();
+    byte[] address = address(Section.SCHEDULED, Layout.join(time, name));
+    return call.access.<byte @Nullable []>get(() -> call.reader.get(address));
+  }
+
   /** Replaces the command of a name by a time (8 bytes) and a command, or by nothing. */
   void set(byte[] name, byte[] timed) {
     byte[] ofName = address(Section.TIMES, name);

@@ -117,7 +117,7 @@ function show() {
   byId('source').textContent = `at ${data.node}`;
   update(byId('verdict'), views.verdict(data, partition()));
   update(byId('replicas'), partition() ? views.replicas(data.partitions[0]) : []);
-  for (const section of ['findings', 'load', 'nodes', 'ranges', 'plans', 'events']) {
+  for (const section of ['findings', 'load', 'nodes', 'calls', 'ranges', 'plans', 'events']) {
     update(byId(section), views[section](data));
   }
   showPartitions();

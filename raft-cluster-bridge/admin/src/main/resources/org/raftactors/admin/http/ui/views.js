@@ -103,6 +103,24 @@ export function nodes(data) {
   ], data.nodes)];
 }
 
+function age(millis) {
+  const seconds = Math.floor(millis / 1000);
+  return seconds < 120 ? `${seconds} s` : seconds < 7200 ? `${Math.floor(seconds / 60)} min` : `${number(Math.floor(seconds / 3600))} h`;
+}
+
+// The cause is that of the oldest call.
+export function calls({calls = []}) {
+  const state = ({paused, cause = 'none'}) => paused ? tag('warning', 'paused')
+    : cause === 'none' ? tag('ok', 'ok') : tag(cause === 'rate-limited' ? 'info' : 'warning', cause);
+  return calls.length === 0 ? [] : [heading('Calls'), table([
+    ['Kind', ({kind}) => element('strong', {}, kind), 'wraps'],
+    ['State', state],
+    ['Waiting', ({waiting}) => number(waiting), 'number'],
+    ['Running', ({running}) => number(running), 'number wide'],
+    ['Oldest', ({oldestMillis}) => oldestMillis === undefined ? UNKNOWN : age(oldestMillis), 'number'],
+  ], calls)];
+}
+
 function replicaTag({node, role, lag}) {
   const usual = role === 'leader' || role === 'follower';
   return tag(ROLES[role] ?? 'warning', node, !usual && ` ${role}`, lag > 0 && ` −${number(lag)}`);

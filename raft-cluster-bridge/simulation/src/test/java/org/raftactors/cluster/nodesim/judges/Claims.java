@@ -14,6 +14,7 @@ import java.util.stream.StreamSupport;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.Finding;
 import org.raftactors.cluster.NodeId;
+import org.raftactors.cluster.nodesim.calls.WithCalls;
 import org.raftactors.cluster.nodesim.losses.Clusters;
 import org.raftactors.cluster.nodesim.machine.Machine;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
@@ -116,6 +117,7 @@ final class Claims {
     refute("projection-cycle", (claims, finding) -> true); // No projection writes to its cluster.
     refute("worker-stuck", (claims, finding) -> claims.isAllWell());
     refute("calls-waiting", (claims, of) -> new CallClaims(claims.site, claims.asked).refutes(of));
+    refuteAt("calls-fail-on-node", (claims, at) -> !WithCalls.isIn(at.settings()));
     refute("overloaded", (claims, finding) -> claims.isAllWell());
 
     refuteAt(
