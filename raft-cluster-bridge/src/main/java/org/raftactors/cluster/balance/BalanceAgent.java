@@ -16,6 +16,7 @@ import org.raftactors.PartitionStatus;
 import org.raftactors.RaftPartition;
 import org.raftactors.StartReplica;
 import org.raftactors.TransferLeadership;
+import org.raftactors.calls.attempts.Attempts;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.balance.BalanceMessage.Briefing;
 import org.raftactors.cluster.balance.BalanceMessage.Give;
@@ -32,6 +33,7 @@ import org.raftactors.cluster.disk.DiskVerdict;
 import org.raftactors.cluster.disk.DiskWatch;
 import org.raftactors.cluster.disk.DiskWatch.DiskSample;
 import org.raftactors.cluster.disk.NodeCondition;
+import org.raftactors.cluster.explain.CallFacts;
 import org.raftactors.cluster.explain.SteeringFacts;
 import org.raftactors.cluster.settings.BalanceSettings;
 import org.raftactors.cluster.state.LeaderPreference;
@@ -174,7 +176,10 @@ final class BalanceAgent extends AbstractBehavior<BalanceAgent.Command> {
     }
     // A planner of release 0.2.0 would spread the leaders evenly again.
     boolean abstains = briefing.isEmpty() && (isSlow() || !settings.preferredZone().isEmpty());
-    Traits traits = new Traits(settings.preferredZone(), isSlow(), disk.sample(now()));
+    List<CallFacts.Kind> calls =
+        Attempts.get(getContext().getSystem()).status().stream().map(CallFacts.Kind::of).toList();
+    Traits traits =
+        new Traits(settings.preferredZone(), isSlow(), disk.sample(now()), Optional.of(calls));
     poll.replyTo()
         .tell(
             new Polled(

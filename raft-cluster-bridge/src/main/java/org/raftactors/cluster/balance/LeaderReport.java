@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.raftactors.PartitionId;
 import org.raftactors.cluster.NodeId;
 import org.raftactors.cluster.disk.DiskWatch.DiskSample;
+import org.raftactors.cluster.explain.CallFacts;
 
 /**
  * The leaders on one node. Load is counted in log entries per second.
@@ -32,8 +33,13 @@ public record LeaderReport(
    * @param preferredZone the zone that the node's settings name, which may be empty
    * @param slow true while the node counts its disk as slow
    * @param disk its latest measurement; empty if it has hardly written of late
+   * @param calls the kinds of calls that the node knows; empty up to release 0.7.0
    */
-  public record Traits(String preferredZone, boolean slow, Optional<DiskSample> disk) {}
+  public record Traits(
+      String preferredZone,
+      boolean slow,
+      Optional<DiskSample> disk,
+      Optional<List<CallFacts.Kind>> calls) {}
 
   LeaderReport with(Traits own) {
     return new LeaderReport(node, number, count, load, measured, movable, Optional.of(own));

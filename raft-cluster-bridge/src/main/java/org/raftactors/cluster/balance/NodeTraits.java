@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -16,9 +17,10 @@ import org.raftactors.cluster.system.MappedNode;
 import org.raftactors.cluster.system.NodeStanding;
 
 /**
- * The zones and disks that the nodes have reported, and the preference that follows from them. The
- * settings of the planning node count no more than those of any other node, so a change of the
- * planning node moves no leader. The class is pure, and owned by the {@link BalanceController}.
+ * The zones, disks and failing calls that the nodes have reported, and the preference that follows
+ * from them. The settings of the planning node count no more than those of any other node, so a
+ * change of the planning node moves no leader. The class is pure, and owned by the {@link
+ * BalanceController}.
  *
  * <p>The preferred zone is the zone that most nodes name. A tie goes to the first name in
  * alphabetical order, and an empty setting does not count. A silent node keeps its vote until the
@@ -31,6 +33,7 @@ final class NodeTraits {
   private final Map<NodeId, String> votes = new TreeMap<>();
 
   private final Map<NodeId, Traits> latest = new TreeMap<>();
+  private FailingCallers callers = new FailingCallers();
   private LeaderPreference preference = LeaderPreference.NONE;
 
   /** Takes the reports of a poll. */
@@ -53,11 +56,13 @@ final class NodeTraits {
                     .thenComparing(Map.Entry.comparingByKey()))
             .map(Map.Entry::getKey)
             .orElse("");
+    Set<NodeId> failing =
+        callers.update(reports, map.nodes().stream().filter(node -> !isGone(node)).count());
     preference =
         new LeaderPreference(
             zone,
             latest.entrySet().stream()
-                .filter(each -> each.getValue().slow())
+                .filter(each -> each.getValue().slow() || failing.contains(each.getKey()))
                 .map(Map.Entry::getKey)
                 .toList());
   }
@@ -65,6 +70,7 @@ final class NodeTraits {
   /** Forgets all, because this node does not plan, and would not learn of changed settings. */
   void forget() {
     votes.clear();
+    callers = new FailingCallers();
     latest.clear();
     preference = LeaderPreference.NONE;
   }

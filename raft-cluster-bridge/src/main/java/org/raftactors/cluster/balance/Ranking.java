@@ -82,18 +82,20 @@ record Ranking(List<LeaderReport> reports, Map<NodeId, Rank> ranks, String zone)
         if (to != null && steps.size() < limit) {
           counts.merge(to, 1, Integer::sum);
           Transfer transfer = new Transfer(each.partition(), each.load(), from.node(), to);
-          steps.add(new BalanceStep(List.of(transfer), false, reason(transfer)));
+          steps.add(new BalanceStep(List.of(transfer), false, reason(from, to)));
         }
       }
     }
     return steps;
   }
 
-  private String reason(Transfer transfer) {
-    return rank(transfer.from()) == Rank.SLOW
-        ? "the disk of %s is much slower than the disks of the other nodes"
-            .formatted(transfer.from())
-        : "%s is in the preferred zone %s".formatted(transfer.to(), zone);
+  private String reason(LeaderReport from, NodeId to) {
+    if (rank(from.node()) != Rank.SLOW) {
+      return "%s is in the preferred zone %s".formatted(to, zone);
+    }
+    return from.traits().map(LeaderReport.Traits::slow).orElse(true)
+        ? "the disk of %s is much slower than the disks of the other nodes".formatted(from.node())
+        : "a kind of call has only failed on %s".formatted(from.node());
   }
 
   private Rank rank(NodeId node) {

@@ -8,7 +8,8 @@ import org.raftactors.cluster.system.MappedNode;
  * The nodes on which leaders should be, as the node that balances leaders sees it.
  *
  * @param zone the preferred zone, or empty if there is none
- * @param slow the nodes whose disks are much slower than the disks of the other nodes
+ * @param slow the nodes whose disks are much slower than the disks of the other nodes, or on which
+ *     a kind of call fails that may work elsewhere
  */
 public record LeaderPreference(String zone, List<NodeId> slow) {
 

@@ -27,7 +27,7 @@ class NodeTraitsTest {
   }
 
   private static LeaderReport names(String node, String zone) {
-    return ofOlderRelease(node).with(new Traits(zone, false, Optional.empty()));
+    return ofOlderRelease(node).with(new Traits(zone, false, Optional.empty(), Optional.empty()));
   }
 
   private String zoneAfter(LeaderReport... reports) {
