@@ -5,8 +5,9 @@
  * <p>Each leader has a {@code CallSweep}, which hands the calls of its partition to the node. The
  * node has a {@code CallRunner} for each kind, with places and threads of its own, and with a
  * {@code CallQueue} for each leader. Calls that are younger than a minute wait in that queue while
- * it has room. All others wait only on disk, and {@code OldCalls} knows where to look for them. An
- * attempt belongs to the node, so its outcome is still sent after its leader has gone.
+ * it has room. All others wait only on disk, and {@code OldCalls} knows where to look for them.
+ * Keys take turns in both places, and {@code Places} bounds the share of each. An attempt belongs
+ * to the node, so its outcome is still sent after its leader has gone.
  */
 @InternalApi
 @NullMarked

@@ -62,8 +62,21 @@ class KeyTurnsTest {
     IntStream.range(0, 8).forEach(i -> partition.callsOfOneKey(CHARGE, "bad" + i, 20));
     time.pass(35);
 
+    assertThat(node.status().running()).isEqualTo(12);
+  }
+
+  @Test
+  void busyKey_leavesRoomInTheLine_soThatNewCallsOfOthersAreNoRetries() {
+    node.provider = key -> key.equals("good") ? completedFuture(key) : hang(key);
+    partition.calls(CHARGE, "old", 100);
+    partition.lead();
+    time.pass(5);
+    partition.callsOfOneKey(CHARGE, "busy", 1_100);
+    time.pass(1);
+    partition.callsOfOneKey(CHARGE, "busy", 10);
+
     partition.call(CHARGE, "good");
-    time.pass(Duration.ofMillis(5));
+    time.pass(1);
 
     assertThat(partition.outcomes).containsExactly("good");
   }
@@ -78,6 +91,7 @@ class KeyTurnsTest {
     time.pass(6);
 
     assertThat(partition.outcomes).hasSize(200);
+    assertThat(partition.requestsRead).isLessThan(400);
   }
 
   @Test
@@ -102,12 +116,12 @@ class KeyTurnsTest {
   @Test
   void failingCallsOfAKey_areEachTriedOnceInAPass() {
     node.provider = Charges::refuse;
-    partition.callsOfOneKey(CHARGE, "k", 24);
+    IntStream.range(0, 4).forEach(i -> partition.callsOfOneKey(CHARGE, "k" + i, 9));
     time.pass(3_600);
     partition.lead();
     time.pass(9);
 
-    assertThat(node.tries).map(Try::id).hasSize(24).doesNotHaveDuplicates();
+    assertThat(node.tries).map(Try::id).hasSize(36).doesNotHaveDuplicates();
   }
 
   @Test

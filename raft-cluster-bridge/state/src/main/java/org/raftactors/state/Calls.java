@@ -35,9 +35,10 @@ import org.raftactors.monitoring.LogText;
  * that runs again makes a call with a new id, so protect money with a reference from your business,
  * such as the customer and the billing period.
  *
- * <p>Each kind of call has its own threads and limits, so a system that hangs holds up only its own
- * kind. Handlers are separate from the state machine, so that {@link MachineTestKit} and {@link
- * DiskSimulation} can run it with others.
+ * <p>Each kind of call has its own threads and limits, and its keys take turns. So a system that
+ * hangs holds up only its own kind, and a customer's endpoint only its own key. Handlers are
+ * separate from the state machine, so that {@link MachineTestKit} and {@link DiskSimulation} can
+ * run it with others.
  *
  * <p>Instances are immutable and thread-safe. Each method returns a new instance.
  *
@@ -62,6 +63,9 @@ public final class Calls<C> {
      * a refusal. Attempts have no limit, and their pauses grow from 200 ms to about a minute. An
      * attempt also fails if its command names another key, cannot be encoded, or weighs more than
      * 64 KiB as a {@linkplain Rows#send(String, Object) message}.
+     *
+     * <p>Never turn an interruption into a command. A timeout interrupts the handler, and a command
+     * that it then returns still counts, although the other system may have done the work.
      *
      * @param call the id and the key of the call
      * @param request what was given to {@link Rows#call(Object)}, decoded from its stored bytes
@@ -184,6 +188,11 @@ public final class Calls<C> {
    * Adds a kind as {@link #on(String, Class, Handler)} does, for a handler that returns a stage. An
    * attempt lasts until its stage completes, and holds no thread meanwhile.
    *
+   * <p>Cancelling a stage from {@code thenApply} discards its result, and with many clients does
+   * not stop the request. For such a client, return {@link
+   * CompletableFuture#minimalCompletionStage}. It cannot be cancelled, so it keeps its place, and
+   * its late outcome ends the call.
+   *
    * @param kind names these calls in storage, metrics and reports
    * @param type the class or sealed type of the requests
    * @param handler returns a stage, which gives a command or null, or fails to have the call
@@ -233,10 +242,12 @@ public final class Calls<C> {
    * Sets the limits of the kind that was added last. Without this, they are 16 attempts and 30
    * seconds.
    *
-   * @param attempts the most attempts of this kind that run at once on each node, from 1 to 10,000
+   * @param attempts the most attempts of this kind that run at once on each node, from 1 to 10,000.
+   *     One key gets at most half of them, rounded up, and retries get three quarters. A large
+   *     request counts as several attempts, so that running requests fit a 32nd of the heap
    * @param timeout the time after which an attempt is interrupted or cancelled, and counts as
-   *     failed, from 1 ms to a day. A thread that ignores the interrupt keeps its place among the
-   *     attempts, and an outcome that comes late still ends the call
+   *     failed, from 1 ms to a day. An attempt that goes on keeps its place for up to another
+   *     minute, and an outcome that comes late still ends the call
    * @return these calls with the new limits
    * @throws IllegalArgumentException if an argument breaks its rule
    * @throws IllegalStateException if no kind has been added

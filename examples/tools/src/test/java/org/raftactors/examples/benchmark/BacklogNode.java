@@ -33,8 +33,11 @@ import org.raftactors.state.StateStore;
 /** A node of {@link CallBacklogIT}. Its provider of charges is dead until it is told to return. */
 final class BacklogNode {
 
+  /** The key that makes all charges. If it is empty, each charge has its own key. */
+  static final String ONE_KEY = System.getProperty("backlog.key", "");
+
   /** Old calls get so many of the default places. */
-  static final int OLD_PLACES = 12;
+  static final int OLD_PLACES = ONE_KEY.isEmpty() ? 12 : 8;
 
   /** Of so many attempts, the first {@link #OLD_PLACES} wait for each other. */
   static final int WAVE = 1_000;
@@ -49,8 +52,12 @@ final class BacklogNode {
 
   record Notify(String key) implements Command {}
 
-  /** Adds one to the key's count and to a total. */
-  record Count(String key, String total) implements Command {}
+  /** Adds one to the count of a reference and to a total. */
+  record Count(String key, String reference, String total) implements Command {
+    Count(String key, String total) {
+      this(key, key, total);
+    }
+  }
 
   record Charge(String reference, long cents) {}
 
@@ -63,11 +70,12 @@ final class BacklogNode {
       if (command instanceof Bill bill) {
         Instant deadline = context.timestamp().plus(Duration.ofHours(23));
         for (int i = 0; i < CHARGES_OF_A_BILL; i++) {
-          String key = "invoice" + (bill.first() + i);
-          state.of(key).call(new Charge(key, 999), deadline, new Count(key, "late"));
+          String invoice = "invoice" + (bill.first() + i);
+          String key = ONE_KEY.isEmpty() ? invoice : ONE_KEY;
+          state.of(key).call(new Charge(invoice, 999), deadline, new Count(key, invoice, "late"));
         }
       } else if (command instanceof Count count) {
-        boolean isFirst = raise(state.of(count.key())) == 1;
+        boolean isFirst = raise(state.of(count.reference())) == 1;
         raise(state.of(isFirst ? count.total() : "twice"));
       } else {
         state.of(command.key()).call(new Mail(command.key()));
@@ -97,7 +105,7 @@ final class BacklogNode {
   private BacklogNode(ActorSystem<Void> system) {
     Calls<Command> calls =
         Calls.of(Command.class)
-            .on("charge", Charge.class, (call, it) -> charge(it))
+            .on("charge", Charge.class, (call, it) -> charge(call.key(), it))
             .on("mail", Mail.class, (call, it) -> new Count(it.to(), "mailed"));
     var codecs =
         Codecs.of(Command.class, String.class, Long.class).withKeys(Command::key, key -> key);
@@ -116,7 +124,7 @@ final class BacklogNode {
     sayings.obey(words -> sayings.say("done " + node.obey(words)));
   }
 
-  private Command charge(Charge charge) throws IOException, InterruptedException {
+  private Command charge(String key, Charge charge) throws IOException, InterruptedException {
     if (!isBack) {
       throw new IOException("the provider is dead");
     }
@@ -128,7 +136,7 @@ final class BacklogNode {
       wave.await();
       together.incrementAndGet();
     }
-    return new Count(charge.reference(), "paid");
+    return new Count(key, charge.reference(), "paid");
   }
 
   private ObjectNode obey(List<String> words) throws IOException {

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Calls with deadlines wait for a dead provider in one partition of three processes, whose heaps
  * have 256 MiB. {@code -Dbacklog.thousands=1000} is the full size, and {@code -Dbacklog.nodes=1}
  * needs a third of the processor time. The test prints the cost of retries, writes and other calls,
- * beside a thousand waiting calls and beside all of them.
+ * beside a thousand waiting calls and beside all of them. With {@code -Dbacklog.key=KEY}, one key
+ * makes all these calls.
  */
 @Tag("release")
 @Tag("processes")
@@ -46,6 +47,7 @@ class CallBacklogIT {
   /** With only the first compiler, early and late figures come from the same code. */
   private static final List<String> JVM =
       List.of(
+          "-Dbacklog.key=" + BacklogNode.ONE_KEY,
           "-Xmx256m",
           "-XX:+ExitOnOutOfMemoryError",
           "-XX:+UseSerialGC",
