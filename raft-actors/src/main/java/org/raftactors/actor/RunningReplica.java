@@ -205,7 +205,7 @@ final class RunningReplica<C, Q, R> {
         core.distrustEnd();
       }
     }
-    core.tick(now, clock.wallClockMillis()); // its first answer tells its clock
+    core.tick(now, clock.steadyMillis()); // its first answer tells its clock
     return core;
   }
 
@@ -351,7 +351,7 @@ final class RunningReplica<C, Q, R> {
       commandWatch.tick(timerAt, now);
       timerAt = NEVER;
       core.avoidLeading(incarnation.blueprint().environment().lookup().isDrained());
-      core.tick(now, clock.wallClockMillis());
+      core.tick(now, clock.steadyMillis());
       readIntake.readClocks(now);
       snapshots.makeRoom(durable(), now);
       peers.membersAre(core.members());
@@ -438,7 +438,7 @@ final class RunningReplica<C, Q, R> {
   private DurableLog.@Nullable Persist nextWrite() {
     writeNextQueued = false;
     long now = clock.nanos();
-    long wallClock = clock.wallClockMillis();
+    long wallClock = clock.steadyMillis();
     core.drained(now, wallClock);
     effects.execute(now);
     PendingWrite write = core.nextWrite(now, wallClock);

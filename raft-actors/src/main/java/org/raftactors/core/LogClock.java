@@ -18,6 +18,9 @@ import org.raftactors.core.membership.ReplicaId;
  * clock but its own, in a partition with one voter, it follows at once when it starts. Later it
  * follows a leap only after the leap has lasted, so a clock that is wrong for a moment does no
  * harm.
+ *
+ * <p>A leap of all clocks would have a majority. So each process gives its replicas a {@code
+ * SteadyClock} as their wall clock, which leaves out a leap until it has lasted.
  */
 final class LogClock {
 

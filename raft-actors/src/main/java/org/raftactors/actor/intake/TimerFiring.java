@@ -43,6 +43,7 @@ final class TimerFiring {
   private final ArrayDeque<Payload> due = new ArrayDeque<>(0);
   private Cancellable timer = Cancellable.alreadyCancelled();
   private long timerFor = NEVER;
+  private long wokenFor = NEVER;
   private boolean asking;
 
   /** Index of the last entry that was proposed here. */
@@ -75,8 +76,21 @@ final class TimerFiring {
             .host()
             .tell(new HostMessage.FindDue(logMillis, ROUND_TIMERS.get(), ROUND_BYTES.get()));
       } else {
+        wakeIfOverdue(nextDueMillis, now);
         schedule(nextDueMillis, Math.min(nextDueMillis - logMillis, LONGEST_WAIT_MILLIS));
       }
+    }
+  }
+
+  /**
+   * A sleeping leader hears no clocks, so its log misses a leap that has lasted. It wakes only once
+   * for each timer, because its own clock may be the only one that is ahead.
+   */
+  private void wakeIfOverdue(long dueMillis, long now) {
+    if (dueMillis != wokenFor
+        && dueMillis <= incarnation.blueprint().environment().clock().steadyMillis()) {
+      wokenFor = dueMillis;
+      core.wake(WakeCause.REQUEST, now);
     }
   }
 

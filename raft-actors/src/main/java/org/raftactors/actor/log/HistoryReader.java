@@ -59,7 +59,7 @@ final class HistoryReader {
 
   private final class Request {
     private final ReadHistory asked;
-    private final long askedAtMillis = blueprint.environment().clock().wallClockMillis();
+    private final long askedAtMillis = blueprint.environment().clock().steadyMillis();
     private long awaited;
     private long since = now();
     private boolean lacksLeader;

@@ -2,6 +2,7 @@ package org.raftactors.actor.machine;
 
 import java.time.Duration;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.SteadyClock;
 
 /** The time, so that tests can have their own. */
 public interface ReplicaClock {
@@ -14,11 +15,22 @@ public interface ReplicaClock {
   long nanos();
 
   /**
-   * The time of day, for the timestamps of entries and to notice a suspended machine.
+   * The time of day, for reports and to notice a suspended machine.
    *
    * @return milliseconds since 1970
    */
   long wallClockMillis();
+
+  /**
+   * The time of day for the timestamps of entries, and for all else that cannot be undone. The
+   * clocks of a process {@linkplain SteadyClock follow a leap only after it has lasted}, whereas
+   * the clock of a test jumps at once.
+   *
+   * @return milliseconds since 1970, at most those of the wall clock
+   */
+  default long steadyMillis() {
+    return wallClockMillis();
+  }
 
   /**
    * A duration in nanoseconds.

@@ -1,6 +1,7 @@
 package org.raftactors.actor.machine;
 
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.SteadyClock;
 
 /** The clocks of a process; time begins when the first replica of the process asks. */
 final class SystemClock implements ReplicaClock {
@@ -13,9 +14,12 @@ final class SystemClock implements ReplicaClock {
   /** Which may be negative, as readings of this clock are. */
   private final long base;
 
+  private final SteadyClock steady;
+
   SystemClock(ProcessEnvironment process) {
     this.process = process;
     this.base = process.nanoTime();
+    this.steady = SteadyClock.of(process);
   }
 
   @Override
@@ -27,5 +31,10 @@ final class SystemClock implements ReplicaClock {
   @Override
   public long wallClockMillis() {
     return process.currentTimeMillis();
+  }
+
+  @Override
+  public long steadyMillis() {
+    return steady.millis();
   }
 }

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.raftactors.core.ClockReport;
 import org.raftactors.core.membership.ReplicaId;
+import org.raftactors.process.SteadyClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,9 @@ final class ClockAlarms {
   void look(Supplier<String> partition, ClockReport report, long now) {
     ReplicaId furthest = report.furthest();
     if (furthest != null && Math.abs(report.clockAheadMillis()) >= LIMIT_MILLIS) {
-      if (isDue(furthest, now)) {
+      // A clock that was set right, or whose machine was suspended, still seems behind for a while.
+      long grace = report.clockAheadMillis() < 0 ? SteadyClock.LASTING.toNanos() : 0;
+      if (isDue(furthest, grace, now)) {
         logger.error(
             "{}: the wall clock of {} is {} s {} what a majority of the replicas' clocks says. The"
                 + " time of the log does not follow it; set that clock right",
@@ -50,7 +53,7 @@ final class ClockAlarms {
             report.clockAheadMillis() > 0 ? "ahead of" : "behind");
       }
     }
-    if (report.logAheadMillis() >= LIMIT_MILLIS && isDue("log", now)) {
+    if (report.logAheadMillis() >= LIMIT_MILLIS && isDue("log", 0, now)) {
       logger.error(
           "{}: the time of the log is {} s ahead of the clocks, since a wrong clock has stamped"
               + " entries. It goes on a tenth slower than they do until they have caught up, and so"
@@ -61,11 +64,11 @@ final class ClockAlarms {
     }
   }
 
-  private synchronized boolean isDue(Object what, long now) {
+  private synchronized boolean isDue(Object what, long graceNanos, long now) {
     Trouble trouble = troubles.get(what);
     if (trouble == null || now - trouble.seenAt > LASTS_NANOS) {
       trouble = new Trouble();
-      trouble.dueAt = now + LASTS_NANOS;
+      trouble.dueAt = now + LASTS_NANOS + graceNanos;
       troubles.put(what, trouble);
     }
     trouble.seenAt = now;

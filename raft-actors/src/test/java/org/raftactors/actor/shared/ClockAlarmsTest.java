@@ -28,8 +28,8 @@ class ClockAlarmsTest {
 
   @Test
   void lastingClockError_isLoggedOnceAndAgainAfterAnHour() {
-    assertThat(after(0, 9, WRONG)).isZero();
-    assertThat(after(10, 3_000, WRONG)).isEqualTo(1);
+    assertThat(after(0, 74, WRONG)).as("it may have been set right").isZero();
+    assertThat(after(75, 3_000, WRONG)).isEqualTo(1);
     assertThat(after(3_001, 4_000, WRONG)).isEqualTo(2);
     assertThat(after(4_001, 4_020, AHEAD)).as("another trouble").isEqualTo(3);
   }

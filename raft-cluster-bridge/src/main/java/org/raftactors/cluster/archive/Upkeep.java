@@ -20,6 +20,7 @@ import org.raftactors.monitoring.Counter;
 import org.raftactors.monitoring.Monitor;
 import org.raftactors.monitoring.ThrottledLog;
 import org.raftactors.process.ProcessEnvironment;
+import org.raftactors.process.SteadyClock;
 import org.raftactors.snapshot.ForeignSnapshot;
 import org.raftactors.snapshot.SnapshotStore;
 import org.slf4j.Logger;
@@ -124,12 +125,10 @@ final class Upkeep {
     undeleted = 0;
     try (var heap = MemoryPlan.share(node.system(), HeapUse.ARCHIVE_NAMES).hold()) {
       Inventory inventory = Inventory.ofNode(archive, heap);
+      long nowMillis = SteadyClock.of(process).millis();
       // This audit comes first, because it must choose its bases before the store is listed.
-      ended
-          .audit(inventory, node.settings().keep(), process.currentTimeMillis())
-          .ifPresent(endedLoss::set);
-      Pruning.forEachUnneeded(
-          inventory, node.settings(), process.currentTimeMillis(), this::delete);
+      ended.audit(inventory, node.settings().keep(), nowMillis).ifPresent(endedLoss::set);
+      Pruning.forEachUnneeded(inventory, node.settings(), nowMillis, this::delete);
       failedPrunings = undeleted == 0 ? 0 : failures;
     } catch (IOException | RuntimeException e) {
       pruningProblem = Problems.describe(e);

@@ -286,7 +286,7 @@ final class HostPost implements Relay.Host, PairSweep.Host, Carrier {
 
   @Override
   public long wallClockMillis() {
-    return blueprint.environment().clock().wallClockMillis();
+    return blueprint.environment().clock().steadyMillis();
   }
 
   @Override

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.raftactors.cluster.nodesim.archive.WithArchive;
 import org.raftactors.cluster.nodesim.calls.WithCalls;
 import org.raftactors.cluster.nodesim.clients.Waits;
+import org.raftactors.cluster.nodesim.faults.ClockLeap;
 import org.raftactors.cluster.nodesim.faults.FalseAlarm;
 import org.raftactors.cluster.nodesim.faults.Outage;
 import org.raftactors.cluster.nodesim.machine.NodeConfiguration;
@@ -148,7 +149,7 @@ class NodeSimulationTest {
 
   private static Schedule draw(long seed, UnaryOperator<Schedule> features) {
     Schedule drawn = features.apply(Recording.addTo(Run.draw(seed)));
-    return Outage.addTo(Levels.addTo(Scarcity.addTo(FalseAlarm.addTo(drawn))));
+    return ClockLeap.addTo(Outage.addTo(Levels.addTo(Scarcity.addTo(FalseAlarm.addTo(drawn)))));
   }
 
   private static Schedule chosenSteps(Schedule schedule) {

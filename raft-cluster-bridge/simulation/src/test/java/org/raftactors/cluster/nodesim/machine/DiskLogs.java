@@ -1,5 +1,6 @@
 package org.raftactors.cluster.nodesim.machine;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -169,6 +170,7 @@ public final class DiskLogs {
 
   private final Map<String, Map<PartitionId, Partition>> clusters = new TreeMap<>();
   private final List<Log> all = new ArrayList<>();
+  private long newestMillis;
 
   /** Follows the writes of a machine from now on. */
   public void follow(Machine machine) {
@@ -183,6 +185,11 @@ public final class DiskLogs {
         log.configurations.clear();
       }
     }
+  }
+
+  /** Returns the latest time that an entry of any log has had. */
+  public Instant newestTimestamp() {
+    return Instant.ofEpochMilli(newestMillis);
   }
 
   /** Returns the highest last index among a machine's logs of a partition, in any cluster. */
@@ -249,7 +256,7 @@ public final class DiskLogs {
     }
   }
 
-  private static void note(Partition partition, Log log, Written event) {
+  private void note(Partition partition, Log log, Written event) {
     log.deleted = event.ended();
     if (event.ended()) {
       log.configurations.clear();
@@ -260,6 +267,7 @@ public final class DiskLogs {
     log.configurations.tailMap(event.previous().index(), false).clear();
     log.configurations.put(base, event.base().configuration());
     for (LogEntry entry : event.entries()) {
+      newestMillis = Math.max(newestMillis, entry.timestampMillis());
       if (entry.kind() == EntryKind.CONFIGURATION) {
         log.configurations.put(entry.index(), entry.configuration());
       }

@@ -1,0 +1,141 @@
+package org.raftactors.cluster.nodesim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.raftactors.cluster.nodesim.machine.Machine;
+import org.raftactors.monitoring.Counter;
+import org.raftactors.monitoring.Monitor;
+
+/** The time service sets the clocks of all nodes forward, while a timer waits for half an hour. */
+@Tag("long")
+class ClockLeapsTest {
+
+  private static final Duration LEAP = Duration.ofHours(2);
+
+  private static RecordingNode start(int nodes) {
+    RecordingNode node =
+        new RecordingNode(
+            nodes,
+            Map.of(
+                "raft-actors.background-work.forget-pairs-after",
+                "100s",
+                "raft-actors.node.begin-at-newest-level",
+                true));
+    node.code =
+        (context, key, verb, state) -> {
+          if (verb.equals("subscribe")) {
+            Instant due = context.timestamp().plus(Duration.ofMinutes(30));
+            state.of(key).schedule("renewal", due, key + " add");
+          } else if (verb.equals("order")) {
+            state.of(key).send("item add");
+          }
+        };
+    node.propose("alice", "subscribe").resultOrThrow();
+    return node;
+  }
+
+  private static void leap(RecordingNode node, Duration by) {
+    node.cluster.site.machines().forEach(each -> each.clock().jump(by));
+  }
+
+  private static void writeFor(RecordingNode node, int seconds) {
+    for (int second = 0; second < seconds; second += 5) {
+      node.propose("alice", "note" + node.cluster.world.now()).resultOrThrow();
+      node.cluster.pass(5);
+    }
+  }
+
+  private static void assertThatNothingHasLeapt(RecordingNode node) {
+    assertThat(node.countOf("alice")).as("renewals").isZero();
+    assertThat(node.cluster.site.logs().newestTimestamp())
+        .isBefore(Instant.ofEpochMilli(node.cluster.node(1).clock().millis()).plusSeconds(2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void shortLeap_firesNothing_whileThePartitionWrites(int nodes) {
+    try (RecordingNode node = start(nodes)) {
+      leap(node, LEAP);
+      node.cluster.pass(3);
+      writeFor(node, 55);
+      leap(node, LEAP.negated());
+      writeFor(node, 70);
+
+      assertThatNothingHasLeapt(node);
+    }
+  }
+
+  @Test
+  void shortLeaps_fireNothing_whenThePartitionSleepsBetweenThem() {
+    try (RecordingNode node = start(3)) {
+      for (int leaps = 0; leaps < 2; leaps++) {
+        leap(node, LEAP);
+        node.cluster.pass(3);
+        writeFor(node, 10);
+        leap(node, LEAP.negated());
+        node.cluster.pass(80);
+      }
+
+      assertThatNothingHasLeapt(node);
+    }
+  }
+
+  @Test
+  void shortLeap_firesNothing_whenANodeRestartsAndLeads() {
+    try (RecordingNode node = start(3)) {
+      leap(node, LEAP);
+      Machine restarted = node.cluster.node(2);
+      restarted.kill();
+      node.cluster.pass(5);
+      node.cluster.start();
+      SteeredCluster.PARTITIONS.forEach(each -> node.cluster.transfer(1, each.value(), "n2"));
+      writeFor(node, 10);
+      assertThat(node.cluster.leaders()).containsOnly("n2");
+      leap(node, LEAP.negated());
+      node.cluster.pass(70);
+
+      assertThatNothingHasLeapt(node);
+    }
+  }
+
+  @Test
+  void shortLeaps_neitherHastenNorDelayTheForgettingOfPairs() {
+    try (RecordingNode node = start(1)) {
+      node.propose("order", "order").resultOrThrow();
+      // The sweeps pass every 50 s. Forgetting takes three steps, which must be 100 s apart.
+      for (int leaps = 0; leaps < 5; leaps++) {
+        leap(node, LEAP);
+        node.cluster.pass(55);
+        leap(node, LEAP.negated());
+        node.cluster.pass(2);
+      }
+
+      Monitor monitor = Monitor.get(node.cluster.node(1).process().system());
+      assertThat(monitor.total(Counter.FORGOTTEN_PAIRS)).isZero();
+      node.cluster.pass(220);
+      assertThat(monitor.total(Counter.FORGOTTEN_PAIRS)).isOne();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void lastingLeap_isFollowed_whileThePartitionSleeps(int nodes) {
+    try (RecordingNode node = start(nodes)) {
+      node.cluster.pass(10);
+      leap(node, LEAP);
+      node.cluster.pass(190);
+      Instant newest = node.cluster.site.logs().newestTimestamp();
+
+      assertThat(newest)
+          .isAfter(Instant.ofEpochMilli(node.cluster.node(1).clock().millis()).minusSeconds(190));
+      assertThat(node.countOf("alice")).as("renewals").isOne();
+    }
+  }
+}
