@@ -59,7 +59,7 @@ enum EarlierRelease {
           "examples");
   private static final Pattern NOT_OF_A_NODE =
       Pattern.compile(
-          "/(testkit|benchmark|chaos|simulation|embedding|examples/process|demo|recipes)/"
+          "/(testkit|benchmark|chaos|simulation|embedding|examples/process|demo|recipes|billing)/"
               + "|/ThrowAwayCa|/DiskSimulation|/MachineTestKit|/RaftTracing");
 
   /** {@link SwitchOverIT} runs this recipe as the release has taught it. */
