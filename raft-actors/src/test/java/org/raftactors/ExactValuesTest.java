@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
@@ -43,7 +44,7 @@ import org.raftactors.codec.cbor.CborExactReader;
 import org.slf4j.LoggerFactory;
 
 /** What the default codec keeps, refuses and warns of when the same class writes and reads. */
-@SuppressWarnings({"UnusedMethod", "UnusedVariable"}) // as users write them
+@SuppressWarnings({"UnusedMethod", "UnusedVariable", "NullableOptional"}) // as users write them
 class ExactValuesTest {
 
   private static final Instant NOON = Instant.parse("2027-01-02T12:00:00Z");
@@ -288,6 +289,52 @@ class ExactValuesTest {
       assertThat(read(codec, codec.encode(read(codec, row))).colour).contains("red");
     }
     assertThat(stored(new Envelope()).card.memo).isEmpty();
+  }
+
+  static final class WithGetters {
+    private @Nullable Optional<String> memo;
+    private @Nullable Optional<String> mShown;
+
+    @SuppressWarnings("NullAway") // The class relies on its codec.
+    public @Nullable String getMemo() {
+      return memo.orElse(null);
+    }
+
+    public void setMemo(String text) {
+      memo = Optional.of(text);
+    }
+
+    public Optional<String> getShown() {
+      if (mShown == null) {
+        mShown = Optional.of("computed");
+      }
+      return mShown;
+    }
+  }
+
+  @Test
+  void missingOptional_isEmpty_unlessItsGetterComputesIt() {
+    WithGetters read = read(Codec.of(WithGetters.class), Codec.of(Map.class).encode(Map.of()));
+
+    assertThat(read.getMemo()).isNull();
+    assertThat(read.getShown()).contains("computed");
+  }
+
+  @JsonIgnoreProperties(ignoreUnknown = true)
+  static final class OnlyRead {
+    private final long euros;
+
+    @JsonCreator
+    OnlyRead(long cents, String name) {
+      this.euros = cents / 100;
+    }
+  }
+
+  @Test
+  void partOfARow_isRead_byAClassThatCannotBeWritten() {
+    byte[] row = Codec.of(Map.class).encode(Map.of("cents", 500, "name", "a", "more", 1));
+
+    assertThat(read(Codec.of(OnlyRead.class), row).euros).isEqualTo(5);
   }
 
   /** Replicas of an earlier release apply the same entry. */

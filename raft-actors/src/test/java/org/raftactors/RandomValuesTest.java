@@ -42,7 +42,7 @@ import org.raftactors.codec.ValueCheck;
  * was written. The property {@code values.seeds} sets the number of values for each form.
  */
 @Tag("long")
-@SuppressWarnings("JavaUtilDate") // Users store it.
+@SuppressWarnings({"JavaUtilDate", "NullAway"}) // Users store old dates and nulls.
 public class RandomValuesTest {
 
   private static final int SEEDS = Integer.getInteger("values.seeds", 40);

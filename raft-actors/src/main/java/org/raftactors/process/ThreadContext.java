@@ -10,6 +10,17 @@ import org.slf4j.MDC;
  * Internal, and not part of the API. What the application's code takes from its thread. The
  * library's threads serve many requests, so they enter such a context before they run that code.
  *
+ * <ul>
+ *   <li>A client decodes an answer, tests a condition and completes a stage in its caller's
+ *       context. It encodes on the calling thread, and changes only a class loader that would not
+ *       do.
+ *   <li>All other code runs outside of any request: each step of a state machine's host, each
+ *       command and each attempt, the leader's decoding, the blocking work on snapshots and starts,
+ *       and the handlers of projections.
+ *   <li>The executor, the timers and the threads of a {@link ProcessEnvironment} get the class
+ *       loader and an empty MDC. Pekko gives its own threads that class loader.
+ * </ul>
+ *
  * @param classes the context class loader, which is that of the actor system or a child of it
  * @param trace makes a trace current, or none, and returns the step that undoes that
  */

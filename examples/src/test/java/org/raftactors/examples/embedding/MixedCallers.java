@@ -110,6 +110,7 @@ final class MixedCallers implements DiskMachine<String, String, String> {
     }
   }
 
+  @SuppressWarnings("try") // The scope only needs to be open.
   private CompletionStage<?> begin(RaftClient<String, String, String> client, int number) {
     String id = "0".repeat(28) + (1000 + number);
     MDC.put(REQUEST, id);

@@ -41,8 +41,10 @@ final class CborOptionals extends BeanDeserializerModifier {
       new ClassValue<>() {
         @Override
         protected List<Field> computeValue(Class<?> type) {
-          return CborFields.BY_CLASS.get(type).withHidden().stream()
-              .filter(it -> !type.isRecord() && (it.isVisible() || it.getter() != null))
+          List<Field> all =
+              type.isRecord() ? List.of() : CborFields.BY_CLASS.get(type).withHidden();
+          return all.stream()
+              .filter(it -> it.isVisible() || it.getter() != null)
               .filter(it -> EMPTY.containsKey(it.member().getRawType()))
               .toList();
         }
@@ -63,7 +65,7 @@ final class CborOptionals extends BeanDeserializerModifier {
 
   private Object filled(Object read) {
     for (Field field : FIELDS.get(read.getClass())) {
-      if (field.of(read) != null) {
+      if (!showsNull(field, read)) {
         continue;
       } else if (!Replaying.isUnderWay()) {
         Replaying.noteOtherValues();
@@ -77,5 +79,14 @@ final class CborOptionals extends BeanDeserializerModifier {
       }
     }
     return read;
+  }
+
+  /** A getter may replace null by a default or a computed value, and may also fail for it. */
+  private static boolean showsNull(Field field, Object read) {
+    try {
+      return field.member().getValue(read) == null && field.byGetter(read) == null;
+    } catch (IllegalArgumentException ofGetter) {
+      return true;
+    }
   }
 }

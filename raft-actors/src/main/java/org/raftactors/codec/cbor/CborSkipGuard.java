@@ -11,7 +11,6 @@ import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -93,7 +92,10 @@ final class CborSkipGuard extends CborGuard {
     if (read != null
         && !watched.skipped.isEmpty()
         && context.isEnabled(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-        && !harmlessIn(read.getClass()).containsAll(watched.skipped)) {
+        && !shared
+            .harmless
+            .computeIfAbsent(read.getClass(), this::harmlessIn)
+            .containsAll(watched.skipped)) {
       // It does not name the field, whose name could be the key of a map.
       String text =
           "%s skips a stored field because of an annotation such as @JsonIgnore or ignoreUnknown,"
@@ -106,30 +108,16 @@ final class CborSkipGuard extends CborGuard {
   }
 
   /** Derived values are written again, and a listed name without a field is meant to be lost. */
-  private Set<String> harmlessIn(Class<?> type) throws JsonMappingException {
-    Set<String> known = shared.harmless.get(type);
-    if (known != null) {
-      return known;
-    }
-    JsonIgnoreProperties listed =
-        shared
-            .writing
-            .getSerializationConfig()
-            .introspectClassAnnotations(type)
-            .getClassAnnotations()
-            .get(JsonIgnoreProperties.class);
+  private Set<String> harmlessIn(Class<?> type) {
+    BeanDescription bean =
+        shared.writing.getSerializationConfig().introspect(shared.writing.constructType(type));
+    JsonIgnoreProperties listed = bean.getClassAnnotations().get(JsonIgnoreProperties.class);
     Set<String> names = new HashSet<>(listed == null ? List.of() : List.of(listed.value()));
+    names.add("@type");
+    bean.findProperties().forEach(written -> names.add(written.getName()));
     for (CborFields.Field field : CborFields.BY_CLASS.get(type).ignored()) {
       names.remove(CborFields.storedName(field.member()));
     }
-    names.add("@type");
-    shared
-        .writing
-        .getSerializerProviderInstance()
-        .findValueSerializer(type)
-        .properties()
-        .forEachRemaining(written -> names.add(written.getName()));
-    shared.harmless.put(type, names);
     return names;
   }
 }
