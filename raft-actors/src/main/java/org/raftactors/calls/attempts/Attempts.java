@@ -30,10 +30,8 @@ public final class Attempts implements Extension {
       new ExtensionId<>() {
         @Override
         public Attempts createExtension(ActorSystem<?> system) {
-          ClassLoader classes = system.dynamicAccess().classLoader();
           Attempts made =
-              new Attempts(
-                  new ProcessCalls(ProcessEnvironment.of(system), classes), Tracing.get(system));
+              new Attempts(new ProcessCalls(ProcessEnvironment.of(system)), Tracing.get(system));
           var unused = Stages.plain(system.getWhenTerminated()).thenRun(made::close);
           return made;
         }

@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 
 /**
- * Gives {@link Attempts} time, chance and threads. All methods are thread-safe, and only {@link
- * #runAsApplication} runs a task before it returns.
+ * Gives {@link Attempts} time, chance and threads. All methods are thread-safe, and none runs a
+ * task before it returns.
  */
 public interface CallEnvironment {
 
@@ -19,14 +19,6 @@ public interface CallEnvironment {
   /** Where memory is not simulated, it has no limit. */
   default long maxHeapBytes() {
     return Long.MAX_VALUE;
-  }
-
-  /** Removes what a handler may have left on one of the threads that were started here. */
-  default void resetThread() {}
-
-  /** Runs code of the application on the present thread, which may belong to anybody. */
-  default void runAsApplication(Runnable code) {
-    code.run();
   }
 
   /** Runs a short task after a delay, and returns the code that cancels it. */

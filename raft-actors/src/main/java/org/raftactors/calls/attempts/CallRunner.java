@@ -191,7 +191,6 @@ final class CallRunner {
         wasCalled = job == null;
         if (job != null) {
           attempt(job);
-          environment.resetThread();
         } else if (!waitFor(woken)) {
           return;
         }
@@ -258,7 +257,7 @@ final class CallRunner {
       var unused =
           stage.whenComplete(
               (command, failure) ->
-                  environment.runAsApplication(() -> end(job, span, command, failure)));
+                  attempts.tracing.ofNoRequest().run(() -> end(job, span, command, failure)));
     } catch (Throwable e) {
       end(job, span, null, e);
     }

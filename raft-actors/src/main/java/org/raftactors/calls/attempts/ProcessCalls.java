@@ -4,14 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import org.raftactors.process.ProcessEnvironment;
-import org.slf4j.MDC;
 
-/**
- * The environment of the calls in an actor system.
- *
- * @param classes the context class loader of the handlers and of their codecs
- */
-record ProcessCalls(ProcessEnvironment process, ClassLoader classes) implements CallEnvironment {
+/** The environment of the calls in an actor system. */
+record ProcessCalls(ProcessEnvironment process) implements CallEnvironment {
 
   private static final Duration IDLE = Duration.ofSeconds(10);
 
@@ -36,24 +31,6 @@ record ProcessCalls(ProcessEnvironment process, ClassLoader classes) implements 
   }
 
   @Override
-  public void resetThread() {
-    Thread.currentThread().setContextClassLoader(classes);
-    MDC.clear();
-  }
-
-  @Override
-  public void runAsApplication(Runnable code) {
-    Thread thread = Thread.currentThread();
-    ClassLoader before = thread.getContextClassLoader();
-    thread.setContextClassLoader(classes);
-    try {
-      code.run();
-    } finally {
-      thread.setContextClassLoader(before);
-    }
-  }
-
-  @Override
   public Runnable after(long nanos, Runnable task) {
     CompletableFuture<Void> timer = process.timer(nanos);
     var unused = timer.thenRunAsync(task, process.executor());
@@ -67,12 +44,7 @@ record ProcessCalls(ProcessEnvironment process, ClassLoader classes) implements 
 
   @Override
   public Runnable startThread(String name, Runnable work) {
-    return process.startThread(
-        name,
-        () -> {
-          resetThread();
-          work.run();
-        });
+    return process.startThread(name, work);
   }
 
   @Override

@@ -30,8 +30,7 @@ class CallThreadsTest {
   private static final Duration SHORT = Duration.ofMillis(50);
   private static final Duration LONG = Duration.ofHours(1);
 
-  private final Attempts attempts =
-      new Attempts(new ProcessCalls(ProcessEnvironment.real(), getClass().getClassLoader()));
+  private final Attempts attempts = new Attempts(new ProcessCalls(ProcessEnvironment.real()));
 
   @AfterEach
   void close() {

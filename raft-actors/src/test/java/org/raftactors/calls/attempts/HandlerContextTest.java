@@ -20,9 +20,9 @@ import org.slf4j.MDC;
 /** What handlers and codecs find on their threads, which are real here. */
 class HandlerContextTest {
 
-  private final ClassLoader classes = new ClassLoader(getClass().getClassLoader()) {};
-  private final Attempts attempts =
-      new Attempts(new ProcessCalls(ProcessEnvironment.real(), classes));
+  private final ClassLoader classes = Attempts.class.getClassLoader();
+  private final ClassLoader foreign = new ClassLoader(classes) {};
+  private final Attempts attempts = new Attempts(new ProcessCalls(ProcessEnvironment.real()));
   private final List<ClassLoader> seen = new CopyOnWriteArrayList<>();
 
   @AfterEach
@@ -47,7 +47,7 @@ class HandlerContextTest {
               String found = String.valueOf(MDC.get("customer"));
               seen.add(Thread.currentThread().getContextClassLoader());
               MDC.put("customer", call.key());
-              Thread.currentThread().setContextClassLoader(getClass().getClassLoader());
+              Thread.currentThread().setContextClassLoader(foreign);
               return completedFuture(found);
             });
     partition.lead().calls("mail", "k", 50);
@@ -78,10 +78,13 @@ class HandlerContextTest {
     until(() -> answer.getNumberOfDependents() > 0);
     ClassLoader own = Thread.currentThread().getContextClassLoader();
 
+    Thread.currentThread().setContextClassLoader(foreign);
     answer.complete("sent");
+    ClassLoader afterwards = Thread.currentThread().getContextClassLoader();
+    Thread.currentThread().setContextClassLoader(own);
     until(() -> partition.pending() == 0);
 
     assertThat(seen).containsOnly(classes);
-    assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(own);
+    assertThat(afterwards).isSameAs(foreign);
   }
 }

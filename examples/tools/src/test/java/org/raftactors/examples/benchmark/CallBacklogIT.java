@@ -212,7 +212,8 @@ class CallBacklogIT {
 
   private JsonNode ask(int node, String line) throws IOException, InterruptedException {
     ServerProcess process = Objects.requireNonNull(nodes.get(node));
-    return json.readTree(process.ask(line, "done", (int) CEILING.toSeconds()).get(1));
+    List<String> words = process.ask(line, "done", (int) CEILING.toSeconds());
+    return json.readTree(String.join(" ", words.subList(1, words.size())));
   }
 
   private double cpuSeconds() throws IOException {
