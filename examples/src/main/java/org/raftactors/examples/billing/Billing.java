@@ -1,7 +1,6 @@
 package org.raftactors.examples.billing;
 
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.Optional;
 import org.raftactors.ApplyContext;
 import org.raftactors.examples.billing.Protocol.Cancel;
@@ -31,6 +30,7 @@ import org.raftactors.examples.billing.Protocol.Subscription;
 import org.raftactors.examples.billing.Protocol.TakeNumber;
 import org.raftactors.state.DiskMachine;
 import org.raftactors.state.DiskState;
+import org.raftactors.state.Row;
 import org.raftactors.state.RowRange;
 import org.raftactors.state.Rows;
 
@@ -127,9 +127,7 @@ public record Billing(long centsPerSeat, Invoices invoices)
     rows.send(new TakeNumber(customer, id + "/" + old.periods(), old.cents()));
     Subscription next = old.with(old.periods() + 1, true);
     rows.put("subscription/" + id, Subscription.class, next);
-    // Counting from the start lets 31 January renew on 28 February, and then on 31 March.
-    var due = next.start().atZone(ZoneOffset.UTC).plus(next.periods(), next.every());
-    rows.schedule("renew/" + id, due.toInstant(), new Renew(customer, id));
+    rows.schedule("renew/" + id, next.dueDate(next.periods()), new Renew(customer, id));
     return next;
   }
 
@@ -143,14 +141,21 @@ public record Billing(long centsPerSeat, Invoices invoices)
     return ended;
   }
 
-  /** Removes the address and the subscriptions. The invoices stay, and are still charged. */
+  /**
+   * Removes the address, and ends the subscriptions. The invoices stay and are still charged, for
+   * which they need the dates of their subscriptions.
+   */
   private static Result delete(Rows rows, Delete it) {
     Customer old = customer(rows).orElse(null);
     if (old == null) {
       return new Missing();
     } else if (old.standing() != Standing.DELETED) {
       rows.put("customer", Customer.class, new Customer(Standing.DELETED, ""));
-      rows.deleteRange(RowRange.withPrefix("subscription/"));
+      for (Row row : rows.scan(RowRange.withPrefix("subscription/"), Integer.MAX_VALUE)) {
+        String ended = row.name().replaceFirst("subscription/", "ended/");
+        rows.put(ended, Subscription.class, row.value(Subscription.class));
+        rows.delete(row.name());
+      }
       rows.send(new Release(old.email(), it.customer()));
     }
     return new Done();

@@ -17,22 +17,32 @@ record HttpPayments(URI provider, HttpClient http) implements Payments {
     this(provider, HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build());
   }
 
+  /**
+   * Looks the reference up first. A caller may repeat a subscription that a restore has removed.
+   * Its charges then have the old references but later dates, so that no deadline protects them.
+   */
   @Override
   public Outcome charge(Charge it) throws IOException, InterruptedException {
-    return post("/charge/" + it.customer() + "/" + it.invoice() + "/" + it.cents(), it.reference());
+    int found = send("GET", "/charge", it.reference());
+    String path = "/charge/" + it.customer() + "/" + it.invoice() + "/" + it.cents();
+    return outcomeOf(found == 404 ? send("POST", path, it.reference()) : found);
   }
 
   @Override
   public Outcome settle(Settle it) throws IOException, InterruptedException {
-    return post("/settle", it.reference());
+    return outcomeOf(send("POST", "/settle", it.reference()));
   }
 
-  private Outcome post(String path, String reference) throws IOException, InterruptedException {
+  private int send(String method, String path, String reference)
+      throws IOException, InterruptedException {
     var request =
         HttpRequest.newBuilder(provider.resolve(path))
             .header("Idempotency-Key", reference)
-            .POST(BodyPublishers.noBody());
-    int status = http.send(request.build(), BodyHandlers.discarding()).statusCode();
+            .method(method, BodyPublishers.noBody());
+    return http.send(request.build(), BodyHandlers.discarding()).statusCode();
+  }
+
+  private static Outcome outcomeOf(int status) throws IOException {
     return switch (status) {
       case 200 -> Outcome.PAID;
       case 402 -> Outcome.NOT_PAID;

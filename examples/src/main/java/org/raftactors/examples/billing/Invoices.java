@@ -12,6 +12,7 @@ import org.raftactors.examples.billing.Protocol.Outcome;
 import org.raftactors.examples.billing.Protocol.Retry;
 import org.raftactors.examples.billing.Protocol.Settle;
 import org.raftactors.examples.billing.Protocol.Status;
+import org.raftactors.examples.billing.Protocol.Subscription;
 import org.raftactors.state.Calls;
 import org.raftactors.state.Rows;
 
@@ -19,9 +20,13 @@ import org.raftactors.state.Rows;
  * Charges invoices by durable calls. An invoice has at most one call at a time, and each call ends
  * with one {@link Charged}.
  *
- * @param deadline the time after which a charge without an answer is in doubt; keep it below the
- *     time for which the provider remembers idempotency keys
- * @param retryAfter the pause after a card was not charged
+ * <p>Each try has a reference and a planned date, and a restore changes neither. Its deadline
+ * counts from that date, and not from the present. So a try that runs again after an old restore
+ * has expired before any attempt, and is settled instead of being charged again.
+ *
+ * @param deadline the time from the planned date until a charge without an answer is in doubt; keep
+ *     it below the time for which the provider remembers idempotency keys
+ * @param retryAfter the time between the planned dates of two tries
  */
 public record Invoices(Duration deadline, Duration retryAfter) {
 
@@ -52,7 +57,13 @@ public record Invoices(Duration deadline, Duration retryAfter) {
   void charge(Rows rows, String customer, String name, Instant now) {
     Invoice invoice = change(rows, name, Status.CHARGING, 0);
     var charge = new Charge(customer, name, invoice.cents(), reference(customer, name, invoice));
-    rows.call(charge, now.plus(deadline), new Charged(customer, name, Outcome.UNKNOWN));
+    var unknown = new Charged(customer, name, Outcome.UNKNOWN);
+    Instant end = plannedDate(rows, name, invoice).orElse(now).plus(deadline);
+    if (now.isBefore(end)) {
+      rows.call(charge, end, unknown);
+    } else {
+      charged(rows, unknown, now);
+    }
   }
 
   void charged(Rows rows, Charged it, Instant now) {
@@ -64,12 +75,24 @@ public record Invoices(Duration deadline, Duration retryAfter) {
       // Only the provider knows. This call has no deadline, so it waits out any outage.
       change(rows, name, Status.IN_DOUBT, 0);
       rows.call(new Settle(it.customer(), name, reference(it.customer(), name, invoice)));
-    } else if (invoice.failures() + 1 < MOST_FAILURES) {
-      change(rows, name, Status.UNPAID, 1);
-      rows.schedule("retry/" + name, now.plus(retryAfter), new Retry(it.customer(), name));
+    } else if (invoice.failures() + 1 < MOST_FAILURES || invoice.status() == Status.IN_DOUBT) {
+      // A settled try may never have reached the card, so it is not the last.
+      Invoice unpaid = change(rows, name, Status.UNPAID, 1);
+      Instant planned = plannedDate(rows, name, unpaid).orElse(now.plus(retryAfter));
+      rows.schedule("retry/" + name, planned, new Retry(it.customer(), name));
     } else {
       change(rows, name, Status.GIVEN_UP, 1);
     }
+  }
+
+  /** Returns the date of the present try. It is unknown if release 0.7.0 deleted the customer. */
+  private Optional<Instant> plannedDate(Rows rows, String name, Invoice invoice) {
+    int slash = name.lastIndexOf('/');
+    String id = name.substring(0, slash);
+    return rows.get("subscription/" + id, Subscription.class)
+        .or(() -> rows.get("ended/" + id, Subscription.class))
+        .map(subscription -> subscription.dueDate(Integer.parseInt(name.substring(slash + 1))))
+        .map(due -> due.plus(retryAfter.multipliedBy(invoice.failures())));
   }
 
   /**

@@ -6,7 +6,8 @@ import org.raftactors.examples.billing.Protocol.Outcome;
 import org.raftactors.examples.billing.Protocol.Settle;
 
 /**
- * The payment provider. Its first answer for a reference is final. Without one, a method throws.
+ * The payment provider. Its first answer for a reference is final. Without one, a method throws. It
+ * may forget a reference as an idempotency key, but must still find the charge by that reference.
  */
 public interface Payments {
 

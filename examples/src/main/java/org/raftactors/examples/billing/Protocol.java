@@ -1,6 +1,7 @@
 package org.raftactors.examples.billing;
 
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import org.raftactors.Codecs;
@@ -116,6 +117,11 @@ public interface Protocol {
       implements Result {
     Subscription with(int periods, boolean renews) {
       return new Subscription(seats, every, cents, start, periods, renews);
+    }
+
+    /** Counting from the start lets 31 January renew on 28 February, and then on 31 March. */
+    Instant dueDate(int period) {
+      return start.atZone(ZoneOffset.UTC).plus(period, every).toInstant();
     }
   }
 

@@ -8,8 +8,12 @@ import static org.raftactors.examples.billing.Protocol.CODECS;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -120,6 +124,17 @@ class BillingHttpTest {
   }
 
   @Test
+  void charge_takesTheMoneyOnce_afterTheProviderHasForgottenItsKey() throws Exception {
+    var forgetful = new Records(Duration.ZERO, InstantSource.system());
+    try (var provider = new Provider(port, forgetful, key -> Mode.WORKS)) {
+      var charge = new Charge("ann", "news/0", 900, "a");
+      assertThat(payments.charge(charge)).isEqualTo(Outcome.PAID);
+      assertThat(payments.charge(charge)).isEqualTo(Outcome.PAID);
+    }
+    assertThat(forgetful.paid()).hasSize(1);
+  }
+
+  @Test
   void provider_keepsTheFirstAnswerOfEachKey(@TempDir Path folder) throws Exception {
     Path file = folder.resolve("records.txt");
     var mode = new AtomicReference<>(Mode.WORKS);
@@ -134,9 +149,17 @@ class BillingHttpTest {
       assertThat(payments.settle(new Settle("ann", "news/0", "a"))).isEqualTo(Outcome.PAID);
       assertThat(payments.charge(new Charge("ann", "news/2", 900, "c")))
           .isEqualTo(Outcome.NOT_PAID);
-      assertThatThrownBy(() -> payments.charge(new Charge("bob", "news/0", 900, "a")))
+      var another =
+          HttpRequest.newBuilder(payments.provider().resolve("/charge/bob/news/0/900"))
+              .header("Idempotency-Key", "a")
+              .POST(BodyPublishers.noBody())
+              .build();
+      assertThat(payments.http().send(another, BodyHandlers.discarding()).statusCode())
+          .isEqualTo(422);
+      mode.set(Mode.FAILS);
+      assertThatThrownBy(() -> payments.charge(new Charge("ann", "news/0", 900, "a")))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("422");
+          .hasMessageContaining("503");
     }
     assertThat(Records.in(file).all())
         .map(Records.Entry::toString)

@@ -28,6 +28,7 @@ import org.raftactors.examples.billing.Protocol.Standing;
 import org.raftactors.examples.billing.Protocol.Status;
 import org.raftactors.examples.billing.Protocol.Subscribe;
 import org.raftactors.examples.billing.provider.Provider.Mode;
+import org.raftactors.examples.billing.provider.Records;
 import org.raftactors.state.Calls;
 import org.raftactors.state.DiskSimulation;
 import org.raftactors.testkit.Operation;
@@ -38,7 +39,7 @@ class BillingSimulationTest {
 
   private static final int ADDRESSES = 12;
 
-  private FakePayments provider = new FakePayments();
+  private FakePayments provider = new FakePayments(new Records());
   private int payments;
 
   @Test
@@ -52,7 +53,7 @@ class BillingSimulationTest {
   }
 
   private Calls<Command> freshCalls() {
-    provider = new FakePayments();
+    provider = new FakePayments(new Records());
     provider.modes = reference -> reference.hashCode() % 3 == 0 ? Mode.DECLINES : Mode.WORKS;
     return Invoices.calls(provider);
   }

@@ -32,6 +32,7 @@ import org.raftactors.examples.billing.Protocol.Standing;
 import org.raftactors.examples.billing.Protocol.Status;
 import org.raftactors.examples.billing.Protocol.Subscribe;
 import org.raftactors.examples.billing.provider.Provider.Mode;
+import org.raftactors.examples.billing.provider.Records;
 import org.raftactors.state.MachineTestKit;
 
 /** The rules of the billing service, in virtual time and with a fake provider. */
@@ -39,7 +40,7 @@ class BillingTest {
 
   static final Billing BILLING = new Billing(900, new Invoices(ofHours(23), ofDays(3)));
 
-  private final FakePayments provider = new FakePayments();
+  private final FakePayments provider = new FakePayments(new Records());
   private MachineTestKit<Command, Query, Result> kit = emptyKit();
 
   private MachineTestKit<Command, Query, Result> emptyKit() {

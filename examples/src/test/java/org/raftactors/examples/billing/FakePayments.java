@@ -13,11 +13,16 @@ import org.raftactors.examples.billing.provider.Records.Entry;
 /** The provider without HTTP. Where the real provider never answers, this one throws. */
 final class FakePayments implements Payments {
 
-  final Records records = new Records();
+  final Records records;
 
   /** Chooses the treatment of a request by its reference. */
   Function<String, Mode> modes = reference -> Mode.WORKS;
 
+  FakePayments(Records records) {
+    this.records = records;
+  }
+
+  /** Relies on the idempotency key alone, so that the tests see what the deadlines prevent. */
   @Override
   public Outcome charge(Charge it) throws IOException {
     String purpose = it.customer() + "/" + it.invoice();

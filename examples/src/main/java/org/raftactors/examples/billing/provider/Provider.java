@@ -19,7 +19,7 @@ import org.raftactors.examples.wallet.WalletApi.Reply;
 @SuppressWarnings("try") // Closing waits, and so may be interrupted.
 public final class Provider implements AutoCloseable {
 
-  /** How the provider treats a request to charge or settle. */
+  /** How the provider treats a request to charge, to settle, or to show a charge that exists. */
   public enum Mode {
     WORKS,
     /** It declines the card. */
@@ -37,7 +37,7 @@ public final class Provider implements AutoCloseable {
       Pattern.compile("PUT /mode/(works|declines|fails|hangs|loses-answers)");
   private static final String RULES =
       """
-      POST /charge/PURPOSE/CENTS or POST /settle, with an Idempotency-Key without blanks
+      POST /charge/PURPOSE/CENTS, GET /charge or POST /settle, with an Idempotency-Key without blanks
       GET /records
       PUT /mode/works, or declines, fails, hangs or loses-answers\
       """;
@@ -74,6 +74,12 @@ public final class Provider implements AutoCloseable {
           pays -> charge(new Entry(key, charge.group(1), Long.parseLong(charge.group(2)), pays)));
     } else if (key.matches("\\S+") && line.equals("POST /settle")) {
       serve(key, reply, pays -> answer(records.settle(key)));
+    } else if (key.matches("\\S+") && line.equals("GET /charge")) {
+      records
+          .find(key)
+          .ifPresentOrElse(
+              found -> serve(key, reply, pays -> answer(found)),
+              () -> reply.complete(new Reply(404, "No charge has the reference " + key + ".")));
     } else if (line.equals("GET /records")) {
       reply.complete(
           new Reply(200, records.all().stream().map(Entry::toString).collect(joining("\n"))));

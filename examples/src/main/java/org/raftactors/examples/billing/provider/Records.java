@@ -7,12 +7,22 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The provider's own records, in which the first entry of an idempotency key is final. */
+/**
+ * The provider's own records. The first entry of an idempotency key is final for as long as the key
+ * is remembered. Afterwards a charge with that key takes the money again, but the entry can still
+ * be found by its key, which is the caller's reference.
+ */
 public final class Records {
 
   /**
@@ -39,25 +49,37 @@ public final class Records {
   /** The purpose of a key that was settled before any charge arrived. */
   public static final String CLOSED = "-";
 
-  private final Map<String, Entry> entries = new LinkedHashMap<>();
+  private static final Duration FOR_EVER = ChronoUnit.FOREVER.getDuration();
+
+  private final List<Entry> entries = new ArrayList<>();
+  private final Map<String, Entry> lastOfKey = new HashMap<>();
+  private final Map<String, Instant> decidedAt = new HashMap<>();
   private final Consumer<Entry> store;
+  private final Duration memory;
+  private final InstantSource clock;
 
   /** Creates records that are only on the heap. */
   public Records() {
-    this(entry -> {});
+    this(entry -> {}, FOR_EVER, InstantSource.system());
   }
 
-  private Records(Consumer<Entry> store) {
+  /** Creates records on the heap that forget each idempotency key after a time. */
+  public Records(Duration memory, InstantSource clock) {
+    this(entry -> {}, memory, clock);
+  }
+
+  private Records(Consumer<Entry> store, Duration memory, InstantSource clock) {
     this.store = store;
+    this.memory = memory;
+    this.clock = clock;
   }
 
   /** Opens records with a line for each entry, which survive a kill but not a power cut. */
   public static Records in(Path file) throws IOException {
-    Records records = new Records(entry -> append(file, entry));
+    Records records = new Records(entry -> append(file, entry), FOR_EVER, InstantSource.system());
     if (Files.exists(file)) {
       for (String line : Files.readAllLines(file)) {
-        Entry entry = Entry.parse(file, line);
-        records.entries.put(entry.key(), entry);
+        records.add(Entry.parse(file, line));
       }
     }
     return records;
@@ -71,25 +93,41 @@ public final class Records {
     }
   }
 
-  /** Stores the entry unless its key has one, and returns the entry that counts. */
+  private void add(Entry entry) {
+    entries.add(entry);
+    lastOfKey.put(entry.key(), entry);
+    decidedAt.put(entry.key(), clock.instant());
+  }
+
+  /** Stores the entry unless its key is remembered, and returns the entry that counts. */
   public synchronized Entry decide(Entry entry) {
-    Entry first = entries.get(entry.key());
-    if (first != null) {
-      return first;
+    if (remembers(entry.key())) {
+      return find(entry.key()).orElseThrow();
     }
     store.accept(entry);
-    entries.put(entry.key(), entry);
+    add(entry);
     return entry;
   }
 
-  /** Returns the entry of a key. A key without one is closed, so that it is never paid. */
-  public Entry settle(String key) {
-    return decide(new Entry(key, CLOSED, 0, false));
+  /** Tells whether a charge with this key would get the earlier answer. */
+  public synchronized boolean remembers(String key) {
+    Instant since = decidedAt.get(key);
+    return since != null && Duration.between(since, clock.instant()).compareTo(memory) < 0;
+  }
+
+  /** Returns the last entry with this reference, however old it is. */
+  public synchronized Optional<Entry> find(String key) {
+    return Optional.ofNullable(lastOfKey.get(key));
+  }
+
+  /** Returns the entry of a key. A key without one is closed, so that no late charge is paid. */
+  public synchronized Entry settle(String key) {
+    return find(key).orElseGet(() -> decide(new Entry(key, CLOSED, 0, false)));
   }
 
   /** Returns all entries, oldest first. */
   public synchronized List<Entry> all() {
-    return List.copyOf(entries.values());
+    return List.copyOf(entries);
   }
 
   /** Returns the entries for which money was taken, oldest first. */
