@@ -20,8 +20,9 @@ import org.raftactors.examples.process.NodeProcess;
  *
  * <p>Customers come, renew and go. Meanwhile there are cuts, kills, an outage of the provider that
  * outlasts the deadline of a charge, a split, and the deployment of another price. The cluster is
- * then restored to an earlier point, which undoes subscriptions and renewals that were charged. The
- * callers repeat their undone requests, and the operator runs {@code resume-calls}.
+ * then restored to an earlier point, which undoes subscriptions and renewals that were charged. It
+ * starts when the provider has forgotten their idempotency keys. The callers repeat their undone
+ * requests, and the operator runs {@code resume-calls}.
  *
  * <p>The run checks these promises:
  *
@@ -64,7 +65,7 @@ final class BillingChaos {
     return List.of(
         "billing.provider=http://127.0.0.1:" + providerPort,
         "billing.deadline=" + DEADLINE_SECONDS + "s",
-        "billing.retry-after=1s",
+        "billing.retry-after=10s",
         "raft-actors.log-archive.directory=" + Files.createDirectories(root.resolve("archive")));
   }
 
@@ -150,13 +151,14 @@ final class BillingChaos {
     var restore = new Restore(options, cluster, root, findings);
     restore.replaceData(root.resolve("archive").toString(), point.toString());
     provider.noteRestore();
+    waiting.pass(FaultyProvider.MEMORY.toMillis());
     long before = provider.requests();
     restore.start();
     load.repeatSinceMark();
     waiting.require(
         "explain to name resume-calls",
         () -> client.get(asked, "/cluster/explain").body().contains("resume-calls"));
-    waiting.pass(3_000); // A new leader would have waited two seconds before its first attempts.
+    waiting.pass(5_000); // A new leader would have waited four seconds before its first attempts.
     callsWhileHeld = provider.requests() - before;
     if (callsWhileHeld > 0) {
       findings.violation("the provider got " + callsWhileHeld + " requests before resume-calls");
@@ -221,7 +223,7 @@ final class BillingChaos {
       }
     }
     if (provider.repeatedAfterRestore() == 0) {
-      findings.doubt("the restored cluster repeated no paid reference");
+      findings.doubt("the restored cluster repeated no paid reference that was forgotten");
     }
     if (closed(provider.records()) == 0) {
       findings.doubt("no invoice in doubt was settled as not paid");

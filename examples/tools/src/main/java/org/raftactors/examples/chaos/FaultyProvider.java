@@ -1,6 +1,8 @@
 package org.raftactors.examples.chaos;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
@@ -12,7 +14,10 @@ import org.raftactors.examples.billing.provider.Records;
 @SuppressWarnings("try") // Closing waits, and so may be interrupted.
 final class FaultyProvider implements AutoCloseable {
 
-  private final Records records = new Records();
+  /** The time after which an idempotency key is forgotten. Its charge can still be found. */
+  static final Duration MEMORY = Duration.ofSeconds(20);
+
+  private final Records records = new Records(MEMORY, InstantSource.system());
   private final Random random;
   private final Set<String> paidBeforeRestore = new HashSet<>();
   private final Provider server;
@@ -27,7 +32,7 @@ final class FaultyProvider implements AutoCloseable {
 
   private synchronized Mode treat(String key) {
     requests++;
-    repeatedAfterRestore += paidBeforeRestore.remove(key) ? 1 : 0;
+    repeatedAfterRestore += paidBeforeRestore.remove(key) && !records.remembers(key) ? 1 : 0;
     int percent = random.nextInt(100);
     if (isOut) {
       return percent < 50 ? Mode.FAILS : percent < 75 ? Mode.HANGS : Mode.LOSES_ANSWERS;
@@ -51,6 +56,7 @@ final class FaultyProvider implements AutoCloseable {
     return requests;
   }
 
+  /** Counts the paid keys for which the restored cluster has asked after they were forgotten. */
   synchronized long repeatedAfterRestore() {
     return repeatedAfterRestore;
   }
