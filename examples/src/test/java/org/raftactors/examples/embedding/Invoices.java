@@ -29,7 +29,7 @@ final class Invoices implements DiskMachine<Invoices.Command, String, Invoices.S
     String key(); // a customer and a month, such as "ann/2027-01"
   }
 
-  record Bill(String key, long cents) implements Command {}
+  record Bill(String key, long cents, Instant due) implements Command {}
 
   record Charged(String key, Status status) implements Command {}
 
@@ -41,7 +41,7 @@ final class Invoices implements DiskMachine<Invoices.Command, String, Invoices.S
     Rows rows = state.of(key);
     if (command instanceof Bill bill && query(key, state) == Status.NONE) {
       rows.put("status", Status.class, Status.OPEN);
-      Instant deadline = context.timestamp().plus(Duration.ofHours(23));
+      Instant deadline = bill.due().plus(Duration.ofHours(23)); // A restore does not move it.
       // #call
       rows.call(new Charge(key, bill.cents()), deadline, new Charged(key, Status.IN_DOUBT));
       // #call

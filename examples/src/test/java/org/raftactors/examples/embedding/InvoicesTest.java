@@ -11,6 +11,7 @@ import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,9 @@ class InvoicesTest {
 
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
+  /** The time of a simulation begins some weeks earlier, and can leap beyond this date. */
+  private static final Instant DUE = Instant.parse("2024-01-01T00:00:00Z");
+
   @Test
   void invoice_isInDoubt_afterADayWithoutAnAnswer() {
     // #kit
@@ -55,12 +59,23 @@ class InvoicesTest {
           throw new IOException("no answer");
         };
     var kit = MachineTestKit.of(CODECS, new Invoices()).with(calls(down));
-    kit.run(new Bill("ann/2027-01", 999));
+    kit.run(new Bill("ann/2027-01", 999, kit.now()));
     assertEquals(List.of(new Charge("ann/2027-01", 999)), kit.pendingCalls());
 
     kit.advance(Duration.ofDays(1));
     assertEquals(Status.IN_DOUBT, kit.query("ann/2027-01"));
     // #kit
+  }
+
+  @Test
+  void invoice_isNotChargedAgain_ifItsBillIsRepeatedAfterAnOldRestore() {
+    var provider = new LosesItsFirstAnswer();
+    Instant later = DUE.plus(Duration.ofDays(1));
+    var restored = MachineTestKit.of(CODECS, new Invoices(), later).with(calls(provider));
+    restored.run(new Bill("ann/2027-01", 999, DUE));
+
+    assertThat(provider.attempts).hasValue(0);
+    assertEquals(Status.IN_DOUBT, restored.query("ann/2027-01"));
   }
 
   @Test
@@ -71,7 +86,7 @@ class InvoicesTest {
     DiskSimulation.recording(
             CODECS,
             new Invoices(),
-            (random, number) -> Operation.command(new Bill("c" + random.nextInt(50), 999)),
+            (random, number) -> Operation.command(new Bill("c" + random.nextInt(50), 999, DUE)),
             () -> {
               charged.clear();
               return calls(
@@ -93,7 +108,7 @@ class InvoicesTest {
         DiskSimulation.recording(
                 CODECS,
                 new Invoices(),
-                (random, number) -> Operation.command(new Bill("c" + random.nextInt(50), 999)),
+                (random, number) -> Operation.command(new Bill("c" + random.nextInt(50), 999, DUE)),
                 () -> {
                   charged.clear();
                   return calls(
@@ -172,7 +187,8 @@ class InvoicesTest {
 
   private static void billAndAwaitPayment(
       RaftClient<Command, String, Status> client, LosesItsFirstAnswer provider) {
-    var bill = client.proposeOnce(new Bill("ann/2027-01", 999), RequestId.of("1", "bill"));
+    var bill =
+        client.proposeOnce(new Bill("ann/2027-01", 999, Instant.now()), RequestId.of("1", "bill"));
     assertEquals(Status.OPEN, bill.toCompletableFuture().join().resultOrThrow());
     await()
         .atMost(PATIENCE)
